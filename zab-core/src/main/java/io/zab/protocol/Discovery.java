@@ -4,6 +4,7 @@ import io.zab.FailoverStep;
 import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Zxid;
+import io.zab.message.FormationId;
 import io.zab.message.HistoryRange;
 import io.zab.message.Message;
 import io.zab.message.Place;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Discovery {
     /**
-     * What a peer said when it promised. It stays valid when its session ends: the promise is durable.
+     * What a peer said when it promised. It stays valid when its session ends, since the promise is durable; until the peer comes with another directory.
      *
      * @param session in which
      * @param ack what it said
@@ -77,6 +78,13 @@ final class Discovery {
 
     /** A follower has opened a session, before or after the epoch was chosen. */
     void introduced(FollowerProgress session) {
+        // A promise is that of a directory. Else this one would be asked for the history of the other,
+        // and have this log cut to its own (rule B5).
+        Acked earlier = acked.get(session.peer);
+        if (earlier != null && !earlier.session.storage.equals(session.storage)) {
+            acked.remove(session.peer);
+            refused.remove(session.peer);
+        }
         if (epoch == 0) {
             maybeChooseEpoch();
         } else {
@@ -362,7 +370,13 @@ final class Discovery {
         }
         context.memory.tookTooLong();
         if (!refused.isEmpty() && !isPromised()) {
-            context.memory.gaveUp(refused.firstEntry().getValue(), acked.keySet());
+            context.memory.gaveUp(refused.firstEntry().getValue(), missingCommit.heardOut(acked));
+        }
+        Acked better = better();
+        FormationId formation = better == null ? context.formation() : better.session.formation;
+        HistoryRange best = better == null ? context.history.range() : better.ack.range();
+        if (adoption == null && isPromised() && missingCommit.isMissing(formation, best)) {
+            return missingCommit.giveUp(formation, best, acked); // Whoever was awaited has not come.
         }
         context.effects.mark(Mark.DISCOVERY_TIMED_OUT);
         return Next.look(context, Reason.DISCOVERY_TIMEOUT, awaited());

@@ -23,10 +23,10 @@ final class Leading extends PeerRole {
     private final Synchronisation synchronisation;
     private final boolean succeeds;
 
-    /** Null until a quorum holds the epoch record. */
     /** So many times the limit for a stalled disk is borne once it is established. */
     private int diskPatience = 2;
 
+    /** Null until a quorum holds the epoch record. */
     private @Nullable Broadcast broadcast;
 
     /** Elected. */

@@ -2,8 +2,10 @@ package io.zab.protocol;
 
 import io.zab.PeerId;
 import io.zab.Reason;
+import io.zab.Zxid;
 import io.zab.message.FormationId;
 import io.zab.message.HistoryRange;
+import io.zab.message.PeerState;
 import io.zab.message.Place;
 import java.util.Map;
 import java.util.Objects;
@@ -47,10 +49,10 @@ final class MissingCommit {
         return better.lacks(context.history.lastPlace()) && isMissing(formation, better);
     }
 
-    /** Gives the leadership up if something is missing in the best history, unless somebody who has come may yet bring a better one. */
+    /** Gives the leadership up if something is missing in the best history, unless somebody who is here may yet bring a better one. */
     Next judge(@Nullable FormationId formation, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
         Place missing = missing(formation, best);
-        return missing == null || sessions.all().stream().anyMatch(each -> isAwaited(each, missing, best))
+        return missing == null || context.links.all().stream().anyMatch(each -> isAwaited(each, missing, best, acked))
                 ? Next.STAY
                 : giveUp(formation, best, acked);
     }
@@ -59,20 +61,56 @@ final class MissingCommit {
     Next giveUp(@Nullable FormationId formation, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
         Place missing = Objects.requireNonNull(missing(formation, best));
         String why = why(missing, best, acked);
-        // Who has come and not promised yet would not have changed it, either.
-        TreeSet<PeerId> inVain = new TreeSet<>(acked.keySet());
-        sessions.all().stream().filter(each -> !isAwaited(each, missing, best)).forEach(each -> inVain.add(each.peer));
+        // Who is here and is not awaited would not have changed it, either.
+        TreeSet<PeerId> inVain = heardOut(acked);
+        for (Links.Link link : context.links.all()) {
+            if (shownEnd(link) != null && !isAwaited(link, missing, best, acked)) {
+                inVain.add(link.peer);
+            }
+        }
         context.memory.gaveUp(why, inVain);
         return Next.look(context, Reason.COMMIT_MISSING, why);
     }
 
+    /** Those that are linked with the very directory that has promised, or was refused for its history: another one may bring another history. */
+    TreeSet<PeerId> heardOut(Map<PeerId, Discovery.Acked> acked) {
+        TreeSet<PeerId> here = new TreeSet<>();
+        for (Links.Link link : context.links.all()) {
+            Discovery.Acked promise = acked.get(link.peer);
+            if (sessions.isStranger(link)
+                    || promise != null && promise.session().storage.equals(link.storage)) {
+                here.add(link.peer);
+            }
+        }
+        return here;
+    }
+
     /** Whether this one counts and shows a log that may hold it and ranks above the best, and has not promised yet. The time for a discovery bounds the wait. */
-    private boolean isAwaited(FollowerProgress session, Place missing, HistoryRange best) {
-        return session.ackEpoch == null
-                && !session.shownEnd.isBefore(missing.zxid())
-                && session.shownEnd.isAfter(best.last())
-                && sessions.countsInDiscovery(session)
-                && !rollBacks.isForgetful(session);
+    private boolean isAwaited(Links.Link link, Place missing, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
+        FollowerProgress session = sessions.of(link.peer);
+        boolean mayYetPromise = session == null
+                ? !heardOut(acked).contains(link.peer) && !context.witnessed.isForgetful(link.peer, link.storage)
+                : session.ackEpoch == null && !rollBacks.isForgetful(session);
+        Zxid shown = shownEnd(link);
+        return mayYetPromise
+                && shown != null
+                && !shown.isBefore(missing.zxid())
+                && shown.isAfter(best.last())
+                && context.membership().countsInDiscovery(link.peer, link.storage);
+    }
+
+    /**
+     * Of one that has come, or looks; else null. One that has not voted for this peer comes only once it has heard of the epoch: by then the others have promised,
+     * and to give up without it would go the same way for ever.
+     */
+    private @Nullable Zxid shownEnd(Links.Link link) {
+        FollowerProgress session = sessions.of(link.peer);
+        if (session != null) {
+            return session.shownEnd;
+        }
+        return link.latest != null && link.latest.state() == PeerState.LOOKING
+                ? link.latest.own().last()
+                : null;
     }
 
     private String why(Place known, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {

@@ -78,6 +78,8 @@ final class RollBacks {
                 }
             }
         }
+        // Whoever told of one that had come, and not promised yet, may have been started anew since.
+        acked.forEach(each -> compare(each, context.witnessed.toldOf(each.peer(), each.session().storage), epoch));
         acked.forEach(each -> expelIfForgetful(each.session()));
         return Next.STAY;
     }

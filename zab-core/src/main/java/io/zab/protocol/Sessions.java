@@ -4,6 +4,7 @@ import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.message.FormationId;
 import io.zab.message.Message;
+import io.zab.message.StorageId;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +24,9 @@ final class Sessions {
     private final FollowerProgress own;
     /** When those whose session has ended were last heard: a link that breaks and is made anew is not yet silence. */
     private final TreeMap<PeerId, FollowerProgress> former = new TreeMap<>();
+
+    /** Of each peer the last directory whose history was refused. */
+    private final TreeMap<PeerId, StorageId> strangers = new TreeMap<>();
 
     Sessions(PeerContext context) {
         this.context = context;
@@ -86,6 +90,15 @@ final class Sessions {
     /** Refuses a session, or ends it with a reason. */
     void refuse(PeerId to, long session, Message.Rejection reason, String why) {
         context.send(to, new Message.Reject(session, reason, why, context.promise()));
+        Links.Link link = context.links.to(to);
+        if (link != null && reason == Message.Rejection.FOREIGN_HISTORY) {
+            strangers.put(to, link.storage);
+        }
+    }
+
+    /** Whether this leadership has refused the history of the directory behind that link. */
+    boolean isStranger(Links.Link link) {
+        return link.storage.equals(strangers.get(link.peer));
     }
 
     void end(FollowerProgress session, Message.Rejection reason, String why) {

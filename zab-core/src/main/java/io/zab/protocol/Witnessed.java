@@ -160,6 +160,11 @@ final class Witnessed {
         return seen.exceeds(promise, end) ? seen : null;
     }
 
+    /** All that others have told of that directory. */
+    Sighting toldOf(PeerId peer, StorageId storage) {
+        return of(peer, storage).told;
+    }
+
     /** Whether it was found to be older than it was. */
     boolean isForgetful(PeerId peer, StorageId storage) {
         return of(peer, storage).told.isForgetful();

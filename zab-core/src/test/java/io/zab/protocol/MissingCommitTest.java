@@ -178,9 +178,65 @@ class MissingCommitTest {
 
     /** It may be the one that holds it, slower than the others, and in touch with nobody but this peer, so that it cannot lead itself. */
     @Test
-    void oneThatWasThereAndHadNotPromisedYetIsSomebodyElse() {
+    void oneThatLooksWithALogThatMayHoldItIsAwaited() {
         isToldOfACommitAndLooks();
         leader.linkUp(3).receive(3, leader.notify(3, PeerState.LOOKING, "1:9", null, null, 0));
+        leadsAgain(12, 3);
+        leader.receive(3, info(13, promise(2, 1), "1:9")).receive(3, ack(13, 3, range("1:9"), "1:9"));
+        assertThat(leader.sentTo(3, Message.Pull.class)).anyMatch(pull -> pull.epoch() == 3);
+    }
+
+    @Test
+    void ifItNeverComesPeopleAreToldWhatIsMissing() {
+        isToldOfACommitAndLooks();
+        leader.linkUp(3).receive(3, leader.notify(3, PeerState.LOOKING, "1:9", null, null, 0));
+        leadsAgain(12, 3);
+        leader.pass(1_200, 2, 3, 4);
+        beginsNoEpoch(leader);
+    }
+
+    @Test
+    void oneThatPromisedWithAnEmptyDirectoryAndIsBackWithItsOwnIsAwaited() {
+        isToldOfACommitAndLooks();
+        leader.linkUp(3, OnePeer.storage(33));
+        leadsBesideOneWhoShowsIt();
+        leader.receive(3, ack(12, 3, range(), "0:0"));
+        leader.linkUp(3).receive(3, leader.notify(3, PeerState.LOOKING, "1:9", null, null, 0));
+        leader.receive(2, ack(12, 3, range("1:5"), "0:0")).receive(4, ack(12, 3, range("1:5"), "0:0"));
+        assertThat(leader.role()).isEqualTo(Role.LEADING);
+    }
+
+    @Test
+    void oneThatLooksWithALogThatLacksItIsNoReasonToTryAgain() {
+        isToldOfACommitAndLooks();
+        leader.linkUp(3).receive(3, leader.notify(3, PeerState.LOOKING, "1:5", null, null, 0));
+        leadsAgain(12, 3);
+        look();
+        leader.pass(5_000, 2, 3, 4);
+        assertThat(stands()).isFalse();
+    }
+
+    /** The link was made while one of the two had no formation yet. */
+    @Test
+    void oneOfAnotherFormationIsNoReasonToTryAgain() {
+        isToldOfACommitAndLooks();
+        leader.linkUp(3).receive(3, leader.notify(3, PeerState.FOLLOWING, "1:9", null, 1, 0));
+        look();
+        leader.durable().peer.declareCandidate();
+        leader.round(1).receive(3, new Message.FollowerInfo(12, promise(1, 3), new FormationId(new UUID(6, 6))));
+        leader.receive(2, info(12, promise(2, 1), "1:5"))
+                .receive(4, info(12, promise(2, 1), "1:5"))
+                .durable();
+        leader.receive(2, ack(12, 3, range("1:5"), "0:0")).receive(4, ack(12, 3, range("1:5"), "0:0"));
+        beginsNoEpoch(leader);
+        leader.pass(5_000, 2, 3, 4);
+        assertThat(stands()).isFalse();
+    }
+
+    @Test
+    void oneThatWasThereAndFollowedAnotherIsSomebodyElse() {
+        isToldOfACommitAndLooks();
+        leader.linkUp(3).receive(3, leader.notify(3, PeerState.FOLLOWING, "1:9", null, 5, 0));
         leadsAgain(12, 3);
         assertThat(leader.reasons).last().isEqualTo(Reason.COMMIT_MISSING);
         look();

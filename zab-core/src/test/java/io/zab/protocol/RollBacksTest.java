@@ -593,4 +593,20 @@ class RollBacksTest {
                         of(2, storage(2)).holding(2, z("2:0")),
                         of(3, storage(3)).holding(2, z("2:0")));
     }
+
+    @Test
+    void aWordOutlivesTheProcessOfItsTeller() {
+        OnePeer ofFive = new OnePeer(1, 5, formed(1, 5, promise(1, 1), "1:5")).leading(2, 3);
+        Sighting more = Sighting.none(PeerId.of(2), OnePeer.storage(2)).holding(1, Zxid.of(1, 9));
+        ofFive.receive(3, new Message.AckEpoch(3, 2, range("1:5"), Place.NONE, Place.NONE, List.of(more)));
+        ofFive.receive(3, OnePeer.info(1, promise(2, 1), "1:5"));
+        ofFive.receive(3, new Message.AckEpoch(1, 2, range("1:5"), Place.NONE));
+
+        ofFive.receive(2, new Message.AckEpoch(2, 2, range("1:5"), Place.NONE));
+
+        assertThat(ofFive.ops).noneMatch(StoreOp.Append.class::isInstance);
+        assertThat(ofFive.sentTo(2, Message.Reject.class))
+                .singleElement()
+                .matches(reject -> reject.reason() == Message.Rejection.ROLLED_BACK);
+    }
 }
