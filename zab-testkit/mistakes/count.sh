@@ -26,6 +26,8 @@ library() {
 }
 library org/slf4j/slf4j-api 'slf4j-api-2*[0-9].jar'
 library org/jspecify/jspecify 'jspecify-*[0-9].jar'
+library ch/qos/logback/logback-classic 'logback-classic-*[0-9].jar'
+library ch/qos/logback/logback-core 'logback-core-*[0-9].jar'
 library org/assertj/assertj-core 'assertj-core-*[0-9].jar'
 library net/bytebuddy/byte-buddy 'byte-buddy-*[0-9].jar'
 library org/opentest4j/opentest4j 'opentest4j-*[0-9].jar'

@@ -241,6 +241,8 @@ final class CountMistakes {
             return count;
         }
         List<String> arguments = new ArrayList<>(List.of(
+                // Logback is there for the tests; it would write between the lines that are read.
+                "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-cp",
                 classes,
                 "io.zab.testkit.Simulate",
