@@ -5,6 +5,7 @@ import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.Zxid;
+import io.zab.message.ConfigurationEntry;
 import io.zab.message.MalformedBatchException;
 import io.zab.message.Message;
 import io.zab.message.Opening;
@@ -336,6 +337,11 @@ public final class Peer {
     /** Test only: this peer follows {@code leader} at once, whatever it says of itself. */
     public void declareFollower(PeerId leader) {
         become(new Next(Looking.declaring(context, leader), Reason.DECLARED_BY_TEST, ""));
+    }
+
+    /** Test only: the configurations that this peer goes by, oldest first. */
+    public List<ConfigurationEntry> configurations() {
+        return List.copyOf(context.history.configurations());
     }
 
     private void step(Next next) {

@@ -1,5 +1,7 @@
 package io.zab.testkit;
 
+import io.zab.testkit.copies.Mishandled;
+import io.zab.testkit.model.Violation;
 import io.zab.testkit.run.Campaign;
 import io.zab.testkit.run.Failure;
 import io.zab.testkit.run.Lengths;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *   Simulate --minutes=30                            fresh seeds for a while, on all cores
  *   --shrink[=50] (a failure is reduced for so many seconds to the smallest run that fails in the same way)
  *   --beyond-budget (in the end of each run more is lost than a cluster bears)
+ *   --mishandled (other runs, see {@link Mishandled}; on one core, and of the options below only with --failures)
  *   --peers=1..7 (else the seed decides)   --steps=4000|300..8000 (as the seed decides)   --lines=60   --threads=2   --failures=1 (told in full)   --hashes   --marks (all)
  *   --faults=t3,p2.1.4|none --without=KILL,... --requests=N --reads=N --timing=N     less of a run: see {@link Plan}
  * </pre>
@@ -39,6 +42,7 @@ public final class Simulate {
     private long to = -1;
     private double minutes;
     private Worlds worlds = Worlds.OWN;
+    private boolean mishandled;
     private boolean trace;
     private boolean hashes;
     private Lengths lengths = new Lengths(Plan.STEPS, Plan.STEPS);
@@ -78,6 +82,9 @@ public final class Simulate {
             plan = plan.seed(1);
             to = 100;
         }
+        if (mishandled) {
+            return mishandle();
+        }
         if (plan.seed() == to) {
             plan = lengths.of(plan);
             return one();
@@ -101,6 +108,7 @@ public final class Simulate {
             case "--threads" -> threads = Integer.parseInt(value);
             case "--failures" -> failuresMax = Integer.parseInt(value);
             case "--beyond-budget" -> worlds = Worlds.BEYOND_BUDGET;
+            case "--mishandled" -> mishandled = true;
             case "--trace" -> trace = true;
             case "--hashes" -> hashes = true;
             case "--marks" -> marks = true;
@@ -114,6 +122,30 @@ public final class Simulate {
                 to = name.equals("--seed") ? plan.seed() : to;
             }
         }
+    }
+
+    private int mishandle() {
+        long began = System.nanoTime();
+        long runs = 0;
+        long failed = 0;
+        for (long seed = plan.seed();
+                seed <= to && (minutes <= 0 || System.nanoTime() - began < minutes * 60e9);
+                seed++, runs++) {
+            Mishandled cluster = new Mishandled(seed, trace ? out : null);
+            Violation broken = cluster.run();
+            if (broken != null && failed++ < failuresMax) {
+                out.printf(
+                        "seed=%d %s%n%s%nreplay with: %s --mishandled --trace%n%n",
+                        seed, cluster, broken.getMessage(), replay(seed));
+                if (trace) {
+                    broken.printStackTrace(out);
+                }
+            }
+        }
+        out.printf(
+                "%d runs, from seed %d on, %.1f s; %d failed%n",
+                runs, plan.seed(), (System.nanoTime() - began) / 1e9, failed);
+        return failed == 0 ? 0 : 1;
     }
 
     private int one() {

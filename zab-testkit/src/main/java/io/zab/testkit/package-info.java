@@ -8,6 +8,7 @@
  *                             ▼
  *   Simulate ──▶ run (many seeds; smaller failures) ──▶ sim (cluster in virtual time) ──▶ model (what is true) ──▶ predicate (what must hold)
  *                 └──▶ disk (forgets)       scenario (stories in text, on the same parts)
+ *                 └──▶ duty (what each process owes) ◀── copies (clusters whose directories are mishandled)
  *
  *   your clients ──▶ history (records and checks)
  * </pre>

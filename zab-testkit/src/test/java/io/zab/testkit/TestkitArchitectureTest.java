@@ -22,7 +22,13 @@ class TestkitArchitectureTest {
     private static final String PREDICATE = "io.zab.testkit.predicate";
 
     /** The simulated world and its judges; what starts simulations, or tries real networks, is not part of it. */
-    private static final List<String> WORLD = List.of("io.zab.testkit.sim", "io.zab.testkit.disk", MODEL, PREDICATE);
+    private static final List<String> WORLD = List.of(
+            "io.zab.testkit.sim",
+            "io.zab.testkit.disk",
+            "io.zab.testkit.duty",
+            "io.zab.testkit.copies",
+            MODEL,
+            PREDICATE);
 
     private static final Set<String> SAID = Set.of("io.zab.protocol.PeerStatus", "io.zab.protocol.Outcome");
 

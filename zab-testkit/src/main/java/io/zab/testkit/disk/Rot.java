@@ -29,10 +29,7 @@ public record Rot(
 
     /** Somewhere in one of the files; null if none of them has anything in it. */
     static @Nullable Rot draw(SimDisk disk, RandomGenerator random) {
-        List<String> files = disk.files().stream()
-                .filter(name ->
-                        !name.startsWith("quarantine/") && disk.inode(name).size() > 0)
-                .toList();
+        List<String> files = ofAccount(disk);
         if (files.isEmpty()) {
             return null;
         }
@@ -68,6 +65,28 @@ public record Rot(
         return from == inode && place == sector
                 ? null
                 : at("a sector that was meant for another place", file, sector, other);
+    }
+
+    /** A file from its first byte on: all zeros, or beginning as the one before it does. Null if no file has anything in it. */
+    public static @Nullable Rot drawAtABeginning(SimDisk disk, RandomGenerator random) {
+        List<String> files = ofAccount(disk);
+        if (files.isEmpty()) {
+            return null;
+        }
+        int which = random.nextInt(files.size());
+        String file = files.get(which);
+        if (which == 0 || random.nextBoolean()) {
+            return at(LOST_END, file, 0, new byte[disk.size(file)]);
+        }
+        byte[] other = disk.inode(files.get(which - 1)).copy(0, Math.min(SECTOR, disk.size(file)));
+        return at("a sector that was meant for another file", file, 0, other);
+    }
+
+    private static List<String> ofAccount(SimDisk disk) {
+        return disk.files().stream()
+                .filter(name ->
+                        !name.startsWith("quarantine/") && disk.inode(name).size() > 0)
+                .toList();
     }
 
     /** Its place holds what it held before, and in half of the cases another one, not written since, what was meant for it. */

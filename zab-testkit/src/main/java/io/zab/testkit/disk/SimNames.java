@@ -78,6 +78,9 @@ final class SimNames {
     // ---- as a power loss leaves them
 
     void sync(String folder) {
+        if (pending.isEmpty()) {
+            return;
+        }
         List<Pending> synced =
                 pending.stream().filter(one -> one.folder.equals(folder)).toList();
         pending.removeAll(synced);

@@ -328,6 +328,7 @@ public final class Model {
             RecoveryCheck.outcomeOfPending(peer, tip, found.promise());
         }
         RecoveryCheck.content(peer, found, tip, content);
+        RecoveryCheck.configurations(peer, found, tip);
     }
 
     /** As {@link #mayRecover}, as a question. */

@@ -100,7 +100,7 @@ public interface Observer {
     /** A read ran, and saw the state as of {@code seen}. */
     default void readDone(ModelPeer peer, ModelRead read, Zxid seen) {}
 
-    /** A message was given to {@code peer} over a link that is not the current one; {@code reacted} if anything but dropping it followed. */
+    /** A message was given to {@code peer} over a link, or of a session, that is not the current one; {@code reacted} if anything but dropping it followed. */
     default void staleMessage(ModelPeer peer, Message message, boolean reacted) {}
 
     /** A process of {@code peer} has opened its directory. */

@@ -2,12 +2,15 @@ package io.zab.testkit.model;
 
 import io.zab.Zxid;
 import io.zab.message.Batch;
+import io.zab.message.Configuration;
+import io.zab.message.ConfigurationEntry;
 import io.zab.message.EpochEnds;
 import io.zab.message.Promise;
 import io.zab.message.Recovered;
 import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
 import java.util.List;
+import java.util.Objects;
 
 /** What an opened directory may hold, given the operations that it was asked for and the syncs that completed. */
 final class RecoveryCheck {
@@ -47,6 +50,24 @@ final class RecoveryCheck {
             }
         }
         throw Violation.of("Recovery", "%s recovers %s %s; its disk may hold: %s", peer, tip.last(), promise, legal);
+    }
+
+    /** The newest configuration, and the newest that is sealed, are those of the history. */
+    static void configurations(ModelPeer peer, Recovered found, ModelBatch tip) {
+        Configuration newest = null;
+        Zxid sealed = Zxid.NONE;
+        for (ConfigurationEntry entry : found.configurations()) {
+            newest = entry.configuration();
+            sealed = entry.sealed() ? entry.zxid() : sealed;
+        }
+        if (!Objects.equals(newest, tip.configuration()) || !sealed.equals(tip.sealedConfiguration())) {
+            throw Violation.of(
+                    "Recovery",
+                    "%s recovers %s, which are not the configurations up to %s",
+                    peer,
+                    found.configurations(),
+                    tip);
+        }
     }
 
     static void content(ModelPeer peer, Recovered found, ModelBatch tip, List<Batch> content) {

@@ -1,10 +1,14 @@
 package io.zab.testkit.predicate;
 
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.Role;
 import io.zab.testkit.model.Hearing;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** S2: who leads an epoch that is full takes nothing more from clients, and begins another one once all is applied; the counter of an epoch never comes near its end. */
 final class FullEpochsEnd extends Predicate {
@@ -15,6 +19,15 @@ final class FullEpochsEnd extends Predicate {
 
     FullEpochsEnd() {
         super("S2");
+    }
+
+    @Override
+    public void turned(ModelPeer peer, Role to, Reason reason, @Nullable PeerId leader) {
+        check(
+                reason != Reason.EPOCH_EXHAUSTED
+                        || model().isCommitted(peer.asked().tip()),
+                "%s leaves its full epoch before all of it is committed",
+                peer);
     }
 
     @Override

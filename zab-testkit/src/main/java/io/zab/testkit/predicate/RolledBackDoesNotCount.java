@@ -33,12 +33,13 @@ final class RolledBackDoesNotCount extends Predicate {
     /**
      * Who has promised a leader its epoch, and counts.
      *
+     * @param replaced sound ones whose peer has come with another directory since
      * @param misleading those that were rolled back, and the leader could not know it
      * @param couldBeKnown those of whom it could
      */
-    private record Promises(int quorum, int sound, int misleading, int couldBeKnown) {
+    private record Promises(int quorum, int sound, int replaced, int misleading, int couldBeKnown) {
         int counted() {
-            return sound + misleading;
+            return sound + replaced + misleading;
         }
     }
 
@@ -53,6 +54,9 @@ final class RolledBackDoesNotCount extends Predicate {
         final Map<StorageId, Shown> first = new HashMap<>();
         /** Those of which the leader's own process had seen more when they came. */
         final Set<StorageId> known = new HashSet<>();
+
+        /** Those who have promised, and come with another directory since: the leader may have done without that promise. */
+        final Set<Integer> replaced = new HashSet<>();
 
         boolean established;
     }
@@ -91,6 +95,8 @@ final class RolledBackDoesNotCount extends Predicate {
             shown.put(new Way(from.id(), to.value()), shownBy(from));
         } else if (message instanceof Message.AckEpoch) {
             words.put(new Way(from.id(), to.value()), model().sightings().of(from));
+        } else if (message instanceof Message.Pull) {
+            adopts(from, "asks for a better history");
         } else if (message instanceof Message.Records records) {
             claims(from, records.commit());
         } else if (message instanceof Message.Heartbeat heartbeat) {
@@ -118,6 +124,7 @@ final class RolledBackDoesNotCount extends Predicate {
                 && to.promised().equals(new Promise(in.epoch(), PeerId.of(to.id())));
         if (current && message instanceof Message.AckEpoch) {
             leadership.promisers.put(sender, from);
+            leadership.replaced.remove(sender);
             ((Message.AckEpoch) message).commits().forEach(commit -> hears(to, commit.zxid()));
             leadership.words.put(sender, words.getOrDefault(new Way(sender, to.id()), new TreeMap<>()));
         } else if (current
@@ -155,6 +162,9 @@ final class RolledBackDoesNotCount extends Predicate {
         int sender = from.peer().id();
         Shown says = shown.get(new Way(sender, to.id()));
         leadership.shown.remove(sender);
+        if (!leadership.promisers.getOrDefault(sender, from).storage().equals(from.storage())) {
+            leadership.replaced.add(sender);
+        }
         if (from.rolledBack() && says != null) {
             leadership.shown.put(sender, says);
             if (!says.promise.equals(to.promised()) || !leadership.first.containsKey(from.storage())) {
@@ -174,6 +184,8 @@ final class RolledBackDoesNotCount extends Predicate {
                 || says != null
                         && leadership.promisers.values().stream()
                                 .filter(other -> other.peer() != one.peer() && !other.rolledBack())
+                                .filter(other -> !leadership.replaced.contains(
+                                        other.peer().id()))
                                 .filter(other ->
                                         model().counts(other, leader.asked().tip()))
                                 .map(other -> word(leadership, other).get(one.storage()))
@@ -229,10 +241,14 @@ final class RolledBackDoesNotCount extends Predicate {
     /** To adopt a history a prospective leader cuts its own: on the same promises as it opens its epoch. */
     @Override
     public void remove(ModelPeer peer, ModelBatch removed, long epoch, ModelBatch becomes, boolean snapshot) {
+        adopts(peer, "removes " + removed);
+    }
+
+    private void adopts(ModelPeer peer, String does) {
         Leadership leadership = leaderships.get(peer.id());
         StorageId own = peer.storage();
         if (leadership != null && own != null) {
-            beyondIfMisled(peer, promises(peer, leadership, sender(peer, own)), "removes " + removed);
+            beyondIfMisled(peer, promises(peer, leadership, sender(peer, own)), does);
         }
     }
 
@@ -248,6 +264,7 @@ final class RolledBackDoesNotCount extends Predicate {
         TreeMap<Integer, Sender> promisers = new TreeMap<>(leadership.promisers);
         promisers.put(leader.id(), own);
         int sound = 0;
+        int replaced = 0;
         int misleading = 0;
         int couldBeKnown = 0;
         for (Sender promiser : promisers.values()) {
@@ -255,11 +272,13 @@ final class RolledBackDoesNotCount extends Predicate {
                 continue;
             }
             boolean couldKnow = promiser.rolledBack() && couldKnow(leader, leadership, promiser);
-            sound += promiser.rolledBack() ? 0 : 1;
+            boolean gone = leadership.replaced.contains(promiser.peer().id());
+            sound += promiser.rolledBack() || gone ? 0 : 1;
+            replaced += !promiser.rolledBack() && gone ? 1 : 0;
             misleading += promiser.rolledBack() && !couldKnow ? 1 : 0;
             couldBeKnown += couldKnow ? 1 : 0;
         }
-        return new Promises(Model.quorum(history, model().size()), sound, misleading, couldBeKnown);
+        return new Promises(Model.quorum(history, model().size()), sound, replaced, misleading, couldBeKnown);
     }
 
     @Override

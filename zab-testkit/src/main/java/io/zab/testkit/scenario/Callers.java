@@ -2,7 +2,6 @@ package io.zab.testkit.scenario;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
-import io.zab.protocol.Peer;
 import io.zab.testkit.predicate.Predicates;
 import io.zab.testkit.sim.SimProcess;
 import java.nio.ByteBuffer;
@@ -41,7 +40,7 @@ final class Callers {
     }
 
     void leave(Actor actor) {
-        actor.live().input(Peer::leave);
+        actor.live().input(core -> core.peer().leave());
     }
 
     private long deadline(Words words) {

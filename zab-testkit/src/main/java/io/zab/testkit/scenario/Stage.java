@@ -57,7 +57,7 @@ final class Stage {
             case "resume" -> actor(words).paused = false;
             case "elect" -> elect(words);
             case "candidate" -> {
-                actor(words).live().input(core -> core.declareCandidate());
+                actor(words).live().input(core -> core.peer().declareCandidate());
             }
             case "follow" -> follow(actor(words), PeerId.of(words.number(1)));
             case "propose" -> callers.propose(actor(words), words.rest());
@@ -96,7 +96,7 @@ final class Stage {
 
     private static void follow(Actor actor, PeerId leader) {
         actor.forgetNotificationsFrom(leader.value());
-        actor.live().input(core -> core.declareFollower(leader));
+        actor.live().input(core -> core.peer().declareFollower(leader));
     }
 
     /** Makes peers of the story leader and followers, whatever they would have voted, and lets all of it come to rest. */
@@ -110,10 +110,10 @@ final class Stage {
         }
         PeerId leaderId = PeerId.of(leader.id);
         world.chronicle.quiet = true;
-        leader.live().input(core -> core.declareCandidate());
+        leader.live().input(core -> core.peer().declareCandidate());
         world.runAtOnce();
         world.actors.values().forEach(actor -> actor.forgetNotificationsFrom(leader.id));
-        followers.forEach(id -> world.actor(id).live().input(core -> core.declareFollower(leaderId)));
+        followers.forEach(id -> world.actor(id).live().input(core -> core.peer().declareFollower(leaderId)));
         settle();
         sight.summary();
     }

@@ -28,6 +28,7 @@ final class Machines {
     private final SplittableRandom identities;
     private final Machine[] machines;
     private final CrashTrials trials;
+    private final StartTrials starts;
 
     /** What a process would do, did it not stand still. */
     private record Parked(SimProcess process, Environment.Work work, Runnable action) {}
@@ -65,6 +66,7 @@ final class Machines {
         this.identities = Randoms.of(options.seed, "identities");
         this.machines = new Machine[options.peers + 1];
         this.trials = new CrashTrials(options, model);
+        this.starts = new StartTrials(options);
         SplittableRandom clocks = Randoms.of(options.seed, "clocks");
         for (int id = 1; id <= options.peers; id++) {
             int usual = 1000 + (options.clockDrift == 0 ? 0 : clocks.nextInt(-options.clockDrift, options.clockDrift));
@@ -153,7 +155,9 @@ final class Machines {
                     PeerId.of(machine.id),
                     options.segmentBytes,
                     Randoms.of(options.seed, "storage" + machine.id + "life" + machine.lives));
-            SimProcess process = new SimProcess(simulation, settings(machine), machine.lives, store, own);
+            PeerSettings settings = settings(machine);
+            SimProcess process = new SimProcess(simulation, settings, machine.lives, store, own);
+            starts.beside(machine.disk, settings, store.recovered());
             machine.process = process;
             if (wasRolledBack && !process.model().rolledBack()) {
                 simulation.coverage().hit(RollBack.SET_ASIDE);

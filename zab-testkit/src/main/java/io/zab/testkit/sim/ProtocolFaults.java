@@ -31,7 +31,7 @@ final class ProtocolFaults {
             case COUP -> coup(victims.impairedOr(id));
             case FOLLOW_ANYBODY -> {
                 PeerId leader = PeerId.of(victims.otherThan(id));
-                process.input(core -> core.declareFollower(leader));
+                process.input(core -> core.peer().declareFollower(leader));
             }
             case BURST -> simulation.load().burst(process, 1 + random.nextInt(3 * options.outstandingMax), random);
             case CLOSE -> process.leave();
@@ -63,11 +63,11 @@ final class ProtocolFaults {
     void coupOfAll(int id) {
         SimProcess process = simulation.process(id);
         if (process != null) {
-            process.input(core -> core.declareCandidate());
+            process.input(core -> core.peer().declareCandidate());
             for (int other = 1; other <= options.peers; other++) {
                 SimProcess follower = simulation.process(other);
                 if (other != id && follower != null) {
-                    follower.input(core -> core.declareFollower(PeerId.of(id)));
+                    follower.input(core -> core.peer().declareFollower(PeerId.of(id)));
                 }
             }
         }
@@ -78,11 +78,11 @@ final class ProtocolFaults {
         if (process == null) {
             return;
         }
-        process.input(core -> core.declareCandidate());
+        process.input(core -> core.peer().declareCandidate());
         for (int other = 1; other <= options.peers; other++) {
             SimProcess follower = simulation.process(other);
             if (other != id && follower != null && random.nextInt(4) > 0) {
-                follower.input(core -> core.declareFollower(PeerId.of(id)));
+                follower.input(core -> core.peer().declareFollower(PeerId.of(id)));
             }
         }
     }

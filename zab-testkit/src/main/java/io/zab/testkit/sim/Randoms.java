@@ -4,10 +4,11 @@ import io.zab.testkit.model.Mix;
 import java.util.SplittableRandom;
 
 /** One random source for each purpose, all from one seed: a draw more in one does not shift the others. */
-final class Randoms {
+public final class Randoms {
     private Randoms() {}
 
-    static SplittableRandom of(long seed, String purpose) {
+    /** The source of that seed for that purpose. */
+    public static SplittableRandom of(long seed, String purpose) {
         long hash = Mix.in(0x5EEDL, seed);
         for (int i = 0; i < purpose.length(); i++) {
             hash = Mix.in(hash, purpose.charAt(i));

@@ -45,10 +45,15 @@ final class RotTrials {
             Store sound = open(copy(disk), id);
             List<Batch> log = OpenedLog.content(sound);
             ByteBuffer snapshot = snapshot(sound);
+            AfterDamage after = new AfterDamage(
+                    disk, PeerId.of(id), options.segmentBytes, Randoms.of(options.seed, "after damages " + times));
+            after.writesOn();
             for (int i = 0; i < EACH_TIME; i++) {
-                Rot rot = disk.drawRot(random);
+                Rot rot = i == EACH_TIME - 1 ? Rot.drawAtABeginning(disk, random) : disk.drawRot(random);
                 if (rot != null) {
-                    judge.of(rot);
+                    if (judge.of(rot) == DamageVerdict.NOTICED) {
+                        after.isSetAside(rot, sound.recovered());
+                    }
                     // What somebody reads who opened the directory before.
                     SimDisk rotten = copy(disk);
                     Store store = open(rotten, id);
@@ -88,8 +93,8 @@ final class RotTrials {
         while (all.hasRemaining()) {
             ReadResult read = store.read(new ReadOp.ReadSnapshot(zxid, all.position(), PIECE));
             if (!(read instanceof ReadResult.SnapshotBytes piece)) {
-                // It says that it is another one; whoever needs it is not given that.
-                throw new IOException(read.toString());
+                // Whoever needs it would ask again for ever, and nobody would learn of the damage.
+                throw Violation.of("Damage", "the snapshot at %s was opened, and is %s", zxid, read);
             }
             all.put(piece.bytes());
         }

@@ -34,6 +34,7 @@ final class SimApplyThread implements Applier.Sink {
     private boolean applying;
     private long queuedBytes;
     private int sinceSnapshot;
+    private int snapshots;
     private boolean snapshotting;
     private int failIn;
     private byte[] answer = {};
@@ -107,7 +108,7 @@ final class SimApplyThread implements Applier.Sink {
             Zxid zxid = applier.applied();
             if (!zxid.equals(before)) {
                 @Nullable PeerEntry own = applier.own();
-                process.input(core -> core.applied(zxid, own));
+                process.input(core -> core.peer().applied(zxid, own));
                 snapshotIfWorthWhile();
             }
         }
@@ -213,6 +214,9 @@ final class SimApplyThread implements Applier.Sink {
         snapshotting = true;
         sinceSnapshot = 0;
         environment.model().tell().snapshotTaken(model, header);
+        if (snapshots++ == 0) {
+            RepeatTrial.of(process, header);
+        }
         environment.schedule(process, Environment.Work.SNAPSHOT, () -> beginSnapshot(header, view));
     }
 
@@ -230,7 +234,7 @@ final class SimApplyThread implements Applier.Sink {
             snapshotting = false;
             Zxid zxid = header.zxid();
             environment.note(process.id(), "wrote snapshot", zxid, zxid.value());
-            process.input(core -> core.snapshotWritten(zxid));
+            process.input(core -> core.peer().snapshotWritten(zxid));
         });
     }
 

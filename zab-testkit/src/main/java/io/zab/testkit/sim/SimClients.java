@@ -60,7 +60,7 @@ public final class SimClients {
         if (history != null) {
             history.submitted(number, environment.now());
         }
-        process.input(core -> core.submit(request));
+        process.input(core -> core.peer().submit(request));
         return request;
     }
 
@@ -75,9 +75,9 @@ public final class SimClients {
         }
         process.input(core -> {
             if (atLeast == null) {
-                core.barrier(read);
+                core.peer().barrier(read);
             } else {
-                core.barrierAt(read, atLeast);
+                core.peer().barrierAt(read, atLeast);
             }
         });
         return read;
@@ -87,7 +87,7 @@ public final class SimClients {
     public void transfer(@Nullable PeerId target) {
         Wish wish = new Wish(target);
         wishes.add(wish);
-        process.input(core -> core.transfer(wish));
+        process.input(core -> core.peer().transfer(wish));
     }
 
     /** How many requests it has submitted. */

@@ -31,6 +31,7 @@ final class SimEffects implements Effects {
     private final SimClients clients;
     private final int id;
     private long stirred;
+    private long drops;
     private boolean leads;
 
     SimEffects(
@@ -47,6 +48,11 @@ final class SimEffects implements Effects {
     /** Grows whenever the core does anything that could be noticed. */
     long stirred() {
         return stirred;
+    }
+
+    /** How many messages the core has dropped. */
+    long drops() {
+        return drops;
     }
 
     /** Whether the core has said that it leads established, and not yet that it does no more. */
@@ -176,6 +182,7 @@ final class SimEffects implements Effects {
     public void dropped(PeerId from, Message message, Dropped why) {
         environment.note(id, "drop " + why, message, from.value());
         environment.model().dropped(message);
+        drops++;
     }
 
     @Override

@@ -191,6 +191,7 @@ final class SimNetwork {
         private long freeAt;
         private long freeForUrgentAt;
         private final Deque<Flight> held = new ArrayDeque<>();
+        private final Echo echo = new Echo();
 
         void send(Connection connection, End from, End to, Message message) {
             long at = simulation.now() + delay();
@@ -334,6 +335,13 @@ final class SimNetwork {
             Sender sender = flight.from.process.sender();
             process.input(core -> simulation.model().delivered(process.model(), sender, message));
             process.message(other, link, message);
+            Message again = options.stale == 0
+                    ? null
+                    : channel(other.value(), process.id()).echo.behind(message, flight.from.process, process);
+            if (again != null) {
+                simulation.note(process.id(), "stale " + from, again, 0);
+                process.staleMessage(other, link, again);
+            }
             if (random.nextInt(20) == 0) {
                 process.input(core -> core.heard(other, link));
             }

@@ -16,6 +16,7 @@ import io.zab.protocol.PeerStatus;
 import io.zab.storage.Store;
 import io.zab.testkit.disk.SimDisk;
 import io.zab.testkit.disk.SimulatedCrash;
+import io.zab.testkit.duty.WatchedPeer;
 import io.zab.testkit.model.Hearing;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
@@ -45,11 +46,12 @@ public final class SimProcess {
     private final SimLogThread log;
     private final SimApplyThread apply;
     private final SimEffects effects;
+    private final WatchedPeer watched;
     private final Peer peer;
     private final Hearing hearing;
     private final long epochRecordsMax;
 
-    private final Deque<Consumer<Peer>> inbox = new ArrayDeque<>();
+    private final Deque<Consumer<WatchedPeer>> inbox = new ArrayDeque<>();
     private boolean roundPlanned;
     private boolean inRound;
     private boolean dead;
@@ -77,7 +79,8 @@ public final class SimProcess {
         this.apply = new SimApplyThread(this, environment, store, id, settings.boot());
         this.log = new SimLogThread(this, environment, store);
         this.effects = new SimEffects(this, environment, log, apply, clients);
-        this.peer = new Peer(settings, found, effects, random);
+        this.watched = new WatchedPeer(settings, found, effects, random);
+        this.peer = watched.peer();
         this.epochRecordsMax = settings.limits().epochRecordsMax();
         this.hearing = new Hearing(
                 id(),
@@ -139,14 +142,14 @@ public final class SimProcess {
 
     /** The formation that it would name in a hello. */
     public @Nullable FormationId formation() {
-        return peer.status().formation();
+        return watched.formation();
     }
 
     // ---- The protocol thread
 
     /** The first input. */
     public void start() {
-        guarded(() -> peer.start(clock()));
+        guarded(() -> watched.start(clock()));
         log.start();
         tickLater();
         wake();
@@ -162,7 +165,7 @@ public final class SimProcess {
     }
 
     /** Puts an input into the mailbox. */
-    public void input(Consumer<Peer> one) {
+    public void input(Consumer<WatchedPeer> one) {
         if (!dead) {
             inbox.add(one);
             wake();
@@ -179,12 +182,12 @@ public final class SimProcess {
     private void round() {
         roundPlanned = false;
         guarded(() -> {
-            peer.tick(clock(), wallMillis());
+            watched.tick(clock(), wallMillis());
             hearing.round(clock());
-            for (Consumer<Peer> next = inbox.poll(); next != null; next = inbox.poll()) {
-                next.accept(peer);
+            for (Consumer<WatchedPeer> next = inbox.poll(); next != null; next = inbox.poll()) {
+                next.accept(watched);
             }
-            peer.endOfInput();
+            watched.endOfInput();
         });
         if (effects.leads()) {
             environment.model().tell().leads(model, hearing, epochRecordsMax);
@@ -242,12 +245,16 @@ public final class SimProcess {
         });
     }
 
-    /** A message of a link that is no longer the current one; nothing may follow from it. */
+    /** A message of a link or a session that is no longer the current one; nothing may follow from it. */
     void staleMessage(PeerId from, long link, Message message) {
         input(core -> {
             long before = effects.stirred();
+            long drops = effects.drops();
             core.message(from, link, message);
-            environment.model().tell().staleMessage(model, message, effects.stirred() != before);
+            environment
+                    .model()
+                    .tell()
+                    .staleMessage(model, message, effects.stirred() != before || effects.drops() == drops);
         });
     }
 
@@ -256,7 +263,7 @@ public final class SimProcess {
     /** The application is about to close it, and submits nothing more. */
     public void leave() {
         leaving = true;
-        input(Peer::leave);
+        input(core -> core.peer().leave());
     }
 
     /** Whether it was told to leave. */

@@ -34,7 +34,7 @@ final class SimReads {
     void report() {
         if (!passed.isEmpty()) {
             List<SimRead> done = passed;
-            process.input(core -> core.barriersDone(done));
+            process.input(core -> core.peer().barriersDone(done));
             passed = new ArrayList<>();
         }
     }

@@ -1,16 +1,15 @@
 package io.zab.testkit.copies;
 
-import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.message.ConfigurationEntry;
 import io.zab.message.FormationId;
-import io.zab.message.Message;
 import io.zab.message.Place;
 import io.zab.message.Recovered;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.SyncPlan;
 import io.zab.protocol.PeerStatus;
 import io.zab.storage.Store;
+import io.zab.testkit.model.Violation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,37 +24,27 @@ import org.jspecify.annotations.Nullable;
  * then; but never do two serve side by side with different histories, and left alone a majority that agrees serves. If none does, somebody says why, and no epoch is used up in vain.
  */
 final class OldCopies {
-    private static final long ROUND_NANOS = 20_000_000;
-    private static final long WALL_MILLIS = 1_700_000_000_000L;
     private static final int ERAS = 3;
     private static final int ROUNDS = 250;
     /** Thirty follower timeouts. */
     private static final int CALM_ROUNDS = 1500;
-
-    private record UnderWay(int from, int to, long link, Message message) {}
 
     /** Somebody serves in this epoch, and has applied all up to there. */
     private record Served(long epoch, Zxid applied) {}
 
     private final SplittableRandom random;
     private final int size;
-    private final TreeMap<Integer, StoredPeer> machines = new TreeMap<>();
-    private final long[][] links;
-    private List<UnderWay> underWay = new ArrayList<>();
+    private final Rounds cluster = new Rounds(new Story(null));
     /** By what it has applied, since all processes began. */
     private final Map<Served, Long> served = new HashMap<>();
 
-    private long now = 1_000_000_000;
-    private long linksMade;
-    private long requests;
     private boolean serves;
 
     private OldCopies(long seed, int size) {
         random = new SplittableRandom(seed);
         this.size = size;
-        links = new long[size + 1][size + 1];
         for (int id = 1; id <= size; id++) {
-            machines.put(id, new StoredPeer(id, size, random.split()));
+            cluster.add(id, size, random.split());
         }
     }
 
@@ -64,13 +52,13 @@ final class OldCopies {
     static @Nullable String judge(long seed, int size) {
         try {
             return new OldCopies(seed, size).run();
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException | Violation e) {
             return e.toString();
         }
     }
 
     private StoredPeer machine(int id) {
-        return Objects.requireNonNull(machines.get(id));
+        return cluster.machines().get(id - 1);
     }
 
     private @Nullable String run() throws IOException {
@@ -83,7 +71,7 @@ final class OldCopies {
                 }
             }
             for (int id = 1; id <= size; id++) {
-                crash(id);
+                cluster.crash(machine(id));
                 if (random.nextInt(3) != 0) {
                     machine(id).putBack();
                 }
@@ -97,81 +85,32 @@ final class OldCopies {
         int id = 1 + random.nextInt(size);
         if (!machine(id).isAlive()) {
             if (random.nextInt(8) == 0) {
-                machine(id).start(now);
+                cluster.start(machine(id));
             }
         } else if (random.nextInt(60) == 0) {
-            crash(id);
+            cluster.crash(machine(id));
         } else if (random.nextInt(3) == 0) {
-            machine(id).submit(++requests, now);
+            cluster.submit(machine(id));
         }
-        if (random.nextInt(20) == 0) {
+        // A copy from before the first start would be a deleted directory, which does not count.
+        if (random.nextInt(20) == 0 && machine(id).isAlive()) {
             machine(id).copy();
         }
     }
 
-    private void crash(int id) {
-        if (machine(id).isAlive()) {
-            machine(id).crash();
-            for (int other = 1; other <= size; other++) {
-                long link = links[other][id];
-                links[id][other] = 0;
-                links[other][id] = 0;
-                if (link != 0) {
-                    machine(other).peer().linkDown(PeerId.of(id), link, "gone");
-                }
-            }
-        }
-    }
-
     private @Nullable String round() throws IOException {
-        now += ROUND_NANOS;
-        for (int id = 1; id <= size; id++) {
-            if (machine(id).isAlive()) {
-                machine(id).peer().tick(now, WALL_MILLIS);
-            }
-        }
-        linkAll();
-        List<UnderWay> arriving = underWay;
-        underWay = new ArrayList<>();
-        for (UnderWay one : arriving) {
-            if (links[one.to][one.from] == one.link) {
-                machine(one.to).peer().message(PeerId.of(one.from), one.link, one.message);
-            }
-        }
+        cluster.next((a, b) -> true, () -> true);
         String objection = null;
-        for (int id = 1; id <= size; id++) {
-            if (machine(id).isAlive()) {
-                for (StoredPeer.Sending one : machine(id).work()) {
-                    underWay.add(new UnderWay(id, one.to().value(), one.link(), one.message()));
-                }
-                objection = objection == null ? whyContradicts(id) : objection;
-            }
+        for (int id = 1; id <= size && objection == null; id++) {
+            objection = machine(id).isAlive() ? whyContradicts(id) : null;
         }
         return objection;
     }
 
-    private void linkAll() {
-        for (int a = 1; a <= size; a++) {
-            for (int b = a + 1; b <= size; b++) {
-                if (links[a][b] == 0 && machine(a).isAlive() && machine(b).isAlive() && areOfOneFormation(a, b)) {
-                    long link = ++linksMade;
-                    links[a][b] = link;
-                    links[b][a] = link;
-                    machine(a).peer().linkUp(PeerId.of(b), link, machine(b).opening());
-                    machine(b).peer().linkUp(PeerId.of(a), link, machine(a).opening());
-                }
-            }
-        }
-    }
-
-    /** As a handshake asks (rule B2). */
-    private boolean areOfOneFormation(int a, int b) {
-        FormationId one = machine(a).peer().status().formation();
-        FormationId other = machine(b).peer().status().formation();
-        return one == null || other == null || one.equals(other);
-    }
-
     private @Nullable String whyContradicts(int id) {
+        if (machine(id).stopped() != null) {
+            return "peer " + id + " stops: " + machine(id).stopped();
+        }
         PeerStatus status = machine(id).peer().status();
         if (!status.ready()) {
             return null;
@@ -191,21 +130,21 @@ final class OldCopies {
         boolean able = isAnybodyAble();
         serves = false;
         for (int id = 1; id <= size; id++) {
-            machine(id).start(now);
+            cluster.start(machine(id));
         }
-        long epoch = 0;
+        List<Long> before = List.of();
         for (int round = 0; round < CALM_ROUNDS; round++) {
             String objection = round();
             if (objection != null) {
                 return objection;
             }
             if (round == CALM_ROUNDS / 2) {
-                epoch = promisedEpoch();
+                before = cluster.promisedEpochs();
                 serves = false;
             }
         }
-        if (promisedEpoch() != epoch) {
-            return "epoch after epoch is tried, up to " + promisedEpoch();
+        if (!cluster.promisedEpochs().equals(before)) {
+            return "epoch after epoch is tried, up to " + cluster.promisedEpochs();
         }
         if (able && !serves) {
             return "nobody serves, although a majority agrees";
@@ -216,14 +155,6 @@ final class OldCopies {
             said |= missing != null && missing.contains("data directory");
         }
         return serves || said ? null : "nobody serves, and nobody says why";
-    }
-
-    private long promisedEpoch() {
-        long highest = 0;
-        for (int id = 1; id <= size; id++) {
-            highest = Math.max(highest, machine(id).peer().status().promisedEpoch());
-        }
-        return highest;
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.stream.Collectors;
 final class SeedCount {
     private static final Pattern SEED = Pattern.compile("seed=(\\d+) peers=.*");
     private static final Pattern BROKEN = Pattern.compile("(\\w+) \\(([^)]+)\\): .*");
+    private static final Pattern ENDED = Pattern.compile("\\d+ runs, .*; \\d+ failed");
     private static final Pattern THROWN = Pattern.compile("seed (\\d+): .*");
 
     private final long from;
@@ -40,7 +41,7 @@ final class SeedCount {
         } else if (thrown.matches()) {
             seed = Long.parseLong(thrown.group(1));
             note("thrown");
-        } else if (line.contains(" steps a second on each of ")) {
+        } else if (ENDED.matcher(line).matches()) {
             ended = true;
         }
     }

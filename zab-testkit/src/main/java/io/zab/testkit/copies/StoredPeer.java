@@ -1,6 +1,5 @@
 package io.zab.testkit.copies;
 
-import io.zab.FailoverStep;
 import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Role;
@@ -10,23 +9,21 @@ import io.zab.message.Batch;
 import io.zab.message.BootId;
 import io.zab.message.Message;
 import io.zab.message.Opening;
+import io.zab.message.Place;
 import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Applier;
-import io.zab.protocol.Barrier;
-import io.zab.protocol.Dropped;
-import io.zab.protocol.Effects;
-import io.zab.protocol.Mark;
-import io.zab.protocol.Outcome;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
 import io.zab.protocol.Request;
-import io.zab.protocol.Transfer;
 import io.zab.storage.Store;
 import io.zab.testkit.disk.SimDisk;
+import io.zab.testkit.duty.WatchedPeer;
 import io.zab.testkit.model.Mix;
+import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.SimDirectories;
+import io.zab.testkit.sim.UnheededEffects;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -41,7 +38,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** One machine: a disk, and the process that runs on it if one does. In each round it takes what has come, and does at once what it asks of its disk and its application. */
-final class StoredPeer implements Effects, Applier.Sink {
+final class StoredPeer extends UnheededEffects implements Applier.Sink {
     record Sending(PeerId to, long link, Message message) {}
 
     private sealed interface LogWork {
@@ -76,14 +73,17 @@ final class StoredPeer implements Effects, Applier.Sink {
     /** Of working and asking for more; by far more than a round needs. */
     private static final int TURNS_MAX = 1000;
 
-    private final int id;
+    final int id;
+    private final Story story;
     private final int size;
     private final SimDisk disk;
     private final SplittableRandom random;
     private final List<SimDisk> copies = new ArrayList<>();
 
     private @Nullable Store store;
-    private @Nullable Peer peer;
+    private @Nullable WatchedPeer peer;
+    private Role role = Role.STOPPED;
+    private @Nullable Reason stopped;
     private @Nullable Applier applier;
     private @Nullable Opening opening;
     private final ArrayDeque<LogWork> logWork = new ArrayDeque<>();
@@ -93,8 +93,11 @@ final class StoredPeer implements Effects, Applier.Sink {
     private long synced;
     private long digest;
     private int sinceSnapshot;
+    private int stalledRounds;
+    private boolean leaving;
 
-    StoredPeer(int id, int size, SplittableRandom random) {
+    StoredPeer(int id, int size, SplittableRandom random, Story story) {
+        this.story = story;
         this.id = id;
         this.size = size;
         this.random = random;
@@ -106,7 +109,22 @@ final class StoredPeer implements Effects, Applier.Sink {
     }
 
     Peer peer() {
+        return watched().peer();
+    }
+
+    WatchedPeer watched() {
         return alive(peer);
+    }
+
+    /** Of the process that runs. */
+    Role role() {
+        return role;
+    }
+
+    /** Why its process has stopped by itself; null if it has not. */
+    @Nullable
+    Reason stopped() {
+        return stopped;
     }
 
     Opening opening() {
@@ -139,13 +157,28 @@ final class StoredPeer implements Effects, Applier.Sink {
         }
     }
 
+    /** Its disk does nothing for so many rounds, at least. */
+    void stall(int rounds) {
+        stalledRounds = Math.max(stalledRounds, rounds);
+    }
+
+    /** Somebody deletes its directory. */
+    void wipe() {
+        disk.wipe();
+    }
+
+    /** Somebody copies the directory of another machine here. */
+    void becomeCopyOf(StoredPeer original) {
+        disk.become(original.disk.copy(true, random.split()));
+    }
+
     /** Opens the directory as a process would, to look at it. */
     Store look() throws IOException {
         return open(disk.copy(false, random.split()));
     }
 
     private Store open(SimDisk from) throws IOException {
-        return SimDirectories.PRODUCTION.open(from, PeerId.of(id), SEGMENT_BYTES, new SplittableRandom(id));
+        return SimDirectories.PRODUCTION.open(from, PeerId.of(id), SEGMENT_BYTES, random.split());
     }
 
     // ---- its process
@@ -161,7 +194,8 @@ final class StoredPeer implements Effects, Applier.Sink {
         opening = Opening.of(found, boot);
         applier = new Applier(PeerId.of(id), boot, found.snapshot());
         digest = 0;
-        peer = new Peer(
+        story.tell(id, "starts", opening);
+        peer = new WatchedPeer(
                 new PeerSettings(PeerId.of(id), voters, 0, boot, 1 << 10, TIMINGS, LIMITS),
                 found,
                 this,
@@ -173,6 +207,8 @@ final class StoredPeer implements Effects, Applier.Sink {
     void crash() {
         store = null;
         peer = null;
+        stopped = null;
+        leaving = false;
         applier = null;
         opening = null;
         logWork.clear();
@@ -189,19 +225,40 @@ final class StoredPeer implements Effects, Applier.Sink {
     }
 
     void submit(long number, long now) {
-        peer().submit(new OneRequest(number, now + 10_000_000_000L));
+        if (!leaving) {
+            peer().submit(new OneRequest(number, now + 10_000_000_000L));
+        }
+    }
+
+    /** Its application is about to close it. */
+    void leave() {
+        leaving = true;
+        peer().leave();
+    }
+
+    /** Whether its disk has done all that it was asked. */
+    boolean isIdle() {
+        return logWork.isEmpty();
+    }
+
+    /** Whether its process has nothing left to do but to end. */
+    boolean isOver() {
+        return isAlive() && (stopped != null || peer().hasLeft()) && isIdle();
     }
 
     /** Ends the round whose inputs it has been given, and returns what it sends. */
     List<Sending> work() throws IOException {
-        peer().endOfInput();
-        for (int turn = 0; written > synced || !logWork.isEmpty() || !applyWork.isEmpty(); turn++) {
+        watched().endOfInput();
+        boolean diskWorks = stalledRounds-- <= 0;
+        for (int turn = 0; diskWorks && !logWork.isEmpty() || !applyWork.isEmpty(); turn++) {
             if (turn == TURNS_MAX) {
                 throw new IllegalStateException("peer " + id + " asks again and again for " + logWork);
             }
-            workOnLog();
+            if (diskWorks) {
+                workOnLog();
+            }
             workOnApplication();
-            peer().endOfInput();
+            watched().endOfInput();
         }
         ArrayList<Sending> said = sent;
         sent = new ArrayList<>();
@@ -213,19 +270,16 @@ final class StoredPeer implements Effects, Applier.Sink {
         for (int i = logWork.size(); i > 0; i--) {
             LogWork next = logWork.remove();
             if (next instanceof LogWork.Write write) {
-                if (write.op instanceof StoreOp.Condemn condemn) {
-                    throw new IllegalStateException("peer " + id + " condemns its directory: " + condemn.why());
-                }
                 directory.perform(write.op);
                 written = write.number;
             } else if (next instanceof LogWork.Read read) {
-                peer().read(read.id, directory.read(read.op));
+                watched().read(read.id, directory.read(read.op));
             }
         }
         if (written > synced) {
             directory.sync();
             synced = written;
-            peer().stored(synced);
+            watched().stored(synced);
         }
     }
 
@@ -234,11 +288,12 @@ final class StoredPeer implements Effects, Applier.Sink {
             Object next = applyWork.remove();
             if (next instanceof Batch batch) {
                 alive(applier).apply(batch, this);
+                story.applied(id, new Place(batch.last(), batch.leadership()), digest);
                 peer().applied(batch.last(), alive(applier).own());
             } else if (next instanceof SnapshotHeader header) {
                 readSnapshot(header.zxid());
                 alive(applier).restored(header);
-                peer().restored(header.zxid(), alive(applier).own());
+                watched().restored(header.zxid(), alive(applier).own());
             }
         }
         SnapshotHeader header =
@@ -295,37 +350,17 @@ final class StoredPeer implements Effects, Applier.Sink {
 
     @Override
     public void disconnect(PeerId other, long link, String why) {
-        throw new IllegalStateException("peer " + id + " breaks its link with " + other + ": " + why);
+        throw Violation.of("Link", "peer %d breaks its link with %s: %s", id, other, why);
     }
 
     @Override
     public void completed(long sequence, Zxid zxid, byte[] result) {}
 
     @Override
-    public void numbered(Request request, Zxid incarnation, long sequence) {}
-
-    @Override
-    public void settle(Request request, Outcome outcome) {}
-
-    @Override
-    public void transferred(Transfer wish, @Nullable String why) {}
-
-    @Override
-    public void barrierReached(Barrier barrier, Zxid point) {}
-
-    @Override
-    public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {}
-
-    @Override
     public void roleChanged(
-            Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {}
-
-    @Override
-    public void step(FailoverStep.Kind kind, @Nullable PeerId other, long epoch, Zxid zxid, String detail) {}
-
-    @Override
-    public void dropped(PeerId from, Message message, Dropped why) {}
-
-    @Override
-    public void mark(Mark mark) {}
+            Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {
+        role = to;
+        stopped = to == Role.STOPPED ? reason : null;
+        story.tell(id, "role", from + " -> " + to + " " + reason + " epoch " + epoch + " last " + last + " " + detail);
+    }
 }

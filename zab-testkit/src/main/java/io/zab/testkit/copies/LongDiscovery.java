@@ -1,0 +1,91 @@
+package io.zab.testkit.copies;
+
+import io.zab.PeerId;
+import io.zab.Role;
+import java.io.IOException;
+import java.util.List;
+import java.util.SplittableRandom;
+
+/**
+ * A discovery is over in a moment, and chance seldom puts anything between two of its promises. Here each takes its time; and whoever has promised comes again meanwhile: in another session, as another
+ * process, or with another directory. All are linked with the leader alone, so that what one knows of another has to travel that way.
+ */
+final class LongDiscovery {
+    private static final int ROUNDS_MAX = 150;
+
+    private final Rounds rounds;
+    private final List<StoredPeer> voters;
+    private final StoredPeer leader;
+    private final SplittableRandom random;
+    /** The one whose directory is deleted whenever it has promised; the leader, if that happens to nobody. */
+    private final StoredPeer unlucky;
+    /** So many rounds a promise may take. */
+    private final int slowness;
+
+    LongDiscovery(Rounds rounds, List<StoredPeer> voters, StoredPeer leader, SplittableRandom random) {
+        this.rounds = rounds;
+        this.voters = voters;
+        this.leader = leader;
+        this.random = random;
+        this.unlucky = random.nextInt(3) == 0 ? voters.get(random.nextInt(voters.size())) : leader;
+        this.slowness = 10 << random.nextInt(5);
+    }
+
+    void play() throws IOException {
+        for (StoredPeer machine : voters) {
+            prepare(machine);
+        }
+        leader.peer().declareCandidate();
+        for (int round = 0;
+                round < ROUNDS_MAX
+                        && leader.isAlive()
+                        && !leader.peer().status().established();
+                round++) {
+            for (StoredPeer machine : voters) {
+                if (machine != leader && machine.isAlive() && machine.isIdle()) {
+                    drive(machine);
+                }
+            }
+            rounds.next((a, b) -> a == leader || b == leader, () -> random.nextInt(3) > 0);
+            rounds.endThoseThatAreOver();
+            if (leader.role() == Role.LOOKING && leader.isIdle()) {
+                return;
+            }
+        }
+    }
+
+    /** Some forget what their process has seen, and some what their directory held. */
+    private void prepare(StoredPeer machine) throws IOException {
+        voters.forEach(other -> rounds.unlink(machine, other));
+        if (!machine.isAlive() || machine.stopped() != null || random.nextInt(3) == 0) {
+            rounds.crash(machine);
+            if (random.nextInt(3) == 0) {
+                machine.putBack();
+            }
+            rounds.start(machine);
+        }
+    }
+
+    private void drive(StoredPeer machine) throws IOException {
+        if (machine.role() == Role.LOOKING) {
+            machine.peer().declareFollower(PeerId.of(leader.id));
+            machine.stall(machine == unlucky || random.nextInt(3) == 0 ? 0 : random.nextInt(slowness));
+        } else if (machine.role() == Role.FOLLOWING
+                && machine.peer().status().epoch() != 0
+                && random.nextInt(machine == unlucky ? 3 : 8) == 0) {
+            comeAgain(machine);
+        }
+    }
+
+    private void comeAgain(StoredPeer machine) throws IOException {
+        if (machine != unlucky && random.nextBoolean()) {
+            machine.peer().declareFollower(PeerId.of(leader.id));
+            return;
+        }
+        rounds.crash(machine);
+        if (machine == unlucky) {
+            machine.wipe();
+        }
+        rounds.start(machine);
+    }
+}

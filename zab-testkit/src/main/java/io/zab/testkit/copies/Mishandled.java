@@ -1,0 +1,218 @@
+package io.zab.testkit.copies;
+
+import io.zab.PeerId;
+import io.zab.testkit.model.Violation;
+import io.zab.testkit.sim.Randoms;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One cluster to which all is done that operators are told never to do, without a budget: directories are deleted and put back from copies of any age while others run, and a copy is started
+ * beside its original. What was acknowledged may be gone then. Still histories never mix, each process does its duties and throws nothing, and left alone nobody uses up epochs in vain.
+ */
+public final class Mishandled {
+    private static final int ROUNDS = 1000;
+    /** Most clusters are left in peace for so long: of one that never forms little is learnt. */
+    private static final int FORMING_ROUNDS = 120;
+    /** Ten follower timeouts. */
+    private static final int CALM_ROUNDS = 500;
+    /** So often the calm may bring another epoch. */
+    private static final int CALMS_MAX = 12;
+
+    /** What may be done in a round, and in how many of a thousand at most. */
+    private enum Deed {
+        CRASH(20),
+        PUT_BACK(30),
+        PUT_ALL_BACK(8),
+        WIPE(15),
+        WIPE_ALL(4),
+        CLONE(15),
+        BREAK_LINK(150),
+        PART(30),
+        COUP(50),
+        CLOSE(40),
+        SLOW_SYNC(900),
+        DISK_STALL(20),
+        LONG_DISCOVERY(40);
+
+        final int most;
+
+        Deed(int most) {
+            this.most = most;
+        }
+    }
+
+    private final SplittableRandom random;
+    private final Story story;
+    private final Rounds rounds;
+    private final int size;
+    private final Map<Deed, Integer> permille = new EnumMap<>(Deed.class);
+    /** Two machines reach each other if these have a bit in common. */
+    private final Map<StoredPeer, Integer> sides = new HashMap<>();
+    /** A link is made in one of so many rounds. */
+    private final int dialling;
+
+    /**
+     * A run that has not begun; the same seed goes the same way.
+     *
+     * @param trace where every event goes, null for none
+     */
+    public Mishandled(long seed, @Nullable PrintStream trace) {
+        random = Randoms.of(seed, "mishandled");
+        story = new Story(trace);
+        rounds = new Rounds(story);
+        size = random.nextBoolean() ? 5 : 3;
+        dialling = 1 + random.nextInt(random.nextBoolean() ? 2 : 12);
+
+        for (int id = 1; id <= size; id++) {
+            rounds.add(id, size, random.split());
+        }
+        rounds.add(1 + random.nextInt(size), size, random.split());
+        for (Deed deed : Deed.values()) {
+            if (random.nextBoolean()) {
+                permille.put(deed, 1 + random.nextInt(1 + random.nextInt(deed.most)));
+            }
+        }
+    }
+
+    /** Runs to its end, once, in this thread. Returns what was broken, null if nothing was. */
+    public @Nullable Violation run() {
+        try {
+            int peace = random.nextInt(4) == 0 ? 0 : FORMING_ROUNDS;
+            while (story.round() < ROUNDS) {
+                live(anyVoter());
+                for (Map.Entry<Deed, Integer> each : permille.entrySet()) {
+                    if (story.round() >= peace && random.nextInt(1000) < each.getValue()) {
+                        commit(each.getKey(), anyVoter());
+                    }
+                }
+                if (spare().isAlive() && random.nextInt(8) == 0) {
+                    rounds.submit(spare());
+                }
+                rounds.next((a, b) -> reach(a, b) && random.nextInt(dialling) == 0, () -> random.nextInt(3) > 0);
+                rounds.endThoseThatAreOver();
+            }
+            leaveAlone();
+            return null;
+        } catch (Violation violation) {
+            return violation;
+        } catch (IOException | RuntimeException e) {
+            Violation violation = new Violation("NeverThrows", "core", e.toString());
+            violation.initCause(e);
+            return violation;
+        }
+    }
+
+    private void live(StoredPeer machine) throws IOException {
+        if (!machine.isAlive()) {
+            if (random.nextInt(4) == 0) {
+                rounds.start(machine);
+            }
+        } else if (random.nextInt(3) == 0) {
+            rounds.submit(machine);
+        }
+        if (random.nextInt(12) == 0) {
+            machine.copy();
+        }
+    }
+
+    private void commit(Deed deed, StoredPeer victim) throws IOException {
+        story.tell(victim.id, "FAULT", deed);
+        switch (deed) {
+            case CRASH -> rounds.crash(victim);
+            case PUT_BACK -> ended(victim).putBack();
+            case PUT_ALL_BACK -> voters().forEach(machine -> ended(machine).putBack());
+            case WIPE -> ended(victim).wipe();
+            case WIPE_ALL -> voters().forEach(machine -> ended(machine).wipe());
+            case CLONE -> {
+                ended(spare()).becomeCopyOf(voters().get(spare().id - 1));
+                rounds.start(spare());
+            }
+            case BREAK_LINK -> rounds.unlink(victim, anyVoter());
+            case PART -> part();
+            case COUP -> coup(victim);
+            case LONG_DISCOVERY -> new LongDiscovery(rounds, voters(), victim, random).play();
+            case CLOSE -> {
+                if (victim.isAlive()) {
+                    victim.leave();
+                }
+            }
+            case SLOW_SYNC -> victim.stall(1 + random.nextInt(5));
+            case DISK_STALL -> victim.stall(random.nextInt(200));
+        }
+    }
+
+    /** Into two sides; some machines are on both. */
+    private void part() {
+        rounds.machines().forEach(machine -> sides.put(machine, 1 + random.nextInt(3)));
+        for (StoredPeer a : rounds.machines()) {
+            rounds.machines().stream().filter(b -> !reach(a, b)).forEach(b -> rounds.unlink(a, b));
+        }
+    }
+
+    private boolean reach(StoredPeer a, StoredPeer b) {
+        return (sides.getOrDefault(a, 3) & sides.getOrDefault(b, 3)) != 0;
+    }
+
+    private void coup(StoredPeer leader) {
+        for (StoredPeer machine : voters()) {
+            boolean takesPart = machine.isAlive() && machine.stopped() == null;
+            if (takesPart && machine == leader) {
+                machine.peer().declareCandidate();
+            } else if (takesPart && random.nextInt(4) > 0) {
+                machine.peer().declareFollower(PeerId.of(leader.id));
+            }
+        }
+    }
+
+    private void leaveAlone() throws IOException {
+        story.tell(0, "HEAL", "");
+        rounds.crash(spare());
+        for (int calm = 0; calm < CALMS_MAX; calm++) {
+            List<Long> before = rounds.promisedEpochs();
+            for (int round = 0; round < CALM_ROUNDS; round++) {
+                for (StoredPeer machine : voters()) {
+                    if (!machine.isAlive()) {
+                        rounds.start(machine);
+                    }
+                }
+                rounds.next((a, b) -> true, () -> true);
+                rounds.endThoseThatAreOver();
+            }
+            if (rounds.promisedEpochs().equals(before)) {
+                return;
+            }
+        }
+        throw Violation.of("L4", "left alone, epoch after epoch is tried, up to %s", rounds.promisedEpochs());
+    }
+
+    private StoredPeer ended(StoredPeer machine) {
+        rounds.crash(machine);
+        return machine;
+    }
+
+    private List<StoredPeer> voters() {
+        return rounds.machines().subList(0, size);
+    }
+
+    private StoredPeer anyVoter() {
+        return voters().get(random.nextInt(size));
+    }
+
+    /** The machine on which copies of one voter are started. */
+    private StoredPeer spare() {
+        return rounds.machines().get(size);
+    }
+
+    /** What the seed has drawn. */
+    @Override
+    public String toString() {
+        return "peers=" + size + " dialling=" + dialling + " in 1000 rounds: " + permille;
+    }
+}

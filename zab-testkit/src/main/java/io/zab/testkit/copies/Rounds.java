@@ -1,0 +1,150 @@
+package io.zab.testkit.copies;
+
+import io.zab.PeerId;
+import io.zab.message.FormationId;
+import io.zab.message.Message;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Machines and their links; time passes in rounds. Several machines may run the same peer: everybody else is linked with one of them at a time, as a handshake sees to. */
+final class Rounds {
+    private static final long ROUND_NANOS = 20_000_000;
+    private static final long WALL_MILLIS = 1_700_000_000_000L;
+
+    /** One direction of a link. */
+    private record Wire(StoredPeer from, StoredPeer to, long link, ArrayDeque<Message> underWay) {}
+
+    private final List<StoredPeer> machines = new ArrayList<>();
+    private final List<Wire> wires = new ArrayList<>();
+    private final Story story;
+    private long now = 1_000_000_000;
+    private long links;
+    private long requests;
+
+    Rounds(Story story) {
+        this.story = story;
+    }
+
+    List<StoredPeer> machines() {
+        return machines;
+    }
+
+    void add(int id, int size, SplittableRandom random) {
+        machines.add(new StoredPeer(id, size, random, story));
+    }
+
+    void start(StoredPeer machine) throws IOException {
+        machine.start(now);
+    }
+
+    void submit(StoredPeer machine) {
+        machine.submit(++requests, now);
+    }
+
+    void crash(StoredPeer machine) {
+        if (machine.isAlive()) {
+            story.tell(machine.id, "ends", "");
+            machine.crash();
+            machines.forEach(other -> unlink(machine, other));
+        }
+    }
+
+    /** Processes that have stopped by themselves, or have left. */
+    void endThoseThatAreOver() {
+        machines.stream().filter(StoredPeer::isOver).forEach(this::crash);
+    }
+
+    void unlink(StoredPeer a, StoredPeer b) {
+        for (Wire wire : List.copyOf(wires)) {
+            if (wire.from == a && wire.to == b || wire.from == b && wire.to == a) {
+                wires.remove(wire);
+                if (wire.to.isAlive()) {
+                    story.tell(wire.to.id, "link down", wire.from.id);
+                    wire.to.watched().linkDown(PeerId.of(wire.from.id), wire.link, "gone");
+                }
+            }
+        }
+    }
+
+    /**
+     * One round.
+     *
+     * @param reach whether two machines that have no link get one now
+     * @param arrives whether what is under way on a link arrives now
+     */
+    void next(BiPredicate<StoredPeer, StoredPeer> reach, BooleanSupplier arrives) throws IOException {
+        now += ROUND_NANOS;
+        story.nextRound();
+        List<StoredPeer> alive = machines.stream().filter(StoredPeer::isAlive).toList();
+        alive.forEach(machine -> machine.watched().tick(now, WALL_MILLIS));
+        for (StoredPeer a : alive) {
+            for (StoredPeer b : alive) {
+                if (a.id < b.id
+                        && wire(a, b.id) == null
+                        && wire(b, a.id) == null
+                        && reach.test(a, b)
+                        && areOfOneFormation(a, b)) {
+                    links++;
+                    link(a, b);
+                    link(b, a);
+                }
+            }
+        }
+        for (Wire wire : wires) {
+            if (arrives.getAsBoolean()) {
+                deliver(wire);
+            }
+        }
+        for (StoredPeer machine : alive) {
+            for (StoredPeer.Sending one : machine.work()) {
+                Wire wire = wire(machine, one.to().value());
+                if (wire != null && wire.link == one.link()) {
+                    wire.underWay.add(one.message());
+                }
+            }
+        }
+    }
+
+    private void deliver(Wire wire) {
+        for (Message message = wire.underWay.poll(); message != null; message = wire.underWay.poll()) {
+            story.tell(wire.to.id, "from " + wire.from.id, message);
+            wire.to.watched().message(PeerId.of(wire.from.id), wire.link, message);
+        }
+    }
+
+    private void link(StoredPeer from, StoredPeer to) {
+        wires.add(new Wire(from, to, links, new ArrayDeque<>()));
+        story.tell(from.id, "link up", to.id);
+        from.watched().linkUp(PeerId.of(to.id), links, to.opening());
+    }
+
+    private @Nullable Wire wire(StoredPeer from, int to) {
+        for (Wire wire : wires) {
+            if (wire.from == from && wire.to.id == to) {
+                return wire;
+            }
+        }
+        return null;
+    }
+
+    /** As a handshake asks (rule B2). */
+    private static boolean areOfOneFormation(StoredPeer a, StoredPeer b) {
+        FormationId one = a.watched().formation();
+        FormationId other = b.watched().formation();
+        return one == null || other == null || one.equals(other);
+    }
+
+    /** Of each living process. */
+    List<Long> promisedEpochs() {
+        return machines.stream()
+                .filter(StoredPeer::isAlive)
+                .map(machine -> machine.peer().status().promisedEpoch())
+                .toList();
+    }
+}

@@ -1,0 +1,131 @@
+package io.zab.testkit.duty;
+
+import io.zab.FailoverStep;
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.Zxid;
+import io.zab.message.Configuration;
+import io.zab.message.FormationId;
+import io.zab.message.HistoryRange;
+import io.zab.message.Message;
+import io.zab.message.Place;
+import io.zab.message.StoreOp;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An adoption is from the directory that promised, and lasts until all has come; and none goes on that would cut this log for a history that lacks what is known to be committed.
+ * Nor does an epoch begin without that.
+ */
+final class AdoptsWithoutLoss extends Duty {
+
+    private final Supplier<Zxid> committed;
+    private @Nullable Session source;
+    /** The latest commit that anybody has spoken of. */
+    private Place latest = Place.NONE;
+    /** Its formation, if the word came with a promise that was not refused; else the peer need not have believed it. */
+    private @Nullable FormationId believedOf;
+
+    AdoptsWithoutLoss(Situation situation, Supplier<Zxid> committed) {
+        super(situation, "S7, B9");
+        this.committed = committed;
+    }
+
+    @Override
+    void turns(Reason reason, @Nullable PeerId leader) {
+        source = null;
+    }
+
+    @Override
+    void steps(FailoverStep.Kind kind, @Nullable PeerId other) {
+        if (kind == FailoverStep.Kind.ADOPTING) {
+            requireAll();
+            source = it.term.promises.get(other);
+            Link link = it.link(other);
+            if (source == null || link == null || !source.storage.equals(link.process.storage())) {
+                throw broken("adopts from a directory of peer %s that has not promised", other);
+            }
+        } else if (kind == FailoverStep.Kind.EPOCH_CHOSEN) {
+            hears(it.log.placeOf(committed.get()), null); // With its own promise.
+        }
+    }
+
+    @Override
+    void stores(StoreOp op) {
+        if (op instanceof StoreOp.Append append
+                && append.batch().epoch() == it.term.epoch
+                && append.batch().leadership() == it.settings.boot().leadership()) {
+            requireAll();
+            requireWhatWasHeard();
+            source = null;
+        }
+    }
+
+    private void requireWhatWasHeard() {
+        Configuration own = it.log.configuration();
+        // Of two histories the later commit counts, and that may be in the promise that it takes in now.
+        boolean overtaken = it.promising != null
+                && it.promising.promise().commits().stream()
+                        .anyMatch(each -> each.zxid().isAfter(latest.zxid()));
+        if (own != null
+                && own.formation().equals(believedOf)
+                && !overtaken
+                && it.log.range().lacks(latest)) {
+            throw broken("begins its epoch without %s, of which it was told that it is committed", latest);
+        }
+    }
+
+    private void requireAll() {
+        if (source != null
+                && !it.log.last().zxid().equals(source.promise().range().last())) {
+            throw broken("goes on before it has all of the history of %s", source);
+        }
+    }
+
+    @Override
+    void took(Link from, Message message) {
+        Session session = it.promising;
+        if (message instanceof Message.AckEpoch ack) {
+            FormationId of = session != null && session.rejection == null ? session.info.formation() : null;
+            ack.commits().forEach(commit -> hears(commit, of));
+        } else {
+            hears(new Place(commitIn(message), 0), null);
+        }
+        if (session != null && source != null) {
+            judge(source);
+        }
+    }
+
+    private void judge(Session adopted) {
+        HistoryRange better = adopted.promise().range();
+        boolean lacksHeard = believedOf != null && believedOf.equals(adopted.info.formation()) && better.lacks(latest);
+        if (better.lacks(it.log.last()) && (lacksHeard || better.lacks(it.log.placeOf(committed.get())))) {
+            throw broken(
+                    "cuts its log for the history of %s, which lacks the commit %s",
+                    adopted, lacksHeard ? latest : committed.get());
+        }
+    }
+
+    private void hears(Place commit, @Nullable FormationId of) {
+        if (commit.zxid().isAfter(latest.zxid())) {
+            latest = commit;
+            believedOf = of;
+        }
+    }
+
+    private static Zxid commitIn(Message message) {
+        if (message instanceof Message.Records records) {
+            return records.commit();
+        }
+        if (message instanceof Message.Heartbeat heartbeat) {
+            return heartbeat.commit();
+        }
+        if (message instanceof Message.UpToDate upToDate) {
+            return upToDate.commit();
+        }
+        if (message instanceof Message.HandOver handOver) {
+            return handOver.commit();
+        }
+        return message instanceof Message.ReadIndexReply reply ? reply.point() : Zxid.NONE;
+    }
+}

@@ -1,0 +1,161 @@
+package io.zab.testkit.duty;
+
+import io.zab.Zxid;
+import io.zab.message.Batch;
+import io.zab.message.Configuration;
+import io.zab.message.ConfigurationEntry;
+import io.zab.message.EpochEnds;
+import io.zab.message.HistoryRange;
+import io.zab.message.Place;
+import io.zab.message.Promise;
+import io.zab.message.RecordKind;
+import io.zab.message.Recovered;
+import io.zab.message.StoreOp;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** What a process has found in its directory, and has asked its disk to make of that. */
+final class AskedLog {
+    private final TreeMap<Zxid, Configuration> configurations = new TreeMap<>();
+    /** Where each seal stands, and the configuration that it names. */
+    private final TreeMap<Zxid, Zxid> seals = new TreeMap<>();
+
+    private Zxid base;
+    /** But for what has been appended in the last epoch. */
+    private EpochEnds ends;
+
+    private Place last;
+    private Promise promise;
+    private long appendedBytes;
+    private long version;
+
+    AskedLog(Recovered found) {
+        base = found.range().base();
+        ends = found.range().ends();
+        last = new Place(ends.last(), ends.leadership());
+        promise = found.promise();
+        begin(found.configurations());
+    }
+
+    void perform(StoreOp op) {
+        if (op instanceof StoreOp.Append append) {
+            append(append.batch());
+        } else if (op instanceof StoreOp.SavePromise save) {
+            promise = save.promise();
+        } else if (op instanceof StoreOp.Truncate cut) {
+            endAt(range().ends(), cut.to());
+            configurations.tailMap(cut.to(), false).clear();
+            seals.tailMap(cut.to(), false).clear();
+        } else if (op instanceof StoreOp.InstallSnapshot install) {
+            base = install.header().zxid();
+            endAt(install.header().ends(), base);
+            begin(install.header().configurations());
+        } else if (op instanceof StoreOp.PublishSnapshot publish
+                && publish.keepFrom().isAfter(base)) {
+            base = publish.keepFrom();
+            ends = ends.from(base);
+        }
+    }
+
+    private void append(Batch batch) {
+        if (batch.epoch() != last.epoch()) {
+            ends = range().ends().extendedTo(batch.last(), batch.leadership());
+        }
+        last = new Place(batch.last(), batch.leadership());
+        appendedBytes += batch.lengthBytes();
+        Configuration configuration = configurationIn(batch);
+        if (configuration != null) {
+            configurations.put(batch.first(), configuration);
+            version++;
+        } else if (batch.kind() == RecordKind.SEAL) {
+            seals.put(batch.first(), new Zxid(batch.firstPayload().getLong()));
+            version++;
+        }
+    }
+
+    static @Nullable Configuration configurationIn(Batch batch) {
+        boolean may = batch.kind() == RecordKind.EPOCH || batch.kind() == RecordKind.CONFIGURATION;
+        return may && batch.firstPayload().hasRemaining() ? Configuration.decode(batch.firstPayload()) : null;
+    }
+
+    private void endAt(EpochEnds history, Zxid end) {
+        ends = history.cutAfter(end);
+        last = new Place(end, ends.leadership());
+        version++;
+    }
+
+    private void begin(List<ConfigurationEntry> entries) {
+        configurations.clear();
+        seals.clear();
+        for (ConfigurationEntry entry : entries) {
+            configurations.put(entry.zxid(), entry.configuration());
+            if (entry.sealedAt() != null) {
+                seals.put(entry.sealedAt(), entry.zxid());
+            }
+        }
+    }
+
+    HistoryRange range() {
+        return new HistoryRange(base, ends.extendedTo(last.zxid(), last.leadership()));
+    }
+
+    Place last() {
+        return last;
+    }
+
+    /** In this history. */
+    Place placeOf(Zxid zxid) {
+        return new Place(zxid, ends.leadershipOf(zxid.epoch()));
+    }
+
+    Promise promise() {
+        return promise;
+    }
+
+    long appendedBytes() {
+        return appendedBytes;
+    }
+
+    /** Rises whenever configurations or seals may have changed. */
+    long version() {
+        return version;
+    }
+
+    /** The newest one. */
+    @Nullable
+    Configuration configuration() {
+        return configurations.isEmpty() ? null : configurations.lastEntry().getValue();
+    }
+
+    /** Where the newest configuration stands; 0:0 if there is none. */
+    Zxid configuredAt() {
+        return configurations.isEmpty() ? Zxid.NONE : configurations.lastKey();
+    }
+
+    /** Where the newest seal stands; 0:0 if there is none. */
+    Zxid sealedAt() {
+        return seals.isEmpty() ? Zxid.NONE : seals.lastKey();
+    }
+
+    /** Where the configuration stands that the newest seal names; 0:0 if there is none. */
+    Zxid sealed() {
+        return seals.getOrDefault(sealedAt(), Zxid.NONE);
+    }
+
+    boolean isFormed() {
+        return !seals.isEmpty();
+    }
+
+    /** Whether that directory counts in a formed cluster, whatever is known of commits (rule B5). */
+    boolean surelyCounts(Session session) {
+        return isFormed()
+                && configurations.tailMap(sealed()).values().stream()
+                        .allMatch(each -> each.binds(session.peer, session.storage));
+    }
+
+    /** Whether it does not, whatever is known of commits. */
+    boolean isLearner(Session session) {
+        return isFormed() && !configurations.lastEntry().getValue().binds(session.peer, session.storage);
+    }
+}

@@ -1,0 +1,58 @@
+package io.zab.testkit.duty;
+
+import io.zab.FailoverStep;
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.message.HistoryRange;
+import io.zab.message.Message;
+import io.zab.message.StorageId;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leader begins no epoch of which a follower shows that an earlier process has begun it, and none that a quorum could not follow.
+ */
+final class BeginsAnEpochOnce extends Duty {
+
+    /** The directories that have had a session with this leadership, and may have its epoch from there. */
+    private final Set<StorageId> admitted = new HashSet<>();
+
+    BeginsAnEpochOnce(Situation situation) {
+        super(situation, "B10");
+    }
+
+    @Override
+    void turns(Reason reason, @Nullable PeerId leader) {
+        admitted.clear();
+    }
+
+    @Override
+    void took(Link from, Message message) {
+        if (!(message instanceof Message.FollowerInfo info) || from.session == null) {
+            return;
+        }
+        long epoch = it.term.epoch;
+        boolean promisedUnasked =
+                admitted.add(from.process.storage()) && info.promise().epoch() == epoch;
+        if (it.log.last().epoch() < epoch && (promisedUnasked || info.last().epoch() == epoch)) {
+            throw broken(
+                    "is about to begin epoch %d with %s, which came with %s and a log up to %s",
+                    epoch, from, info.promise(), info.last());
+        }
+    }
+
+    @Override
+    void steps(FailoverStep.Kind kind, @Nullable PeerId other) {
+        if (kind == FailoverStep.Kind.HISTORY_FIXED) {
+            HistoryRange history = it.log.range();
+            long able = it.term.promises.values().stream()
+                    .filter(each -> each.rejection != Message.Rejection.ROLLED_BACK)
+                    .filter(each -> each.promise().commits().stream().noneMatch(history::lacks))
+                    .count();
+            if (!it.isMajority(able + 1)) {
+                throw broken("begins an epoch that only %d others can follow", able);
+            }
+        }
+    }
+}

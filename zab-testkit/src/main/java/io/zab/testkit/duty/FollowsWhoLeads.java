@@ -1,0 +1,50 @@
+package io.zab.testkit.duty;
+
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.Role;
+import io.zab.message.Message;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Nobody goes on looking who is in touch with the leader of an epoch above its promise, unless it has just left that one: the quorum may need it.
+ */
+final class FollowsWhoLeads extends Duty {
+
+    private final Map<PeerId, Long> leftAt = new HashMap<>();
+
+    FollowsWhoLeads(Situation situation) {
+        super(situation, "election");
+    }
+
+    @Override
+    void turns(Reason reason, @Nullable PeerId leader) {
+        if (it.term.role == Role.FOLLOWING) {
+            leftAt.put(it.term.leader, it.now);
+        }
+    }
+
+    @Override
+    void stays() {
+        if (!it.term.elects) {
+            return;
+        }
+        for (Link link : it.links) {
+            Message.Notify word = link.latest;
+            if (word != null
+                    && link.peer.equals(word.leader())
+                    && word.epoch() > it.log.promise().epoch()
+                    && it.isTwoWay(link)
+                    && !hasJustLeft(link.peer)) {
+                throw broken("does not follow %s, which leads epoch %d", link, word.epoch());
+            }
+        }
+    }
+
+    private boolean hasJustLeft(PeerId leader) {
+        Long then = leftAt.get(leader);
+        return then != null && !it.isPast(then, it.timings.followerTimeout());
+    }
+}

@@ -1,0 +1,67 @@
+package io.zab.testkit.duty;
+
+import io.zab.FailoverStep;
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.message.Message;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time of an attempt to have a leader begins anew with each promise or acknowledgement, and each attempt that took too long gives the next one more.
+ * Else slow disks would prevent a leader, not delay one.
+ */
+final class GivesOthersTheirTime extends Duty {
+    /** So many times its limit an attempt is given at most. */
+    static final int PATIENCE_MAX = 4;
+
+    private int patience = 1;
+    private int promises;
+    private long progressAt;
+    private long acknowledgedAt;
+
+    GivesOthersTheirTime(Situation situation) {
+        super(situation, "patience");
+    }
+
+    @Override
+    void took(Link from, Message message) {
+        boolean acknowledges = message instanceof Message.Ack || message instanceof Message.ChunkReceived;
+        if (acknowledges
+                && from.session != null
+                && ((Message.InSession) message).session() == from.session.info.session()) {
+            acknowledgedAt = it.now;
+        }
+        if (it.term.promises.size() > promises) {
+            promises = it.term.promises.size();
+            progressAt = it.now;
+        }
+    }
+
+    @Override
+    void steps(FailoverStep.Kind kind, @Nullable PeerId other) {
+        if (kind == FailoverStep.Kind.ESTABLISHED || kind == FailoverStep.Kind.UP_TO_DATE) {
+            patience = 1;
+        }
+    }
+
+    @Override
+    void turns(Reason reason, @Nullable PeerId leader) {
+        switch (reason) {
+            case DISCOVERY_TIMEOUT, HANDSHAKE_TIMEOUT -> timedOut(progressAt, it.timings.discoveryTimeout());
+            case SYNC_TIMEOUT -> timedOut(Math.max(it.term.since, acknowledgedAt), it.timings.syncTimeout());
+            default -> {}
+        }
+        promises = 0;
+        progressAt = it.now;
+    }
+
+    private void timedOut(long since, Duration limit) {
+        if (!it.isPast(since, limit.multipliedBy(patience))) {
+            throw broken(
+                    "gives up after %d ms, and owes %d times %d ms",
+                    (it.now - since) / 1_000_000, patience, limit.toMillis());
+        }
+        patience = Math.min(patience + 1, PATIENCE_MAX);
+    }
+}

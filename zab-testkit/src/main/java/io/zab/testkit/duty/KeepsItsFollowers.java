@@ -1,0 +1,79 @@
+package io.zab.testkit.duty;
+
+import io.zab.FailoverStep;
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.Zxid;
+import io.zab.message.Message;
+import io.zab.message.StoreOp;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A leader sends each follower its heartbeats, however far behind that one is, and keeps the log that a follower needs behind its snapshot.
+ */
+final class KeepsItsFollowers extends Duty {
+    /** So many windows may be appended meanwhile; whoever is slower than that must not fill the leader's disk. */
+    private static final int KEPT_WINDOWS = 32;
+
+    /** How much had been appended when each follower began to be synchronised. */
+    private final Map<Session, Long> begun = new HashMap<>();
+
+    private final Map<Session, Zxid> snapshots = new HashMap<>();
+
+    KeepsItsFollowers(Situation situation) {
+        super(situation, "lead");
+    }
+
+    @Override
+    void steps(FailoverStep.Kind kind, @Nullable PeerId other) {
+        Link link = kind == FailoverStep.Kind.SYNCHRONISING ? it.link(other) : null;
+        if (link != null && link.session != null) {
+            begun.put(link.session, it.log.appendedBytes());
+        }
+    }
+
+    @Override
+    void sends(Link to, Message message) {
+        if (message instanceof Message.Sync sync && sync.snapshot() != null && to.session != null) {
+            snapshots.put(to.session, sync.snapshot().zxid());
+        }
+    }
+
+    @Override
+    void turns(Reason reason, @Nullable PeerId leader) {
+        begun.clear();
+        snapshots.clear();
+    }
+
+    @Override
+    void stores(StoreOp op) {
+        if (!(op instanceof StoreOp.PublishSnapshot publish)) {
+            return;
+        }
+        for (Session session : it.sessions()) {
+            Zxid snapshot = snapshots.get(session);
+            long since = it.log.appendedBytes() - begun.getOrDefault(session, 0L);
+            if (snapshot != null
+                    && since < KEPT_WINDOWS * it.settings.limits().followerWindowBytes()
+                    && publish.keepFrom().isAfter(Zxid.max(snapshot, session.acknowledged))) {
+                throw broken(
+                        "keeps its log from %s on, and %s goes on from the snapshot at %s",
+                        publish.keepFrom(), session, snapshot);
+            }
+        }
+    }
+
+    @Override
+    void stays() {
+        if (!it.term.established) {
+            return;
+        }
+        for (Link link : it.links) {
+            if (link.session != null && it.isPast(link.session.beatAt, it.timings.heartbeat())) {
+                throw broken("has left out a heartbeat for %s", link);
+            }
+        }
+    }
+}

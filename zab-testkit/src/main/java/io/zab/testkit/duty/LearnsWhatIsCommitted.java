@@ -1,0 +1,59 @@
+package io.zab.testkit.duty;
+
+import io.zab.FailoverStep;
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.Zxid;
+import io.zab.message.Message;
+import io.zab.message.Place;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What another one knows to be committed is learnt if this log holds that very record, and never if it is one of another history (rule B10).
+ */
+final class LearnsWhatIsCommitted extends Duty {
+
+    private final Supplier<Zxid> committed;
+    private boolean hasAdopted;
+    /** What it knew when word of another history came. */
+    private @Nullable Zxid before;
+
+    LearnsWhatIsCommitted(Situation situation, Supplier<Zxid> committed) {
+        super(situation, "B8");
+        this.committed = committed;
+    }
+
+    @Override
+    void turns(Reason reason, @Nullable PeerId leader) {
+        hasAdopted = false;
+    }
+
+    @Override
+    void steps(FailoverStep.Kind kind, @Nullable PeerId other) {
+        hasAdopted |= kind == FailoverStep.Kind.ADOPTING;
+    }
+
+    @Override
+    void takes(Link from, Message message) {
+        boolean foreign = it.term.elects
+                && message instanceof Message.Notify notify
+                && it.log.placeOf(notify.knownCommit().zxid()).contradicts(notify.knownCommit());
+        before = foreign ? committed.get() : null;
+    }
+
+    @Override
+    void took(Link from, Message message) {
+        if (before != null && !before.equals(committed.get())) {
+            throw broken("takes %s for committed by the word of %s, which has another history", committed.get(), from);
+        }
+        Session session = it.promising;
+        // The plan of an adoption was made with what was known before.
+        if (session != null && session.rejection == null && !hasAdopted) {
+            Place known = session.promise().knownCommit();
+            if (!it.log.range().lacks(known) && committed.get().isBefore(known.zxid())) {
+                throw broken("does not learn from %s that %s is committed", from, known);
+            }
+        }
+    }
+}

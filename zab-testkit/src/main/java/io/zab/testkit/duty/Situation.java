@@ -1,0 +1,143 @@
+package io.zab.testkit.duty;
+
+import io.zab.PeerId;
+import io.zab.Role;
+import io.zab.Zxid;
+import io.zab.message.Message;
+import io.zab.message.PeerState;
+import io.zab.message.Recovered;
+import io.zab.message.StorageId;
+import io.zab.protocol.PeerSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Where a process stands, by its inputs and effects alone. Times are protocol time: a pause of the process counts as one heartbeat at most. */
+final class Situation {
+    final PeerSettings settings;
+    final PeerSettings.Timings timings;
+    final PeerId self;
+    final StorageId storage;
+    final AskedLog log;
+    final List<Link> links = new ArrayList<>();
+    Term term = new Term(Role.STOPPED, null, 0);
+    long now;
+    long clock;
+    /** Reads that the disk has not answered. */
+    int reads;
+    /** Since when these wait without the disk having brought anything to its end. */
+    long readsWaitSince;
+    /** The snapshot that its application is being given. */
+    @Nullable
+    Zxid restoring;
+
+    /** Of a leader: the session in which the message that it takes in now is the promise. */
+    @Nullable
+    Session promising;
+
+    Situation(PeerSettings settings, Recovered found) {
+        this.settings = settings;
+        this.timings = settings.timings();
+        this.self = settings.self();
+        this.storage = found.storage();
+        this.log = new AskedLog(found);
+    }
+
+    void tick(long clockNanos) {
+        now += Math.max(0, Math.min(clockNanos - clock, timings.heartbeat().toNanos()));
+        clock = clockNanos;
+    }
+
+    /** Whether more than so much time has passed since then. */
+    boolean isPast(long then, Duration limit) {
+        return now - then > limit.toNanos();
+    }
+
+    boolean isMajority(long peers) {
+        return 2 * peers > settings.voters().size();
+    }
+
+    @Nullable
+    Link link(@Nullable PeerId to) {
+        for (Link link : links) {
+            if (link.peer.equals(to)) {
+                return link;
+            }
+        }
+        return null;
+    }
+
+    /** Null if that is not the one that is up. */
+    @Nullable
+    Link link(PeerId to, long number) {
+        Link link = link(to);
+        return link != null && link.number == number ? link : null;
+    }
+
+    boolean isTwoWay(Link link) {
+        return link.hearsBack && !isPast(link.heardAt, timings.linkTimeout());
+    }
+
+    /** Those that go on, of a leader. */
+    List<Session> sessions() {
+        List<Session> sessions = new ArrayList<>();
+        for (Link link : links) {
+            if (link.session != null) {
+                sessions.add(link.session);
+            }
+        }
+        return sessions;
+    }
+
+    void turns(Role to, @Nullable PeerId leader) {
+        term = new Term(to, leader, now);
+        promising = null;
+        links.forEach(link -> link.session = null);
+    }
+
+    void takes(Link from, Message message) {
+        from.heardAt = now;
+        promising = null;
+        if (message instanceof Message.LinkPing ping) {
+            from.hearsBack = ping.heard().contains(self);
+        } else if (message instanceof Message.Notify notify) {
+            from.hearsBack = notify.heard().contains(self);
+            from.latest = notify;
+            from.session = notify.state() == PeerState.LOOKING ? null : from.session;
+        } else if (message instanceof Message.FollowerInfo info && term.leads()) {
+            from.session = new Session(from, info, now);
+        } else if (from.session != null) {
+            takes(from, from.session, message);
+        }
+    }
+
+    private void takes(Link from, Session session, Message message) {
+        if (message instanceof Message.Reject reject && reject.session() == session.info.session()) {
+            from.session = null;
+        } else if (message instanceof Message.InSession in
+                && in.session() == session.info.session()
+                && in.epoch() == term.epoch) {
+            session.takes(message);
+            if (message instanceof Message.AckEpoch) {
+                term.promises.put(from.peer, session);
+                promising = session;
+            }
+        }
+    }
+
+    void sends(Link to, Message message) {
+        Session session = to.session;
+        if (session != null && message instanceof Message.Heartbeat) {
+            session.beatAt = now;
+        } else if (session != null && message instanceof Message.Reject reject) {
+            session.rejection = reject.reason();
+            to.session = null;
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "peer " + self + " (asked " + log.last() + ", promised " + log.promise() + ", " + term.role + ")";
+    }
+}

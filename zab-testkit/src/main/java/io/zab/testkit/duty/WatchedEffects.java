@@ -1,0 +1,121 @@
+package io.zab.testkit.duty;
+
+import io.zab.FailoverStep;
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.Role;
+import io.zab.Zxid;
+import io.zab.message.Batch;
+import io.zab.message.Message;
+import io.zab.message.ReadOp;
+import io.zab.message.SnapshotHeader;
+import io.zab.message.StoreOp;
+import io.zab.protocol.Barrier;
+import io.zab.protocol.Dropped;
+import io.zab.protocol.Effects;
+import io.zab.protocol.Mark;
+import io.zab.protocol.Outcome;
+import io.zab.protocol.Request;
+import io.zab.protocol.Transfer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Passes each effect on, and then shows it to the duties: so the story of a run has the one that was objected to. */
+record WatchedEffects(Effects outside, Situation it, List<Duty> duties) implements Effects {
+    @Override
+    public void send(PeerId to, long link, Message message) {
+        outside.send(to, link, message);
+        Link up = message instanceof Message.LinkPing ? null : it.link(to, link);
+        if (up != null) {
+            it.sends(up, message);
+            for (Duty duty : duties) {
+                duty.sends(up, message);
+            }
+        }
+    }
+
+    @Override
+    public void disconnect(PeerId peer, long link, String why) {
+        outside.disconnect(peer, link, why);
+        it.links.remove(it.link(peer, link));
+    }
+
+    @Override
+    public void store(long number, StoreOp op) {
+        outside.store(number, op);
+        for (Duty duty : duties) {
+            duty.stores(op);
+        }
+        it.log.perform(op);
+    }
+
+    @Override
+    public void read(long id, ReadOp op) {
+        outside.read(id, op);
+        if (it.reads++ == 0) {
+            it.readsWaitSince = it.now;
+        }
+    }
+
+    @Override
+    public void apply(Batch batch) {
+        outside.apply(batch);
+    }
+
+    @Override
+    public void restore(SnapshotHeader header) {
+        outside.restore(header);
+        it.restoring = header.zxid();
+    }
+
+    @Override
+    public void numbered(Request request, Zxid incarnation, long sequence) {
+        outside.numbered(request, incarnation, sequence);
+    }
+
+    @Override
+    public void settle(Request request, Outcome outcome) {
+        outside.settle(request, outcome);
+    }
+
+    @Override
+    public void transferred(Transfer wish, @Nullable String why) {
+        outside.transferred(wish, why);
+    }
+
+    @Override
+    public void barrierReached(Barrier barrier, Zxid point) {
+        outside.barrierReached(barrier, point);
+    }
+
+    @Override
+    public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {
+        outside.barrierFailed(barrier, cause, phase);
+    }
+
+    @Override
+    public void roleChanged(
+            Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {
+        outside.roleChanged(from, to, reason, leader, epoch, last, detail);
+        duties.forEach(duty -> duty.turns(reason, leader));
+        it.turns(to, leader);
+    }
+
+    @Override
+    public void step(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {
+        outside.step(kind, peer, epoch, zxid, detail);
+        it.term.steps(kind, epoch);
+        duties.forEach(duty -> duty.steps(kind, peer));
+    }
+
+    @Override
+    public void dropped(PeerId from, Message message, Dropped why) {
+        outside.dropped(from, message, why);
+    }
+
+    @Override
+    public void mark(Mark mark) {
+        outside.mark(mark);
+        duties.forEach(duty -> duty.marks(mark));
+    }
+}

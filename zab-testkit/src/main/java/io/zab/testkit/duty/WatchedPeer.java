@@ -1,0 +1,151 @@
+package io.zab.testkit.duty;
+
+import io.zab.PeerId;
+import io.zab.Zxid;
+import io.zab.message.Configuration;
+import io.zab.message.FormationId;
+import io.zab.message.Message;
+import io.zab.message.Opening;
+import io.zab.message.PeerEntry;
+import io.zab.message.ReadResult;
+import io.zab.message.Recovered;
+import io.zab.protocol.Effects;
+import io.zab.protocol.Peer;
+import io.zab.protocol.PeerSettings;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link Peer} that is held to its duties. The inputs that have a method here must go through it, and mean what they mean there; all others go to {@link #peer()}. Each throws
+ * {@link io.zab.testkit.model.Violation} if the peer fails a duty. One thread at a time.
+ */
+public final class WatchedPeer {
+    private final Situation it;
+    private final List<Duty> duties = new ArrayList<>();
+    private final Peer peer;
+
+    /** Around a new peer, which is made of these. */
+    public WatchedPeer(PeerSettings settings, Recovered found, Effects effects, RandomGenerator random) {
+        it = new Situation(settings, found);
+        peer = new Peer(settings, found, new WatchedEffects(effects, it, duties), random);
+        duties.addAll(List.of(
+                new ElectsWhomItReaches(it),
+                new FollowsWhoLeads(it),
+                new UnfitDoesNotLead(it),
+                new GivesUpInTime(it),
+                new GivesOthersTheirTime(it),
+                new StaysForItsSuccessor(it),
+                new KeepsItsFollowers(it),
+                new BindsWhoHasLearnt(it),
+                new KnowsItsConfiguration(it, peer::configurations),
+                new KeepsToItsFormation(it),
+                new BeginsAnEpochOnce(it),
+                new LearnsWhatIsCommitted(it, () -> peer.status().committed()),
+                new AdoptsWithoutLoss(it, () -> peer.status().committed()),
+                new TellsWhatItHasSeen(it),
+                new BelievesWhoCounts(it)));
+    }
+
+    /** For all that no duty hangs on. */
+    public Peer peer() {
+        return peer;
+    }
+
+    /** The one of its log, as it would name it in a hello; null if the log has none. */
+    public @Nullable FormationId formation() {
+        Configuration newest = it.log.configuration();
+        return newest == null ? null : newest.formation();
+    }
+
+    /** {@link Peer#start}. */
+    public void start(long nowNanos) {
+        it.clock = nowNanos;
+        peer.start(nowNanos);
+    }
+
+    /** {@link Peer#tick}. */
+    public void tick(long nowNanos, long wallMillis) {
+        it.tick(nowNanos);
+        peer.tick(nowNanos, wallMillis);
+    }
+
+    /** {@link Peer#endOfInput}. */
+    public void endOfInput() {
+        Term before = it.term;
+        peer.endOfInput();
+        if (it.term == before) {
+            for (Duty duty : duties) {
+                duty.stays();
+            }
+        }
+    }
+
+    /** {@link Peer#linkUp}; the link before has been reported down. */
+    public void linkUp(PeerId other, long number, Opening theirs) {
+        Link link = new Link(other, number, theirs, it.now);
+        it.links.add(link);
+        peer.linkUp(other, number, theirs);
+        duties.forEach(duty -> duty.linked(link));
+    }
+
+    /** {@link Peer#linkDown}. */
+    public void linkDown(PeerId other, long number, String detail) {
+        boolean wasUp = it.links.remove(it.link(other, number));
+        peer.linkDown(other, number, detail);
+        if (wasUp) {
+            duties.forEach(Duty::unlinked);
+        }
+    }
+
+    /** {@link Peer#heard}. */
+    public void heard(PeerId other, long number) {
+        Link link = it.link(other, number);
+        if (link != null) {
+            link.heardAt = it.now;
+        }
+        peer.heard(other, number);
+    }
+
+    /** {@link Peer#message}. */
+    public void message(PeerId from, long number, Message message) {
+        Link link = it.link(from, number);
+        if (link != null) {
+            it.takes(link, message);
+        }
+        // Pings are many, and all that they say is in the situation.
+        if (link == null || message instanceof Message.LinkPing) {
+            peer.message(from, number, message);
+            return;
+        }
+        for (Duty duty : duties) {
+            duty.takes(link, message);
+        }
+        peer.message(from, number, message);
+        for (Duty duty : duties) {
+            duty.took(link, message);
+        }
+    }
+
+    /** {@link Peer#stored}. */
+    public void stored(long number) {
+        it.readsWaitSince = it.now;
+        peer.stored(number);
+    }
+
+    /** {@link Peer#read}. */
+    public void read(long id, ReadResult result) {
+        it.reads--;
+        it.readsWaitSince = it.now;
+        peer.read(id, result);
+    }
+
+    /** {@link Peer#restored}. */
+    public void restored(Zxid zxid, @Nullable PeerEntry own) {
+        if (zxid.equals(it.restoring)) {
+            it.restoring = null;
+        }
+        peer.restored(zxid, own);
+    }
+}

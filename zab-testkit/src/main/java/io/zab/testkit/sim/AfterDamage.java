@@ -1,0 +1,155 @@
+package io.zab.testkit.sim;
+
+import io.zab.PeerId;
+import io.zab.Zxid;
+import io.zab.message.Batch;
+import io.zab.message.BatchBuilder;
+import io.zab.message.RecordKind;
+import io.zab.message.Recovered;
+import io.zab.message.RequestBlock;
+import io.zab.message.StoreOp;
+import io.zab.storage.DiskFile;
+import io.zab.storage.Store;
+import io.zab.testkit.disk.Rot;
+import io.zab.testkit.disk.SimDisk;
+import io.zab.testkit.disk.SimulatedCrash;
+import io.zab.testkit.model.Violation;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.SplittableRandom;
+import org.jspecify.annotations.Nullable;
+
+/** What comes after a damage, tried on copies of a disk: a process writes on that knows nothing of it, or crashes while it sets the directory aside. */
+final class AfterDamage {
+    /** Setting a directory aside takes about so many. */
+    private static final int CHANGES = 24;
+    /** Of so many damages one is mostly in a certain file. */
+    private static final int DRAWS = 16;
+
+    private final SimDisk disk;
+    private final PeerId peer;
+    private final int segmentBytes;
+    private final SplittableRandom random;
+
+    AfterDamage(SimDisk disk, PeerId peer, int segmentBytes, SplittableRandom random) {
+        this.disk = disk;
+        this.peer = peer;
+        this.segmentBytes = segmentBytes;
+        this.random = random;
+    }
+
+    /** What is synced behind a damage of the log is found again, or the damage is noticed. */
+    void writesOn() throws IOException {
+        SimDisk copy = disk.copy(false, random);
+        Store store = open(copy);
+        Recovered found = store.recovered();
+        if (found.range().last().equals(Zxid.NONE)) {
+            return;
+        }
+        Zxid first = append(store, found.range().last());
+        Rot rot = inTheNewestSegment(copy);
+        if (rot == null) {
+            return;
+        }
+        copy.rot(rot);
+        Zxid second = append(store, first);
+        copy.powerLoss();
+        Recovered again = open(copy).recovered();
+        if (again.storage().equals(found.storage()) && !again.range().last().equals(second)) {
+            throw Violation.of(
+                    "Damage",
+                    "peer %s syncs %s after %s, and finds a log that ends at %s",
+                    peer,
+                    second,
+                    rot,
+                    again.range().last());
+        }
+    }
+
+    private @Nullable Rot inTheNewestSegment(SimDisk copy) {
+        String newest = copy.files().stream()
+                .filter(name -> name.startsWith("log/"))
+                .max(String::compareTo)
+                .orElseThrow();
+        for (int i = 0; i < DRAWS; i++) {
+            Rot rot = copy.drawRot(random);
+            if (rot != null && rot.besides() == null && rot.file().equals(newest)) {
+                return rot;
+            }
+        }
+        return null;
+    }
+
+    private Zxid append(Store store, Zxid last) throws IOException {
+        RequestBlock nothing = new RequestBlock.Builder(64)
+                .add(RecordKind.VOID, 0, peer.value(), 1, 1, ByteBuffer.allocate(0))
+                .build();
+        int leadership = store.recovered().range().ends().leadership();
+        Batch batch = new BatchBuilder(last, new Zxid(last.value() + 1), 0, leadership)
+                .add(nothing)
+                .build();
+        store.perform(new StoreOp.Append(batch));
+        store.sync();
+        return batch.last();
+    }
+
+    /** Of a directory that is set aside no file of any account is lost, whenever the power goes (rule B8). */
+    void isSetAside(Rot rot, Recovered was) throws IOException {
+        // A meta that says no more than a new one does is written over.
+        if (was.range().last().equals(Zxid.NONE) || rot.besides() != null) {
+            return;
+        }
+        SimDisk copy = disk.copy(false, random);
+        copy.rot(rot);
+        SimDisk damaged = copy.copy(false, random);
+        copy.crashAtOperation(1 + random.nextInt(CHANGES));
+        try {
+            open(copy);
+            return;
+        } catch (SimulatedCrash crash) {
+            copy.powerLoss();
+        }
+        // Where the damage showed only after the crash, an opening like any other has tidied up before.
+        if (open(copy).recovered().storage().equals(was.storage())
+                || open(damaged.copy(false, random)).recovered().storage().equals(was.storage())) {
+            return;
+        }
+        for (String name : damaged.files()) {
+            boolean unfinished = name.startsWith("snapshots/") && !name.endsWith(".snap");
+            if (!name.startsWith("quarantine/")
+                    && !unfinished
+                    && damaged.size(name) > 0
+                    && !isKept(name, bytes(damaged, name), copy)) {
+                throw Violation.of(
+                        "Damage",
+                        "peer %s with %s loses power while it sets its directory aside, and %s is lost: %s",
+                        peer,
+                        rot,
+                        name,
+                        copy.files());
+            }
+        }
+    }
+
+    private static boolean isKept(String name, ByteBuffer content, SimDisk on) throws IOException {
+        for (String each : on.files()) {
+            if ((each.equals(name) || each.endsWith("/" + name))
+                    && bytes(on, each).equals(content)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static ByteBuffer bytes(SimDisk on, String name) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(on.size(name));
+        try (DiskFile file = on.open(name, false)) {
+            file.read(0, bytes);
+        }
+        return bytes.flip();
+    }
+
+    private Store open(SimDisk copy) throws IOException {
+        return SimDirectories.PRODUCTION.open(copy, peer, segmentBytes, random);
+    }
+}

@@ -1,0 +1,95 @@
+package io.zab.testkit.sim;
+
+import io.zab.DataDirectoryException;
+import io.zab.PeerId;
+import io.zab.Role;
+import io.zab.message.Recovered;
+import io.zab.protocol.Peer;
+import io.zab.protocol.PeerSettings;
+import io.zab.storage.DiskFile;
+import io.zab.testkit.disk.SimDisk;
+import io.zab.testkit.model.Violation;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.SplittableRandom;
+import java.util.zip.CRC32C;
+
+/**
+ * Starts that must be refused, tried on a copy of a directory that has just been opened: as another peer, after a newer version has written to it,
+ * and with another limit for payloads than the cluster was formed with.
+ */
+final class StartTrials {
+    /** Of so many starts one is tried in each way. */
+    private static final int EVERY = 24;
+    /** Of one copy of a slot in {@code meta}: three letters, the format, a checksum, and the rest. */
+    private static final int SLOT_BYTES = 256;
+
+    private final Options options;
+    private final SplittableRandom random;
+
+    StartTrials(Options options) {
+        this.options = options;
+        this.random = Randoms.of(options.seed, "starts that are tried");
+    }
+
+    void beside(SimDisk disk, PeerSettings settings, Recovered found) throws IOException {
+        PeerId self = settings.self();
+        switch (random.nextInt(EVERY)) {
+            case 0 -> requireRefused(disk.copy(false, random), PeerId.of(self.value() + 1), "belongs to peer " + self);
+            case 1 -> requireRefused(upgraded(disk.copy(false, random)), self, "has format 2");
+            case 2 -> withAnotherLimit(settings, found);
+            default -> {}
+        }
+    }
+
+    /** In these words, and nothing of it is changed. */
+    private void requireRefused(SimDisk copy, PeerId as, String why) throws IOException {
+        long before = copy.operations();
+        String said = "nothing";
+        try {
+            SimDirectories.PRODUCTION.open(copy, as, options.segmentBytes, random);
+        } catch (DataDirectoryException refusal) {
+            said = String.valueOf(refusal.getMessage());
+        }
+        if (!said.contains(why) || copy.operations() != before) {
+            throw Violation.of(
+                    "Refusal",
+                    "%s %s; peer %s makes %d changes to it, and says: %s",
+                    copy.describe(),
+                    why,
+                    as,
+                    copy.operations() - before,
+                    said);
+        }
+    }
+
+    private SimDisk upgraded(SimDisk copy) throws IOException {
+        byte[] slot = new byte[SLOT_BYTES];
+        random.nextBytes(slot);
+        ByteBuffer bytes = ByteBuffer.wrap(slot).put(0, new byte[] {'Z', 'M', 'E', 2});
+        CRC32C crc = new CRC32C();
+        crc.update(slot, 0, 4);
+        crc.update(slot, 8, SLOT_BYTES - 8);
+        try (DiskFile meta = copy.open("meta", false)) {
+            meta.write(0, bytes.putInt(4, (int) crc.getValue()));
+        }
+        return copy;
+    }
+
+    private void withAnotherLimit(PeerSettings right, Recovered found) {
+        int limit = right.payloadBytesMax() + (random.nextBoolean() ? 1 : -1);
+        PeerSettings wrong = new PeerSettings(
+                right.self(), right.voters(), right.priority(), right.boot(), limit, right.timings(), right.limits());
+        Peer twin = new Peer(wrong, found, new UnheededEffects(), random);
+        twin.start(0);
+        twin.endOfInput();
+        if (twin.status().formed() && twin.status().role() != Role.STOPPED) {
+            throw Violation.of(
+                    "Refusal",
+                    "peer %s would take part with payloads of %d bytes, in a cluster formed with %d",
+                    right.self(),
+                    limit,
+                    right.payloadBytesMax());
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package io.zab.testkit.sim;
+
+import io.zab.FailoverStep;
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.Role;
+import io.zab.Zxid;
+import io.zab.message.Batch;
+import io.zab.message.Message;
+import io.zab.message.ReadOp;
+import io.zab.message.SnapshotHeader;
+import io.zab.message.StoreOp;
+import io.zab.protocol.Barrier;
+import io.zab.protocol.Dropped;
+import io.zab.protocol.Effects;
+import io.zab.protocol.Mark;
+import io.zab.protocol.Outcome;
+import io.zab.protocol.Request;
+import io.zab.protocol.Transfer;
+import org.jspecify.annotations.Nullable;
+
+/** Nothing comes of what a peer asks, but for what a subclass heeds. */
+public class UnheededEffects implements Effects {
+    @Override
+    public void send(PeerId to, long link, Message message) {}
+
+    @Override
+    public void disconnect(PeerId peer, long link, String why) {}
+
+    @Override
+    public void store(long number, StoreOp op) {}
+
+    @Override
+    public void read(long id, ReadOp op) {}
+
+    @Override
+    public void apply(Batch batch) {}
+
+    @Override
+    public void restore(SnapshotHeader header) {}
+
+    @Override
+    public void numbered(Request request, Zxid incarnation, long sequence) {}
+
+    @Override
+    public void settle(Request request, Outcome outcome) {}
+
+    @Override
+    public void transferred(Transfer wish, @Nullable String why) {}
+
+    @Override
+    public void barrierReached(Barrier barrier, Zxid point) {}
+
+    @Override
+    public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {}
+
+    @Override
+    public void roleChanged(
+            Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {}
+
+    @Override
+    public void step(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {}
+
+    @Override
+    public void dropped(PeerId from, Message message, Dropped why) {}
+
+    @Override
+    public void mark(Mark mark) {}
+}

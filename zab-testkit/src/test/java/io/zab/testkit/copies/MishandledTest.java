@@ -1,0 +1,47 @@
+package io.zab.testkit.copies;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.testkit.model.Violation;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class MishandledTest {
+    private static final int SEEDS = 400;
+
+    @Test
+    void whateverIsDoneToTheDirectoriesHistoriesNeverMixAndEachProcessDoesItsDuties() {
+        List<String> broken = LongStream.rangeClosed(1, SEEDS)
+                .parallel()
+                .mapToObj(seed -> {
+                    Violation violation = new Mishandled(seed, null).run();
+                    return violation == null ? null : "--mishandled --seed=" + seed + ": " + violation.getMessage();
+                })
+                .filter(Objects::nonNull)
+                .toList();
+
+        assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void itComesToThatACopySupersedesAProcessOfTheSamePeer() {
+        assertThat(LongStream.rangeClosed(1, SEEDS).anyMatch(seed -> story(seed).contains("STOPPED SUPERSEDED")))
+                .isTrue();
+    }
+
+    @Test
+    void theSameSeedGoesTheSameWay() {
+        assertThat(story(7)).isNotEmpty().isEqualTo(story(7));
+    }
+
+    private static String story(long seed) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        new Mishandled(seed, new PrintStream(out, false, StandardCharsets.UTF_8)).run();
+        return out.toString(StandardCharsets.UTF_8);
+    }
+}
