@@ -8,7 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -73,10 +73,16 @@ public final class KvServer implements AutoCloseable {
      * @throws IOException if it cannot listen there
      */
     public static KvServer at(InetSocketAddress address) throws IOException {
-        try (ServerSocket probe = new ServerSocket()) {
+        requireFree(address);
+        return new KvServer(HttpServer.create(), address);
+    }
+
+    /** Not with a server socket: whoever called in that moment would be let in and cut off, and not know what became of a write. */
+    static void requireFree(InetSocketAddress address) throws IOException {
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
             probe.bind(address);
         }
-        return new KvServer(HttpServer.create(), address);
     }
 
     /**

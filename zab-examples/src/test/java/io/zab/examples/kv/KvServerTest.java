@@ -23,10 +23,13 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** The HTTP interface, request by request. */
 class KvServerTest {
@@ -298,5 +301,28 @@ class KvServerTest {
         return http.send(
                 (headers.length == 0 ? request : request.headers(headers)).build(),
                 HttpResponse.BodyHandlers.ofString());
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void nobodyIsLetInWhileItFindsOutWhetherThePortIsFree() throws Exception {
+        // Bound and not listening: Linux lets the probe share the port, and gives it to no caller.
+        try (Socket reserved = new Socket()) {
+            reserved.setReuseAddress(true);
+            reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+            InetSocketAddress address = (InetSocketAddress) reserved.getLocalSocketAddress();
+            FutureTask<Boolean> probes = new FutureTask<>(() -> {
+                for (int i = 0; i < 5_000; i++) {
+                    KvServer.requireFree(address);
+                }
+                return true;
+            });
+            new Thread(probes).start();
+            while (!probes.isDone()) {
+                assertThatThrownBy(() -> new Socket(address.getAddress(), address.getPort()).close())
+                        .isInstanceOf(ConnectException.class);
+            }
+            assertThat(probes.get()).isTrue();
+        }
     }
 }
