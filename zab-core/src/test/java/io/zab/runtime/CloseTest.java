@@ -226,10 +226,14 @@ class CloseTest {
                     builder -> {});
             cluster.await("it serves", () -> node.status().ready());
             var first = node.propose(bytes("first"));
+            // Outcomes are held back only among transactions that are quick, and the first ones of a process are not.
+            for (int i = 0; i < 100; i++) {
+                var unused = node.propose(bytes("quick"));
+            }
             CompletableFuture<Applied> applied = node.propose(bytes("applied"), Duration.ofSeconds(10));
             CompletableFuture<Applied> hangs = node.propose(bytes("hangs"), Duration.ofSeconds(2));
             cluster.await(
-                    "all are committed", () -> node.status().committedZxid().counter() >= 5);
+                    "all are committed", () -> node.status().committedZxid().counter() >= 105);
             both.countDown();
 
             assertThat(first.get(20, TimeUnit.SECONDS)).isNotNull();
