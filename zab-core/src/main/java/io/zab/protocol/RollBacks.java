@@ -3,8 +3,10 @@ package io.zab.protocol;
 import io.zab.Zxid;
 import io.zab.message.Message;
 import io.zab.message.Sighting;
+import io.zab.message.StorageId;
 import java.util.Collection;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +27,11 @@ import org.jspecify.annotations.Nullable;
 final class RollBacks {
     private final PeerContext context;
     private final Sessions sessions;
+
+    /**
+     * What this leadership was told of the time before its epoch. {@link Witnessed} keeps only the most that is known of a directory, and that may be the promise of this very epoch, which hides what came before.
+     */
+    private final TreeMap<StorageId, Sighting> toldOfBefore = new TreeMap<>();
 
     RollBacks(PeerContext context, Sessions sessions) {
         this.context = context;
@@ -75,18 +82,23 @@ final class RollBacks {
                 } else {
                     acked.forEach(each -> compare(each, told, epoch));
                     context.witnessed.told(told);
+                    toldOfBefore.merge(told.storage(), told.before(epoch), Sighting::and);
                 }
             }
         }
         // Whoever told of one that had come, and not promised yet, may have been started anew since.
         acked.forEach(each -> compare(each, context.witnessed.toldOf(each.peer(), each.session().storage), epoch));
+        acked.forEach(each -> compare(each, toldOfBefore.get(each.session().storage), epoch));
         acked.forEach(each -> expelIfForgetful(each.session()));
         return Next.STAY;
     }
 
-    private void compare(Discovery.Acked acked, Sighting told, long epoch) {
+    private void compare(Discovery.Acked acked, @Nullable Sighting told, long epoch) {
         FollowerProgress session = acked.session();
-        if (!told.isOf(session.peer, session.storage) || isForgetful(session)) {
+        // Also of one who was expelled for a doubt: this word may be certain.
+        if (told == null
+                || !told.isOf(session.peer, session.storage)
+                || context.witnessed.isForgetful(session.peer, session.storage)) {
             return;
         }
         FollowerProgress unpromised = acked.unpromised();

@@ -595,6 +595,43 @@ class RollBacksTest {
     }
 
     @Test
+    void aWordIsKeptAlthoughTheLeaderHasSeenALaterPromiseItself() {
+        leads();
+        leader.receive(2, info(8, promise(2, 1), "0:0"));
+        leader.receive(3, ack(3, 2, of(2, storage(2)).promised(1)));
+        leader.receive(3, info(9, promise(2, 1), "1:5")).receive(3, ack(9, 2));
+
+        leader.receive(2, ack(8, 2));
+
+        assertThat(rejectsTo(2)).hasSize(1);
+        assertThat(leader.ops).noneMatch(StoreOp.Append.class::isInstance);
+    }
+
+    @Test
+    void aWordIsKeptAlthoughItsTellerHasSeenALaterPromiseSince() {
+        leads();
+        leader.receive(2, info(8, promise(2, 1), "0:0"));
+        leader.receive(3, ack(3, 2, of(2, storage(2)).promised(1)));
+        leader.receive(3, info(9, promise(2, 1), "1:5"))
+                .receive(3, ack(9, 2, of(2, storage(2)).promised(2)));
+
+        leader.receive(2, ack(8, 2));
+
+        assertThat(rejectsTo(2)).hasSize(1);
+    }
+
+    @Test
+    void whoWasExpelledForADoubtIsRememberedOnceItIsCertain() {
+        leads();
+        leader.receive(2, ack(2, 2)).receive(3, ack(3, 2, of(2, storage(2)).promised(5)));
+        leader.receive(4, ack(4, 2, of(2, storage(2)).promised(1)));
+
+        leader.receive(2, info(8, promise(5, 4), "1:5"));
+
+        assertThat(rejectsTo(2)).hasSize(2);
+    }
+
+    @Test
     void aWordOutlivesTheProcessOfItsTeller() {
         OnePeer ofFive = new OnePeer(1, 5, formed(1, 5, promise(1, 1), "1:5")).leading(2, 3);
         Sighting more = Sighting.none(PeerId.of(2), OnePeer.storage(2)).holding(1, Zxid.of(1, 9));
