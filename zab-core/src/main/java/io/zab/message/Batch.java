@@ -2,6 +2,7 @@ package io.zab.message;
 
 import io.zab.Zxid;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
@@ -64,7 +65,7 @@ public final class Batch {
         int computed = checksum(bytes, offset, length);
         if (stored != computed) {
             throw new MalformedBatchException(
-                    String.format("A batch has checksum %08x stored and %08x computed", stored, computed));
+                    String.format(Locale.ROOT, "A batch has checksum %08x stored and %08x computed", stored, computed));
         }
         int count = in.getInt(24);
         if (in.getLong(8) < 0 || in.getLong(16) < 0 || count < 1) {

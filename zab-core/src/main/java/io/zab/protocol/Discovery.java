@@ -11,7 +11,6 @@ import io.zab.message.Place;
 import io.zab.message.Promise;
 import io.zab.message.StorageId;
 import io.zab.message.SyncPlan;
-import java.util.HashMap;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -50,7 +49,7 @@ final class Discovery {
     /** Who has promised, but with a history that cannot be beside this one, and why. */
     private final TreeMap<PeerId, String> refused = new TreeMap<>();
     /** Of each directory the last session in which the epoch was offered to it before it had promised that, else the first (rule B9). */
-    private final HashMap<StorageId, FollowerProgress> offered = new HashMap<>();
+    private final TreeMap<StorageId, FollowerProgress> offered = new TreeMap<>();
 
     private long epoch;
     private long progressAt;

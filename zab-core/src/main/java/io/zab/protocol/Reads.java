@@ -2,15 +2,15 @@ package io.zab.protocol;
 
 import io.zab.message.ReadOp;
 import io.zab.message.ReadResult;
-import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /** Reads under way. Their answers find the one who asked, who knows whether it still wants to hear. */
 final class Reads {
     private final Effects effects;
-    private final Map<Long, Consumer<ReadResult>> waiting = new HashMap<>();
+    private final Map<Long, Consumer<ReadResult>> waiting = new TreeMap<>();
     private final LongSupplier now;
     private long lastId;
     /** When the first of those that wait was asked, or the last one answered, whichever is later. */

@@ -9,7 +9,6 @@ import io.zab.message.Place;
 import io.zab.message.Sighting;
 import io.zab.message.StorageId;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
@@ -50,7 +49,7 @@ final class Witnessed {
     private final TreeMap<PeerId, BootId> linked = new TreeMap<>();
 
     /** Of each formation the last record that somebody with a log of it knew to be committed; whether this log holds it or not, since it may yet be cut off. */
-    private final HashMap<FormationId, Place> commits = new HashMap<>();
+    private final LinkedHashMap<FormationId, Place> commits = new LinkedHashMap<>();
 
     Witnessed(BiPredicate<PeerId, StorageId> bound) {
         this.bound = bound;

@@ -96,8 +96,9 @@ final class ApplyThread implements Runnable {
                 }
             }
         } catch (Stopped e) {
-            // Closed within a batch.
+            RuntimeMark.CLOSED_WITHIN_A_BATCH.hit();
         } catch (StateMachineFailure e) {
+            RuntimeMark.STATE_MACHINE_FAILED.hit();
             failure.stop(Reason.STATE_MACHINE_FAILED, String.valueOf(e.getMessage()), cause(e));
         } catch (StoreFailure e) {
             failure.stop(Reason.STORAGE_FAILED, String.valueOf(e.getMessage()), cause(e));
@@ -168,6 +169,7 @@ final class ApplyThread implements Runnable {
             // It may have waited behind slow transactions for so long that the next leader's snapshot has replaced it.
             // One that breaks off half way is not waited for: reads would see half a state meanwhile.
             unopened = e;
+            RuntimeMark.SNAPSHOT_UNOPENED.hit();
             unopenedUntilNanos = System.nanoTime() + LATER_SNAPSHOT_NANOS;
             return;
         }

@@ -145,17 +145,18 @@ final class Callbacks {
                     left -> quiet.await(left, TimeUnit.NANOSECONDS))) {
                 return true;
             }
-            // Also if the time is up: no future may hang for that.
-            takeOver(before);
             if (untilNanos - System.nanoTime() <= 0) {
+                leaveExecutor();
                 return false;
             }
+            takeOver(before);
         }
     }
 
-    /** From within a callback that ends the node: whatever waits behind it runs on a thread of the node, since nobody will see to it if the application ends its executor now. */
+    /** Closing waits no longer: whatever waits, or comes late, runs on a thread of the node, since nobody will see to it if the application ends its executor now. */
     void leaveExecutor() {
         withoutExecutor = true;
+        takeOver(turn);
     }
 
     /**
@@ -164,6 +165,7 @@ final class Callbacks {
      */
     private void takeOver(@Nullable Turn untouched) {
         if (untouched != null && !untouched.begun.get()) {
+            RuntimeMark.TURN_TAKEN_OVER.hit();
             withoutExecutor = true;
             try {
                 spare.execute(untouched);
@@ -194,6 +196,7 @@ final class Callbacks {
             // Mostly an executor that the application has shut down before the node, or our own, of a node that is
             // closed by a callback. No future may hang for that.
             if (!(executor instanceof CallbackThread)) {
+                RuntimeMark.EXECUTOR_REFUSED.hit();
                 say(
                         "callback-executor",
                         "the callback executor does not take a task, a thread of its own completes what waits: ",
@@ -247,6 +250,7 @@ final class Callbacks {
             task.run();
         } catch (Throwable t) {
             try {
+                RuntimeMark.CALLBACK_THREW.hit();
                 log.callbackFailed(t);
             } catch (Throwable wordless) {
                 // No memory to say it.

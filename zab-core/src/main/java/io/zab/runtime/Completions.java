@@ -54,6 +54,8 @@ final class Completions {
             if (decided.size() >= TOGETHER_MAX) {
                 flush();
             }
+        } else {
+            RuntimeMark.APPLIED_AFTER_ITS_OUTCOME.hit();
         }
     }
 

@@ -94,6 +94,7 @@ final class DiskSpace {
         boolean low = usable < (was ? reserveBytes + reserveBytes / 8 : reserveBytes);
         room = new Room(usable, low);
         if (low) {
+            RuntimeMark.DISK_LOW.hit();
             log.limited(
                     "disk-low",
                     "the disk has room for " + usable + " bytes more, which is less than the reserve of " + reserveBytes
@@ -101,6 +102,7 @@ final class DiskSpace {
                             + " is none for what others propose");
             makeWay();
         } else if (was) {
+            RuntimeMark.DISK_HAS_ROOM_AGAIN.hit();
             makesWay = false;
             log.info("the disk has room for " + usable + " bytes again: this node takes proposals");
         }
@@ -109,6 +111,7 @@ final class DiskSpace {
     /** Once, until there is room: the others may be no better off. */
     private void makeWay() {
         if (!makesWay && board.peer().role() == Role.LEADING && board.peer().ready()) {
+            RuntimeMark.LOW_LEADER_MAKES_WAY.hit();
             makesWay = true;
             PendingTransfer wish = new PendingTransfer(null, () -> {});
             var unused = wish.future().whenComplete((done, why) -> {

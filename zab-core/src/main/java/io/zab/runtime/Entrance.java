@@ -70,8 +70,10 @@ final class Entrance {
     private @Nullable ZabException waitForRoom(Awaited<?> awaited, String not) {
         // Room comes from the apply thread and from callbacks: neither of them can wait for itself.
         if (!waitForRoom || threads.isOfApplication()) {
+            RuntimeMark.REFUSED_FOR_ROOM.hit();
             return texts.noRoom(not, awaited.isLocal(), "");
         }
+        RuntimeMark.WAITED_FOR_ROOM.hit();
         try {
             if (permits.take(awaited.size(), awaited.isLocal(), awaited.deadlineNanos())) {
                 return null;

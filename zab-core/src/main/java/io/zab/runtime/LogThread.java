@@ -64,6 +64,7 @@ final class LogThread implements Runnable {
         } catch (Throwable t) {
             failed = t;
             work.close();
+            RuntimeMark.LOG_FAILED.hit();
             failure.stop(
                     Reason.STORAGE_FAILED,
                     "the data directory failed: " + t

@@ -240,6 +240,7 @@ final class NodeEffects implements Effects {
         if (phase != Barrier.Phase.POINTED || cause == Outcome.Cause.CLOSED) {
             done.add(read);
         } else {
+            RuntimeMark.READ_EXPIRED_IN_THE_QUEUE.hit();
             readsExpired = true;
         }
         PeerStatus then = board.peer();

@@ -63,6 +63,7 @@ public final class NodeStarter {
      * @throws StartException if the settings are not those that the cluster was formed with, or the transport cannot be opened; nothing is left running
      */
     public static ZabNode start(NodeConfig config) {
+        RuntimeMark.load();
         Store store = Stores.open(config);
         try {
             return new NodeStarter(config, store).assemble();

@@ -83,6 +83,9 @@ final class NodeThreads {
      * @param since when it was told, on the clock of {@link System#nanoTime}
      */
     void awaitEnd(long since) {
+        if (isOfStateMachine()) {
+            RuntimeMark.CLOSED_BY_THE_STATE_MACHINE.hit();
+        }
         long patience = since + PATIENCE_NANOS;
         long end = since + END_NANOS;
         List<Thread> left = new ArrayList<>();
@@ -95,6 +98,7 @@ final class NodeThreads {
         }
         // Everything has been posted by now, but by a state machine that does not return.
         if (callbacks.isCurrent()) {
+            RuntimeMark.CLOSED_BY_A_CALLBACK.hit();
             callbacks.leaveExecutor();
         } else if (!callbacks.awaitQuiet(patience)) {
             nodeLog.warn(
@@ -103,6 +107,9 @@ final class NodeThreads {
         if (callbackThread != null && callback != null) {
             callbackThread.close();
             await(callback, patience, end, left);
+        }
+        if (!left.isEmpty()) {
+            callbacks.leaveExecutor();
         }
         for (Thread thread : left) {
             nodeLog.warn(
@@ -120,6 +127,7 @@ final class NodeThreads {
             return;
         }
         if (patience - end < 0) {
+            RuntimeMark.THREAD_INTERRUPTED.hit();
             thread.interrupt();
             if (Waiting.forEnd(thread, end)) {
                 return;

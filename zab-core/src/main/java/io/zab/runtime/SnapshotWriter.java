@@ -114,6 +114,9 @@ final class SnapshotWriter {
     private boolean isFree() {
         long now = System.nanoTime();
         Thread thread = writing;
+        if (thread != null) {
+            RuntimeMark.SNAPSHOT_STILL_WRITTEN.hit();
+        }
         if (thread != null && now - takenNanos >= LONG_NANOS) {
             takenNanos = now;
             log.warn(
@@ -169,7 +172,10 @@ final class SnapshotWriter {
         failures.incrementAndGet();
         failedNanos = System.nanoTime();
         failed = true;
-        if (!closed) {
+        if (closed) {
+            RuntimeMark.SNAPSHOT_GIVEN_UP.hit();
+        } else {
+            RuntimeMark.SNAPSHOT_FAILED.hit();
             log.warn(
                     "the snapshot at " + zxid
                             + " could not be written; the node goes on, the log grows, and it is tried again in "

@@ -17,6 +17,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
@@ -107,7 +108,10 @@ final class SnapshotFormat {
                     file,
                     0,
                     String.format(
-                            "the head has checksum %08x stored and %08x computed", head.getInt(4), headChecksum(head)));
+                            Locale.ROOT,
+                            "the head has checksum %08x stored and %08x computed",
+                            head.getInt(4),
+                            headChecksum(head)));
         }
         try {
             ByteBuffer in = head.duplicate().position(HEAD_PREFIX_BYTES);

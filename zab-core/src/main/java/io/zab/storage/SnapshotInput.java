@@ -5,6 +5,7 @@ import io.zab.message.SnapshotHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 
 /** Reads the state in a snapshot, verifying each chunk before its first byte is handed out, and at its end that nothing is missing or left over. */
 final class SnapshotInput extends InputStream {
@@ -120,7 +121,12 @@ final class SnapshotInput extends InputStream {
             throw new Damage(
                     name,
                     position,
-                    String.format("chunk %d has checksum %08x stored and %08x computed", chunks, stored, computed));
+                    String.format(
+                            Locale.ROOT,
+                            "chunk %d has checksum %08x stored and %08x computed",
+                            chunks,
+                            stored,
+                            computed));
         }
         if (length == 0) {
             end(ByteBuffer.wrap(chunk).getLong(0));

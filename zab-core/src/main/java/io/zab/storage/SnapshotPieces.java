@@ -4,6 +4,7 @@ import io.zab.Zxid;
 import io.zab.message.SnapshotHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 
 /**
  * The bytes of a snapshot's file, piece by piece, for another peer. What is handed out is what was verified, from the same memory: whoever gets it would take damage for its own
@@ -106,7 +107,11 @@ final class SnapshotPieces {
                     name,
                     from,
                     String.format(
-                            "chunk %d has checksum %08x stored and %08x computed", number, head.getInt(4), computed));
+                            Locale.ROOT,
+                            "chunk %d has checksum %08x stored and %08x computed",
+                            number,
+                            head.getInt(4),
+                            computed));
         }
         return bytes;
     }

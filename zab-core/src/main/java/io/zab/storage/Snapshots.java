@@ -5,9 +5,9 @@ import io.zab.message.SnapshotHeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -24,8 +24,8 @@ final class Snapshots implements AutoCloseable {
     private static final Pattern FORM = Pattern.compile("([0-7][0-9a-f]{15})\\.snap");
 
     private final Disk disk;
-    private final Map<Zxid, Opened> opened = new HashMap<>();
-    private final Set<Zxid> retired = new HashSet<>();
+    private final Map<Zxid, Opened> opened = new LinkedHashMap<>();
+    private final Set<Zxid> retired = new LinkedHashSet<>();
     private @Nullable Receiving receiving;
     private @Nullable SnapshotOutput writing;
     private boolean closed;

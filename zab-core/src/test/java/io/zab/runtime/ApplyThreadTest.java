@@ -177,6 +177,37 @@ class ApplyThreadTest {
         assertThat(failures).isEmpty();
     }
 
+    @Test
+    @Takes(RuntimeMark.APPLIED_AFTER_ITS_OUTCOME)
+    void oneThatWasGivenUpKeepsItsOutcomeAndItsRoomUntilItIsApplied() throws Exception {
+        Pending late = numbered(1);
+        late.fail(() -> new IOException("unknown"));
+        callbacks.deliver(List.of(late));
+        assertThat(permits.requests()).isOne();
+        applyAll(born());
+        hand(new ApplyWork.Apply(own(BORN, 1)));
+
+        runUntil(() -> permits.requests() == 0);
+
+        assertThat(calls).containsExactly("apply 1:2");
+        assertThat(late.future()).isCompletedExceptionally();
+    }
+
+    @Test
+    @Takes(RuntimeMark.CLOSED_WITHIN_A_BATCH)
+    void closingDoesNotWaitForTheEndOfABatchAndWhoWasAppliedIsTold() {
+        Pending first = numbered(1);
+        meanwhile = transaction -> apply.close();
+        applyAll(born());
+        hand(new ApplyWork.Apply(own(BORN, 1, 2)));
+
+        apply.run();
+
+        assertThat(calls).containsExactly("apply 1:2");
+        assertThat(first.future()).isCompleted();
+        assertThat(failures).isEmpty();
+    }
+
     /** So many clients, each with one request at a time, need room for so many and no more. */
     @Test
     void whoeverIsToldFindsRoomForTheNextThoughTheBatchHasNotEnded() throws Exception {
@@ -338,6 +369,7 @@ class ApplyThreadTest {
     }
 
     @Test
+    @Takes(RuntimeMark.SNAPSHOT_UNOPENED)
     void aSnapshotThatALaterOneHasReplacedMeanwhileIsPassedOverAndNobodyReadsBefore() throws Exception {
         store.failAt = "open 5:5";
         PendingRead<Integer> read = read(1);

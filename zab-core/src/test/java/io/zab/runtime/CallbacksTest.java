@@ -81,6 +81,7 @@ class CallbacksTest {
     }
 
     @Test
+    @Takes(RuntimeMark.CALLBACK_THREW)
     void anExceptionThatCannotBeToldLeavesThoseBehindItTheirOutcomes() {
         Pending first = request();
         Pending next = request();
@@ -124,6 +125,7 @@ class CallbacksTest {
     }
 
     @Test
+    @Takes(RuntimeMark.EXECUTOR_REFUSED)
     void anExecutorThatFailsWithAnErrorIsLikeOneThatRefuses() {
         Deque<Runnable> spare = new ArrayDeque<>();
         Callbacks callbacks = callbacks(CallbacksTest::noThread, spare::add);
@@ -154,6 +156,7 @@ class CallbacksTest {
 
     /** As {@code shutdownNow()} does to what waits; or the executor's only thread is the one that closes the node. */
     @Test
+    @Takes(RuntimeMark.TURN_TAKEN_OVER)
     void whatTheExecutorHasNotBegunIsDeliveredWhenTheNodeEnds() {
         Deque<Runnable> dropped = new ArrayDeque<>();
         Callbacks callbacks = new Callbacks(dropped::add, new NodeListener() {}, permits, log);
@@ -187,6 +190,25 @@ class CallbacksTest {
         assertThat(turns).isEmpty();
         spare.remove().run();
         assertThat(seen).hasSize(100).startsWith("task 0", "task 1").endsWith("task 99");
+    }
+
+    @Test
+    void whatWaitsBehindACallbackThatOutlastsTheEndOfTheNodeNeedsNoExecutor() {
+        Deque<Runnable> turns = new ArrayDeque<>();
+        Deque<Runnable> spare = new ArrayDeque<>();
+        Callbacks callbacks = callbacks(turns::add, spare::add);
+        callbacks.tell(listener -> seen.add("quiet: "
+                + CompletableFuture.supplyAsync(() -> callbacks.awaitQuiet(System.nanoTime()))
+                        .join()));
+        for (int i = 0; i < 100; i++) {
+            callbacks.tell(listener -> seen.add("task"));
+        }
+
+        turns.remove().run();
+
+        assertThat(turns).isEmpty();
+        spare.remove().run();
+        assertThat(seen).hasSize(101).startsWith("quiet: false");
     }
 
     /** As a pool does that has queued a task and then cannot start the thread for it. */

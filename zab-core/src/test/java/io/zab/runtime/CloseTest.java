@@ -137,12 +137,17 @@ class CloseTest {
     }
 
     @Test
+    @Takes(RuntimeMark.CLOSED_BY_A_CALLBACK)
     void aNodeMayBeClosedFromItsOwnCallback() throws Exception {
         try (TestCluster cluster = TestCluster.ready("callback")) {
             int id = cluster.follower();
+            // Nothing is applied before the stage is there: else it would run on this thread.
+            CompletableFuture<String> staged = new CompletableFuture<>();
+            var unused = cluster.node(id).readLocal(staged::join);
             CompletableFuture<Void> closed = cluster.node(id)
                     .propose(bytes("x"))
                     .thenRun(() -> cluster.node(id).close());
+            staged.complete("");
 
             closed.get(20, TimeUnit.SECONDS);
 
@@ -153,6 +158,7 @@ class CloseTest {
     }
 
     @Test
+    @Takes(RuntimeMark.CLOSED_BY_THE_STATE_MACHINE)
     void aNodeMayBeClosedFromItsStateMachine() throws Exception {
         try (TestCluster cluster = new TestCluster("apply", 1)) {
             CountDownLatch closed = new CountDownLatch(1);
@@ -176,8 +182,10 @@ class CloseTest {
     }
 
     @Test
+    @Takes(RuntimeMark.THREAD_INTERRUPTED)
     void aStateMachineThatHangsDoesNotHoldUpClosingForEver() {
         try (TestCluster cluster = new TestCluster("hang", 1)) {
+            CountDownLatch hangs = new CountDownLatch(1);
             CountDownLatch never = new CountDownLatch(1);
             ZabNode node = cluster.start(
                     1,
@@ -185,6 +193,7 @@ class CloseTest {
                         @Override
                         public byte[] apply(Transaction transaction) {
                             try {
+                                hangs.countDown();
                                 never.await();
                             } catch (InterruptedException e) {
                                 throw new IllegalStateException("interrupted", e);
@@ -194,7 +203,7 @@ class CloseTest {
                     },
                     builder -> {});
             CompletableFuture<Applied> future = node.propose(bytes("x"));
-            cluster.await("it is committed", () -> node.status().committedZxid().counter() > 2);
+            cluster.await("it hangs", () -> hangs.getCount() == 0);
             long began = System.nanoTime();
 
             node.close();

@@ -141,6 +141,7 @@ class DiskSpaceTest {
 
     /** The others may have no more room than this one: leadership must not go round and round. */
     @Test
+    @Takes({RuntimeMark.DISK_LOW, RuntimeMark.DISK_HAS_ROOM_AGAIN, RuntimeMark.LOW_LEADER_MAKES_WAY})
     void aLeaderAsksOnceToBeRelievedUntilThereIsRoomAgain() {
         DiskSpace space = alone(Role.LEADING);
         for (int look = 0; look < 5; look++) {

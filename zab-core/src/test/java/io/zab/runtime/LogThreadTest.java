@@ -152,6 +152,7 @@ class LogThreadTest {
     }
 
     @Test
+    @Takes(RuntimeMark.LOG_FAILED)
     void aFailedSyncIsNeverTriedAgainNorReported() {
         store.failAt = "sync";
         log.hand(List.of(perform(1)));

@@ -149,6 +149,7 @@ class OutcomesTest {
     }
 
     @Test
+    @Takes(RuntimeMark.REFUSED_FOR_ROOM)
     void pastTheBoundInBytesAProposalFailsAtOnce() throws Exception {
         try (TestCluster cluster = new TestCluster("bytes", 1)) {
             Held held = new Held();
@@ -164,6 +165,7 @@ class OutcomesTest {
     }
 
     @Test
+    @Takes(RuntimeMark.WAITED_FOR_ROOM)
     void whoAskedToWaitForRoomWaitsForIt() throws Exception {
         try (TestCluster cluster = new TestCluster("room", 1)) {
             Held held = new Held();

@@ -50,6 +50,7 @@ class ReadsTest {
 
     /** A token that somebody made up, or that another cluster gave out. */
     @Test
+    @Takes(RuntimeMark.READ_EXPIRED_IN_THE_QUEUE)
     void expiredReadsOfAPointThatNeverComesGiveTheirPermitsBack() throws Exception {
         try (TestCluster cluster = new TestCluster("madeup", 1)) {
             ZabNode node = cluster.start(1, builder -> builder.outstandingMax(4, 1 << 20));

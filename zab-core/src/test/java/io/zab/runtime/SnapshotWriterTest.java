@@ -23,8 +23,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -42,6 +44,7 @@ class SnapshotWriterTest {
 
     private @Nullable IOException thrown;
     private boolean writesOn;
+    private Runnable meanwhile = () -> {};
 
     private final StateMachine stateMachine = new StateMachine() {
         @Override
@@ -52,6 +55,7 @@ class SnapshotWriterTest {
         @Override
         public Snapshot snapshot() {
             return out -> {
+                meanwhile.run();
                 if (thrown != null) {
                     throw thrown;
                 }
@@ -122,6 +126,31 @@ class SnapshotWriterTest {
         assertThat(protocol.poll()).hasSize(1);
     }
 
+    @Test
+    @Takes(RuntimeMark.SNAPSHOT_STILL_WRITTEN)
+    void oneIsWrittenAtATime() throws Exception {
+        Semaphore goOn = new Semaphore(0);
+        meanwhile = goOn::acquireUninterruptibly;
+        snapshots.applied(batch(RecordKind.TRANSACTION), applier);
+        Thread writing = Objects.requireNonNull(snapshots.thread());
+
+        snapshots.applied(batch(RecordKind.TRANSACTION), applier);
+
+        assertThat(snapshots.thread()).isSameAs(writing);
+        goOn.release();
+        writing.join();
+    }
+
+    @Test
+    @Takes(RuntimeMark.SNAPSHOT_GIVEN_UP)
+    void nothingIsLeftOfOneThatWasUnderWayWhenTheNodeClosed() throws Exception {
+        meanwhile = snapshots::close;
+
+        write();
+
+        isDiscarded();
+    }
+
     /** Of a cluster that is hardly used the list of epochs would grow for years, until it takes too long to compare two of them. */
     @Test
     void aHundredChangesOfLeaderAreWorthASnapshot() throws Exception {
@@ -139,6 +168,7 @@ class SnapshotWriterTest {
     }
 
     @Test
+    @Takes(RuntimeMark.SNAPSHOT_FAILED)
     void nothingIsLeftOfASnapshotThatTheApplicationCouldNotWrite() throws Exception {
         thrown = new IOException("thrown by a test");
         write();

@@ -43,6 +43,7 @@ class StateMachineTest {
     }
 
     @Test
+    @Takes(RuntimeMark.STATE_MACHINE_FAILED)
     void aStateMachineThatThrowsStopsItsNodeAloneAndTellsWhyOnce() throws Exception {
         try (TestCluster cluster = new TestCluster("poison", 3)) {
             cluster.start(1, new Poisoned(), builder -> {});

@@ -9,7 +9,7 @@ import io.zab.testkit.sim.Application;
 import io.zab.testkit.sim.Workload;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -32,7 +32,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
     private final Runnable transactions;
 
     private final List<Transaction> history = new ArrayList<>();
-    private final Map<Zxid, State> states = new HashMap<>();
+    private final Map<Zxid, State> states = new LinkedHashMap<>();
     /** The newest of each peer. */
     private final TreeMap<PeerId, GuardedMachine<M>> machines = new TreeMap<>();
 

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   Simulate --seeds=1..2000                         many, on all cores
  *   Simulate --minutes=30                            fresh seeds for a while, on all cores
  *   --shrink[=50] (a failure is reduced for so many seconds to the smallest run that fails in the same way)
- *   --beyond-budget (in the end of each run more is lost than a cluster bears)
+ *   --beyond-budget (in the end of each run more is lost than a cluster bears)   --default-timeouts (in every seed, not in an eighth)
  *   --mishandled (other runs, see {@link Mishandled}; on one core, and of the options below only with --failures)
  *   --peers=1..7 (else the seed decides)   --steps=4000|300..8000 (as the seed decides)   --lines=60   --threads=2   --failures=1 (told in full)   --hashes   --marks (all)
  *   --faults=t3,p2.1.4|none --without=KILL,... --requests=N --reads=N --timing=N     less of a run: see {@link Plan}
@@ -42,6 +42,7 @@ public final class Simulate {
     private long to = -1;
     private double minutes;
     private Worlds worlds = Worlds.OWN;
+    private String worldsOption = "";
     private boolean mishandled;
     private boolean trace;
     private boolean hashes;
@@ -107,7 +108,8 @@ public final class Simulate {
             case "--lines" -> lines = Integer.parseInt(value);
             case "--threads" -> threads = Integer.parseInt(value);
             case "--failures" -> failuresMax = Integer.parseInt(value);
-            case "--beyond-budget" -> worlds = Worlds.BEYOND_BUDGET;
+            case "--beyond-budget" -> choose(Worlds.BEYOND_BUDGET, name);
+            case "--default-timeouts" -> choose(Worlds.DEFAULT_TIMEOUTS, name);
             case "--mishandled" -> mishandled = true;
             case "--trace" -> trace = true;
             case "--hashes" -> hashes = true;
@@ -122,6 +124,11 @@ public final class Simulate {
                 to = name.equals("--seed") ? plan.seed() : to;
             }
         }
+    }
+
+    private void choose(Worlds other, String option) {
+        worlds = other;
+        worldsOption = " " + option;
     }
 
     private int mishandle() {
@@ -174,7 +181,7 @@ public final class Simulate {
     }
 
     private String replayHere(Plan one) {
-        return replay(one) + (worlds == Worlds.BEYOND_BUDGET ? " --beyond-budget" : "");
+        return replay(one) + worldsOption;
     }
 
     /** The command that repeats the run of a seed, with all else as it is by default. */

@@ -22,18 +22,30 @@ final class LongDiscovery {
     /** So many rounds a promise may take. */
     private final int slowness;
 
+    /** So many rounds the leader's answer may take, to one who has just come. */
+    private final int lag;
+
+    /** Whoever has promised comes again in one of so many rounds. */
+    private final int patience;
+
+    private final boolean slowReads;
+
     LongDiscovery(Rounds rounds, List<StoredPeer> voters, StoredPeer leader, SplittableRandom random) {
         this.rounds = rounds;
         this.voters = voters;
         this.leader = leader;
         this.random = random;
         this.unlucky = random.nextInt(3) == 0 ? voters.get(random.nextInt(voters.size())) : leader;
+        this.lag = random.nextBoolean() ? 1 : 24;
+        this.patience = 2 << 2 * random.nextInt(4);
+        this.slowReads = random.nextBoolean();
         this.slowness = 10 << random.nextInt(5);
     }
 
     void play() throws IOException {
+        boolean forgetful = random.nextBoolean();
         for (StoredPeer machine : voters) {
-            prepare(machine);
+            prepare(machine, forgetful && random.nextInt(3) == 0);
         }
         leader.peer().declareCandidate();
         for (int round = 0;
@@ -55,11 +67,11 @@ final class LongDiscovery {
     }
 
     /** Some forget what their process has seen, and some what their directory held. */
-    private void prepare(StoredPeer machine) throws IOException {
+    private void prepare(StoredPeer machine, boolean forgets) throws IOException {
         voters.forEach(other -> rounds.unlink(machine, other));
-        if (!machine.isAlive() || machine.stopped() != null || random.nextInt(3) == 0) {
+        if (!machine.isAlive() || machine.stopped() != null || forgets) {
             rounds.crash(machine);
-            if (random.nextInt(3) == 0) {
+            if (random.nextBoolean()) {
                 machine.putBack();
             }
             rounds.start(machine);
@@ -69,11 +81,14 @@ final class LongDiscovery {
     private void drive(StoredPeer machine) throws IOException {
         if (machine.role() == Role.LOOKING) {
             machine.peer().declareFollower(PeerId.of(leader.id));
+            rounds.hold(machine, random.nextBoolean() ? random.nextInt(lag) : 0);
             machine.stall(machine == unlucky || random.nextInt(3) == 0 ? 0 : random.nextInt(slowness));
         } else if (machine.role() == Role.FOLLOWING
                 && machine.peer().status().epoch() != 0
-                && random.nextInt(machine == unlucky ? 3 : 8) == 0) {
+                && random.nextInt(machine == unlucky ? 3 : patience) == 0) {
             comeAgain(machine);
+        } else if (slowReads && machine.peer().status().epoch() != 0) {
+            machine.stall(random.nextInt(30)); // So that an adoption takes its time, too.
         }
     }
 

@@ -6,7 +6,7 @@ import io.zab.testkit.sim.Randoms;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.EnumMap;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -39,7 +39,8 @@ public final class Mishandled {
         CLOSE(40),
         SLOW_SYNC(900),
         DISK_STALL(20),
-        LONG_DISCOVERY(40);
+        LONG_DISCOVERY(40),
+        SCHISM(10);
 
         final int most;
 
@@ -54,7 +55,7 @@ public final class Mishandled {
     private final int size;
     private final Map<Deed, Integer> permille = new EnumMap<>(Deed.class);
     /** Two machines reach each other if these have a bit in common. */
-    private final Map<StoredPeer, Integer> sides = new HashMap<>();
+    private final Map<StoredPeer, Integer> sides = new LinkedHashMap<>();
     /** A link is made in one of so many rounds. */
     private final int dialling;
 
@@ -74,6 +75,9 @@ public final class Mishandled {
             rounds.add(id, size, random.split());
         }
         rounds.add(1 + random.nextInt(size), size, random.split());
+        if (Randoms.of(seed, "dawdling").nextInt(8) == 0) {
+            rounds.machines().forEach(StoredPeer::dawdle);
+        }
         for (Deed deed : Deed.values()) {
             if (random.nextBoolean()) {
                 permille.put(deed, 1 + random.nextInt(1 + random.nextInt(deed.most)));
@@ -87,6 +91,9 @@ public final class Mishandled {
             int peace = random.nextInt(4) == 0 ? 0 : FORMING_ROUNDS;
             while (story.round() < ROUNDS) {
                 live(anyVoter());
+                if (peace > 0 && story.round() == peace && permille.containsKey(Deed.SCHISM)) {
+                    commit(Deed.SCHISM, anyVoter()); // While there is still one history to part.
+                }
                 for (Map.Entry<Deed, Integer> each : permille.entrySet()) {
                     if (story.round() >= peace && random.nextInt(1000) < each.getValue()) {
                         commit(each.getKey(), anyVoter());
@@ -138,6 +145,8 @@ public final class Mishandled {
             case PART -> part();
             case COUP -> coup(victim);
             case LONG_DISCOVERY -> new LongDiscovery(rounds, voters(), victim, random).play();
+            case SCHISM ->
+                new LongDiscovery(rounds, voters(), new Schism(rounds, voters(), random).play(), random).play();
             case CLOSE -> {
                 if (victim.isAlive()) {
                     victim.leave();

@@ -6,7 +6,9 @@ import io.zab.message.Message;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
@@ -22,6 +24,7 @@ final class Rounds {
 
     private final List<StoredPeer> machines = new ArrayList<>();
     private final List<Wire> wires = new ArrayList<>();
+    private final Map<StoredPeer, Long> heldUntil = new LinkedHashMap<>();
     private final Story story;
     private long now = 1_000_000_000;
     private long links;
@@ -58,6 +61,11 @@ final class Rounds {
     /** Processes that have stopped by themselves, or have left. */
     void endThoseThatAreOver() {
         machines.stream().filter(StoredPeer::isOver).forEach(this::crash);
+    }
+
+    /** What is sent to this machine stays under way for so many rounds. */
+    void hold(StoredPeer machine, int rounds) {
+        heldUntil.put(machine, story.round() + rounds);
     }
 
     void unlink(StoredPeer a, StoredPeer b) {
@@ -97,7 +105,7 @@ final class Rounds {
             }
         }
         for (Wire wire : wires) {
-            if (arrives.getAsBoolean()) {
+            if (arrives.getAsBoolean() && story.round() >= heldUntil.getOrDefault(wire.to, 0L)) {
                 deliver(wire);
             }
         }

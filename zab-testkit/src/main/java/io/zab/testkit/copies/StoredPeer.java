@@ -22,13 +22,13 @@ import io.zab.testkit.disk.SimDisk;
 import io.zab.testkit.duty.WatchedPeer;
 import io.zab.testkit.model.Mix;
 import io.zab.testkit.model.Violation;
+import io.zab.testkit.sim.Options;
 import io.zab.testkit.sim.SimDirectories;
 import io.zab.testkit.sim.UnheededEffects;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,22 +54,15 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         }
     }
 
-    private static final PeerSettings.Timings TIMINGS = new PeerSettings.Timings(
-            Duration.ofMillis(100),
-            Duration.ofSeconds(1),
-            Duration.ofMillis(900),
-            Duration.ofMillis(500),
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(1),
-            Duration.ofMillis(25),
-            Duration.ofSeconds(1),
-            Duration.ofMillis(300));
     /** So little that logs are read from the disk, and snapshots go in pieces. */
     private static final PeerSettings.Limits LIMITS =
             new PeerSettings.Limits(300, 300, 600, 600, 4000, 4000, 600, 128, 4, 1_000_000);
 
     private static final int SEGMENT_BYTES = 600;
     private static final int SNAPSHOT_EVERY = 8;
+
+    /** One process in so many has a {@link HastyTwin}. */
+    private static final int HASTY_LIVES = 32;
     /** Of working and asking for more; by far more than a round needs. */
     private static final int TURNS_MAX = 1000;
 
@@ -81,6 +74,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
     private final List<SimDisk> copies = new ArrayList<>();
 
     private @Nullable Store store;
+    private @Nullable HastyTwin hasty;
     private @Nullable WatchedPeer peer;
     private Role role = Role.STOPPED;
     private @Nullable Reason stopped;
@@ -95,6 +89,10 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
     private int sinceSnapshot;
     private int stalledRounds;
     private boolean leaving;
+    private boolean dawdles;
+
+    /** A snapshot that is written, and of which the peer does not know yet. */
+    private @Nullable Zxid unreported;
 
     StoredPeer(int id, int size, SplittableRandom random, Story story) {
         this.story = story;
@@ -157,9 +155,19 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         }
     }
 
+    /** The same with the copy that was made last. */
+    void putBackLatest() {
+        disk.become(copies.get(copies.size() - 1));
+    }
+
     /** Its disk does nothing for so many rounds, at least. */
     void stall(int rounds) {
         stalledRounds = Math.max(stalledRounds, rounds);
+    }
+
+    /** From now on its snapshots are done at any later time, in whatever role; and each operation has a sync of its own. */
+    void dawdle() {
+        dawdles = true;
     }
 
     /** Somebody deletes its directory. */
@@ -185,6 +193,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
 
     void start(long now) throws IOException {
         store = open(disk);
+        hasty = random.nextInt(HASTY_LIVES) == 0 ? new HastyTwin(disk, this::open, random.split()) : null;
         var found = store.recovered();
         TreeSet<PeerId> voters = new TreeSet<>();
         for (int voter = 1; voter <= size; voter++) {
@@ -196,7 +205,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         digest = 0;
         story.tell(id, "starts", opening);
         peer = new WatchedPeer(
-                new PeerSettings(PeerId.of(id), voters, 0, boot, 1 << 10, TIMINGS, LIMITS),
+                new PeerSettings(PeerId.of(id), voters, 0, boot, 1 << 10, Options.DEFAULT_TIMINGS, LIMITS),
                 found,
                 this,
                 random.split());
@@ -211,6 +220,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         leaving = false;
         applier = null;
         opening = null;
+        unreported = null;
         logWork.clear();
         applyWork.clear();
         sent.clear();
@@ -260,6 +270,11 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
             workOnApplication();
             watched().endOfInput();
         }
+        if (unreported != null && random.nextInt(20) == 0) {
+            peer().snapshotWritten(unreported);
+            unreported = null;
+            watched().endOfInput();
+        }
         ArrayList<Sending> said = sent;
         sent = new ArrayList<>();
         return said;
@@ -267,9 +282,12 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
 
     private void workOnLog() throws IOException {
         Store directory = alive(store);
-        for (int i = logWork.size(); i > 0; i--) {
+        for (int i = dawdles ? Math.min(1, logWork.size()) : logWork.size(); i > 0; i--) {
             LogWork next = logWork.remove();
             if (next instanceof LogWork.Write write) {
+                if (hasty != null) {
+                    hasty.perform(write.op);
+                }
                 directory.perform(write.op);
                 written = write.number;
             } else if (next instanceof LogWork.Read read) {
@@ -296,14 +314,19 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
                 watched().restored(header.zxid(), alive(applier).own());
             }
         }
-        SnapshotHeader header =
-                sinceSnapshot < SNAPSHOT_EVERY ? null : alive(applier).snapshotHeader();
+        SnapshotHeader header = sinceSnapshot < SNAPSHOT_EVERY || unreported != null
+                ? null
+                : alive(applier).snapshotHeader();
         if (header != null) {
             try (DataOutputStream out = new DataOutputStream(alive(store).writeSnapshot(header))) {
                 out.writeLong(digest);
             }
             sinceSnapshot = 0;
-            peer().snapshotWritten(header.zxid());
+            if (dawdles) {
+                unreported = header.zxid();
+            } else {
+                peer().snapshotWritten(header.zxid());
+            }
         }
     }
 

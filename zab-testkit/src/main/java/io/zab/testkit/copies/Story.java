@@ -5,13 +5,13 @@ import io.zab.message.Place;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Say;
 import java.io.PrintStream;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What happens in one cluster. Whatever was done to it, whoever has applied the same record has the same state: histories may part, and never mix. */
 final class Story {
-    private final Map<Place, Long> digests = new HashMap<>();
+    private final Map<Place, Long> digests = new LinkedHashMap<>();
     private final @Nullable PrintStream trace;
     private long round;
 

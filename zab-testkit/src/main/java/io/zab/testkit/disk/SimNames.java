@@ -1,7 +1,7 @@
 package io.zab.testkit.disk;
 
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -169,7 +169,7 @@ final class SimNames {
     /** These become a copy of {@code others}, of which as much is synced. */
     void twin(SimNames others) {
         clear();
-        Map<SimInode, SimInode> inodes = new IdentityHashMap<>();
+        Map<SimInode, SimInode> inodes = new LinkedHashMap<>();
         UnaryOperator<SimInode> same = inode -> inodes.computeIfAbsent(inode, SimInode::twin);
         folders.addAll(others.folders);
         durableFolders.addAll(others.durableFolders);

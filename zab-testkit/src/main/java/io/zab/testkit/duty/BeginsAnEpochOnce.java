@@ -6,7 +6,7 @@ import io.zab.Reason;
 import io.zab.message.HistoryRange;
 import io.zab.message.Message;
 import io.zab.message.StorageId;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class BeginsAnEpochOnce extends Duty {
 
     /** The directories that have had a session with this leadership, and may have its epoch from there. */
-    private final Set<StorageId> admitted = new HashSet<>();
+    private final Set<StorageId> admitted = new LinkedHashSet<>();
 
     BeginsAnEpochOnce(Situation situation) {
         super(situation, "B10");

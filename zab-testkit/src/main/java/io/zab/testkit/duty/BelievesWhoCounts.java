@@ -7,8 +7,8 @@ import io.zab.Zxid;
 import io.zab.message.Message;
 import io.zab.message.Sighting;
 import io.zab.message.StorageId;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -20,12 +20,15 @@ import org.jspecify.annotations.Nullable;
 final class BelievesWhoCounts extends Duty {
 
     /** Those who came when it was established, and know of commits that its history lacks. */
-    private final Set<Session> strangers = new HashSet<>();
+    private final Set<Session> strangers = new LinkedHashSet<>();
     /** Of each directory the most that it had promised when it came, before this epoch. */
-    private final Map<StorageId, Long> cameWith = new HashMap<>();
+    private final Map<StorageId, Long> cameWith = new LinkedHashMap<>();
 
     /** The words that this leadership had to believe, of bound directories that had come and not promised yet. */
-    private final Map<Session, Sighting> beforeItsPromise = new HashMap<>();
+    private final Map<Session, Sighting> beforeItsPromise = new LinkedHashMap<>();
+
+    /** The bound directories that this process has found out for certain, and with which version of its configurations. */
+    private final Map<StorageId, Long> foundOut = new LinkedHashMap<>();
 
     private @Nullable Message taken;
     private boolean hasServed;
@@ -63,6 +66,19 @@ final class BelievesWhoCounts extends Duty {
                 && to.session != null
                 && to.session.info.promise().epoch() < it.term.epoch) {
             cameWith.put(to.session.storage, to.session.info.promise().epoch());
+        }
+        if (message instanceof Message.AckEpoch ack) {
+            requireRemembered(ack);
+        }
+    }
+
+    /** With the promise that it has given meanwhile it shows as much as anybody has seen of it. */
+    private void requireRemembered(Message.AckEpoch ack) {
+        foundOut.values().removeIf(version -> version != it.log.version());
+        for (StorageId storage : foundOut.keySet()) {
+            if (ack.witnessed().stream().noneMatch(each -> each.storage().equals(storage) && each.isForgetful())) {
+                throw broken("has found out that %s is older than it was, and does not tell its next leader", storage);
+            }
         }
     }
 
@@ -105,6 +121,14 @@ final class BelievesWhoCounts extends Duty {
             if (word.isOf(it.self, it.storage) && showsMoreThan(word, ownPromise)) {
                 throw broken("leads on, and %s says of its directory: %s", teller, word);
             }
+            Session promiser = it.term.promises.get(word.peer());
+            if (promiser != null
+                    && promiser.rejection == Message.Rejection.ROLLED_BACK
+                    && promiser.storage.equals(word.storage())
+                    && it.log.surelyCounts(promiser)
+                    && hasSkipped(promiser, word)) {
+                foundOut.put(promiser.storage, it.log.version());
+            }
             Link link = it.link(word.peer());
             Session other = link == null ? null : link.session;
             if (other != null && other.storage.equals(word.storage())) {
@@ -116,11 +140,11 @@ final class BelievesWhoCounts extends Duty {
     /** As soon as it has promised, if the word is of more than it came with. */
     private void requireExpelled(Session other, Sighting word) {
         boolean showsLess = word.exceeds(other.info.promise().epoch(), other.info.last());
-        boolean forgot = showsLess || showsMoreThan(word, cameWith.getOrDefault(other.storage, it.term.epoch));
+        boolean forgot = showsLess || hasSkipped(other, word);
         if (forgot && other.promise != null) {
             throw broken("keeps %s, and was told of that directory: %s", other, word);
         }
-        if (showsLess && it.log.surelyCounts(other)) {
+        if (forgot && it.log.surelyCounts(other)) {
             beforeItsPromise.put(other, word);
         }
     }
@@ -139,6 +163,11 @@ final class BelievesWhoCounts extends Duty {
                                         .ends()
                                         .begunTwice(teller.promise().range().ends())
                                 == 0;
+    }
+
+    /** Whether the word is of a promise between the one that it came with and this epoch. */
+    private boolean hasSkipped(Session other, Sighting word) {
+        return showsMoreThan(word, cameWith.getOrDefault(other.storage, it.term.epoch));
     }
 
     private boolean showsMoreThan(Sighting word, long promise) {

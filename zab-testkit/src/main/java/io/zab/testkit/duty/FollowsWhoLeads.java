@@ -4,7 +4,7 @@ import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.message.Message;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FollowsWhoLeads extends Duty {
 
-    private final Map<PeerId, Long> leftAt = new HashMap<>();
+    private final Map<PeerId, Long> leftAt = new LinkedHashMap<>();
 
     FollowsWhoLeads(Situation situation) {
         super(situation, "election");

@@ -6,7 +6,7 @@ import io.zab.Reason;
 import io.zab.Zxid;
 import io.zab.message.Message;
 import io.zab.message.StoreOp;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +18,9 @@ final class KeepsItsFollowers extends Duty {
     private static final int KEPT_WINDOWS = 32;
 
     /** How much had been appended when each follower began to be synchronised. */
-    private final Map<Session, Long> begun = new HashMap<>();
+    private final Map<Session, Long> begun = new LinkedHashMap<>();
 
-    private final Map<Session, Zxid> snapshots = new HashMap<>();
+    private final Map<Session, Zxid> snapshots = new LinkedHashMap<>();
 
     KeepsItsFollowers(Situation situation) {
         super(situation, "lead");

@@ -3,7 +3,7 @@ package io.zab.testkit.history;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -44,7 +44,7 @@ final class KeyHistory<I, O> {
         unknownOpen = new int[answered.size()];
         alike = new int[unknown.size()];
         layOut();
-        Map<I, Integer> earlier = new HashMap<>();
+        Map<I, Integer> earlier = new LinkedHashMap<>();
         for (int i = 0; i < alike.length; i++) {
             Integer before = earlier.put(unknown.get(i).input(), i);
             alike[i] = before == null ? -1 : before;

@@ -2,7 +2,7 @@ package io.zab.testkit.history;
 
 import java.math.BigInteger;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,7 +12,7 @@ import java.util.Set;
  * seen: whatever is possible from there was possible before. (Without that, k unknown writes would make 2^k configurations of what are k.)
  */
 final class Seen<S> {
-    private final Map<Configuration.Point<S>, List<BigInteger>> usedAt = new HashMap<>(4);
+    private final Map<Configuration.Point<S>, List<BigInteger>> usedAt = new LinkedHashMap<>(4);
     private int compared;
 
     /** Whether it is new; from now on it is not. */

@@ -14,7 +14,7 @@ import io.zab.message.StoreOp;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +30,9 @@ public final class Model {
     private final ModelPeer[] peers;
     private final Observer tell;
     private final ModelBatch root = ModelBatch.root();
-    private final Map<Long, ModelBatch> byLast = new HashMap<>();
-    private final Map<Long, ModelBatch> byFirst = new HashMap<>();
-    private final Map<Long, ModelEpoch> epochs = new HashMap<>();
+    private final Map<Long, ModelBatch> byLast = new LinkedHashMap<>();
+    private final Map<Long, ModelBatch> byFirst = new LinkedHashMap<>();
+    private final Map<Long, ModelEpoch> epochs = new LinkedHashMap<>();
     private final List<ModelBatch> committed = new ArrayList<>();
     private final Sightings sightings = new Sightings();
     private boolean anySeal;
@@ -193,10 +193,8 @@ public final class Model {
             tell.opensEpoch(peer, bytes.first().epoch());
         }
         ModelBatch tip = peer.asked.tip();
-        if (!bytes.previous().equals(tip.last())) {
-            throw Violation.of("S16", "%s appends %s, made behind %s", peer, bytes, bytes.previous());
-        }
         ModelBatch batch = byFirst.get(bytes.first().value());
+        tell.appending(peer, bytes, batch);
         boolean made = batch == null;
         if (batch == null) {
             batch = ModelBatch.behind(tip, bytes, peer.id());
@@ -215,11 +213,6 @@ public final class Model {
                 epoch.add(batch);
             }
             anySeal |= batch.seals();
-        } else if (!batch.holds(bytes)) {
-            throw Violation.of(
-                    "S1", "%s appends %s with other bytes than %d made it with", peer, bytes, batch.leader());
-        } else if (batch.parent() != tip) {
-            throw Violation.of("S15", "%s appends %s behind another history than it was made behind", peer, bytes);
         }
         if (made) {
             tell.broadcast(peer, batch);

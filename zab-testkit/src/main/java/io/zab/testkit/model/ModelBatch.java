@@ -67,7 +67,7 @@ public final class ModelBatch {
 
     /** Whether these are its bytes; at once if it is the same object, as it mostly is. */
     @SuppressWarnings("ReferenceEquality")
-    boolean holds(Batch bytes) {
+    public boolean holds(Batch bytes) {
         return batch != null && (batch == bytes || batch.equals(bytes));
     }
 

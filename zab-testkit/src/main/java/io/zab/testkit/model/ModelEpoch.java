@@ -4,7 +4,7 @@ import io.zab.PeerId;
 import io.zab.message.Configuration;
 import io.zab.message.StorageId;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ public final class ModelEpoch {
     private final int leader;
     private final List<ModelBatch> batches = new ArrayList<>();
     /** How many of its batches each directory has held. One that was emptied since may have been counted before. */
-    private final Map<StorageId, Integer> held = new HashMap<>();
+    private final Map<StorageId, Integer> held = new LinkedHashMap<>();
 
     private int committed;
 

@@ -5,6 +5,7 @@ import io.zab.Reason;
 import io.zab.Role;
 import io.zab.Transaction;
 import io.zab.Zxid;
+import io.zab.message.Batch;
 import io.zab.message.Message;
 import io.zab.message.Promise;
 import io.zab.message.SnapshotHeader;
@@ -118,6 +119,6 @@ public interface Observer {
     /** Now and then: what {@code peer} says of itself. */
     default void status(ModelPeer peer, PeerStatus status) {}
 
-    /** Now and then, and at the end: look at everything. */
-    default void scan(Model model) {}
+    /** {@code peer} is about to append these bytes; told before the model notes it. {@code made} is the batch that begins at the same zxid, null if there is none yet. */
+    default void appending(ModelPeer peer, Batch bytes, @Nullable ModelBatch made) {}
 }

@@ -5,13 +5,14 @@ import io.zab.Reason;
 import io.zab.Role;
 import io.zab.Transaction;
 import io.zab.Zxid;
+import io.zab.message.Batch;
 import io.zab.message.Message;
 import io.zab.message.Promise;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.PeerStatus;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ final class Observers implements Observer {
     private static final ClassValue<Set<String>> HEARD = new ClassValue<>() {
         @Override
         protected Set<String> computeValue(Class<?> type) {
-            Set<String> heard = new HashSet<>();
+            Set<String> heard = new LinkedHashSet<>();
             for (Method method : type.getMethods()) {
                 if (method.getDeclaringClass() != Observer.class) {
                     heard.add(method.getName());
@@ -38,6 +39,7 @@ final class Observers implements Observer {
     private final Observer[] observers;
     // Those who do something about what happens in every step.
     private final Observer[] broadcast;
+    private final Observer[] appending;
     private final Observer[] append;
     private final Observer[] durable;
     private final Observer[] send;
@@ -56,6 +58,7 @@ final class Observers implements Observer {
     Observers(List<? extends Observer> observers) {
         this.observers = observers.toArray(new Observer[0]);
         this.broadcast = whoCaresFor("broadcast");
+        this.appending = whoCaresFor("appending");
         this.append = whoCaresFor("append");
         this.durable = whoCaresFor("durable");
         this.send = whoCaresFor("send");
@@ -328,9 +331,9 @@ final class Observers implements Observer {
     }
 
     @Override
-    public void scan(Model model) {
-        for (Observer observer : observers) {
-            observer.scan(model);
+    public void appending(ModelPeer peer, Batch bytes, @Nullable ModelBatch made) {
+        for (Observer observer : appending) {
+            observer.appending(peer, bytes, made);
         }
     }
 }

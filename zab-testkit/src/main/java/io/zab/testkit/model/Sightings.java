@@ -7,7 +7,7 @@ import io.zab.message.Message;
 import io.zab.message.Opening;
 import io.zab.message.Promise;
 import io.zab.message.StorageId;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -56,10 +56,10 @@ public final class Sightings {
 
     private record Change(ModelPeer by, StorageId storage, Seen before) {}
 
-    private final Map<Integer, Map<StorageId, Seen>> seen = new HashMap<>();
+    private final Map<Integer, Map<StorageId, Seen>> seen = new LinkedHashMap<>();
 
     /** Of each directory the process that a living one was linked with last. */
-    private final Map<Integer, Map<StorageId, BootId>> met = new HashMap<>();
+    private final Map<Integer, Map<StorageId, BootId>> met = new LinkedHashMap<>();
 
     private @Nullable Message latest;
     private @Nullable Change change;
@@ -83,7 +83,7 @@ public final class Sightings {
 
     /** A link to this process is up, which found that in its directory. */
     void meets(ModelPeer by, Sender theirs, Opening found) {
-        BootId last = met.computeIfAbsent(by.id(), key -> new HashMap<>()).put(theirs.storage(), found.boot());
+        BootId last = met.computeIfAbsent(by.id(), key -> new LinkedHashMap<>()).put(theirs.storage(), found.boot());
         Seen before = of(by, theirs.storage());
         boolean another = !found.boot().equals(last);
         if (another && before.isMoreThan(found.promise(), found.last())) {
@@ -115,7 +115,7 @@ public final class Sightings {
     }
 
     private void put(ModelPeer by, StorageId storage, Seen what) {
-        seen.computeIfAbsent(by.id(), key -> new HashMap<>()).put(storage, what);
+        seen.computeIfAbsent(by.id(), key -> new LinkedHashMap<>()).put(storage, what);
     }
 
     /** What did not fit has shown nothing. */

@@ -4,7 +4,7 @@ import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.testkit.model.ModelPeer;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -34,7 +34,7 @@ final class ClientPromises extends Predicate {
         private int next;
     }
 
-    private final Map<Long, Stream> streams = new HashMap<>();
+    private final Map<Long, Stream> streams = new LinkedHashMap<>();
     private Zxid accounted = Zxid.NONE;
 
     ClientPromises() {

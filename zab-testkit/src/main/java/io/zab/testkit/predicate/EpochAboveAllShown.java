@@ -9,7 +9,7 @@ import io.zab.message.Promise;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.Sender;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class EpochAboveAllShown extends Predicate {
     private record Shown(Sender by, Promise promise) {}
 
-    private final Map<Integer, Map<PeerId, Shown>> shown = new HashMap<>();
+    private final Map<Integer, Map<PeerId, Shown>> shown = new LinkedHashMap<>();
 
     EpochAboveAllShown() {
         super("epoch");
@@ -44,7 +44,7 @@ final class EpochAboveAllShown extends Predicate {
     @Override
     public void delivered(ModelPeer to, Sender from, Message message) {
         if (to.role() == Role.LEADING && message instanceof Message.FollowerInfo info) {
-            shown.computeIfAbsent(to.id(), id -> new HashMap<>())
+            shown.computeIfAbsent(to.id(), id -> new LinkedHashMap<>())
                     .put(PeerId.of(from.peer().id()), new Shown(from, info.promise()));
         } else if (message instanceof Message.Notify notify && notify.state() == PeerState.LOOKING) {
             forget(to, PeerId.of(from.peer().id()));

@@ -7,7 +7,7 @@ import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.ModelRead;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
@@ -27,8 +27,8 @@ final class LinearizableReads extends Predicate {
      */
     private record Began(Zxid known, long epoch) {}
 
-    private final Map<Long, Began> began = new HashMap<>();
-    private final Map<Long, Zxid> effects = new HashMap<>();
+    private final Map<Long, Began> began = new LinkedHashMap<>();
+    private final Map<Long, Zxid> effects = new LinkedHashMap<>();
 
     LinearizableReads() {
         super("S27");

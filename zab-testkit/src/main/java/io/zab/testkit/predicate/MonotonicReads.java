@@ -3,7 +3,7 @@ package io.zab.testkit.predicate;
 import io.zab.Zxid;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.ModelRead;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -11,9 +11,9 @@ import java.util.Map;
  * requests among that.
  */
 final class MonotonicReads extends Predicate {
-    private final Map<Long, Zxid> ofProcess = new HashMap<>();
-    private final Map<Integer, Zxid> ofClient = new HashMap<>();
-    private final Map<Long, Zxid> seenBefore = new HashMap<>();
+    private final Map<Long, Zxid> ofProcess = new LinkedHashMap<>();
+    private final Map<Integer, Zxid> ofClient = new LinkedHashMap<>();
+    private final Map<Long, Zxid> seenBefore = new LinkedHashMap<>();
 
     MonotonicReads() {
         super("S28");

@@ -4,7 +4,7 @@ import io.zab.message.LogRecord;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -18,7 +18,7 @@ final class OneRecordPerRequest extends Predicate {
     /** Where the requests of a process stand, in the order in which the batches were made, whatever history these are part of. */
     private record Place(ModelBatch batch, long sequence) {}
 
-    private final Map<Process, List<Place>> places = new HashMap<>();
+    private final Map<Process, List<Place>> places = new LinkedHashMap<>();
 
     OneRecordPerRequest() {
         super("A2, A4, A5, A7");

@@ -9,11 +9,14 @@ public final class Predicates {
 
     private Predicates() {}
 
-    /** New ones, for one run. Besides, the model itself objects to what it cannot represent (S1, S2, S15, S16, S20, recovery). */
+    /** New ones, for one run. Besides, the model itself objects to what it cannot represent (a batch that nobody made, S2, S20, recovery). */
     public static List<Predicate> all() {
         return List.of(
                 // First: it tells that a run has gone beyond what is promised before another one calls that broken.
                 new RolledBackDoesNotCount(),
+                new Contiguity(),
+                new Integrity(),
+                new LogMatching(),
                 new OnlyTheLeaderProposes(),
                 new PrimaryIntegrity(),
                 new OneLeaderPerEpoch(),

@@ -7,8 +7,8 @@ import io.zab.message.StorageId;
 import io.zab.testkit.model.Model;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /** S9: before an epoch record exists a quorum's disks hold the promise of that epoch to that leader; all voters' while the cluster is forming (B3). */
 final class QuorumPromisedFirst extends Predicate {
     /** Which directory of which peer has promised; it may have been emptied since, which takes nothing back. */
-    private final Map<Promise, TreeMap<Integer, Set<StorageId>>> holders = new HashMap<>();
+    private final Map<Promise, TreeMap<Integer, Set<StorageId>>> holders = new LinkedHashMap<>();
 
     QuorumPromisedFirst() {
         super("S9");
@@ -36,7 +36,7 @@ final class QuorumPromisedFirst extends Predicate {
         StorageId storage = peer.storage();
         if (peer.durablePromise().leader() != null && storage != null && !peer.rolledBack()) {
             holders.computeIfAbsent(peer.durablePromise(), key -> new TreeMap<>())
-                    .computeIfAbsent(peer.id(), key -> new HashSet<>())
+                    .computeIfAbsent(peer.id(), key -> new LinkedHashSet<>())
                     .add(storage);
         }
     }

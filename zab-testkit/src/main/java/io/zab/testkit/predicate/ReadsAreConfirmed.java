@@ -11,7 +11,7 @@ import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.ModelRead;
 import io.zab.testkit.model.Sender;
 import java.util.Collections;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -21,15 +21,15 @@ final class ReadsAreConfirmed extends Predicate {
     private static final class Leadership {
         private long beats;
         /** The last heartbeat before each question. */
-        private final Map<PeerId, Map<Long, Long>> asked = new HashMap<>();
+        private final Map<PeerId, Map<Long, Long>> asked = new LinkedHashMap<>();
 
         /** The same for the leader's own reads. */
-        private final Map<Long, Long> askedByItself = new HashMap<>();
+        private final Map<Long, Long> askedByItself = new LinkedHashMap<>();
 
-        private final Map<Sender, Long> answered = new HashMap<>();
+        private final Map<Sender, Long> answered = new LinkedHashMap<>();
     }
 
-    private final Map<Integer, Leadership> leaderships = new HashMap<>();
+    private final Map<Integer, Leadership> leaderships = new LinkedHashMap<>();
 
     ReadsAreConfirmed() {
         super("B5, S27");
@@ -76,7 +76,7 @@ final class ReadsAreConfirmed extends Predicate {
         }
         if (message instanceof Message.ReadIndex asks) {
             leads.asked
-                    .computeIfAbsent(PeerId.of(from.peer().id()), id -> new HashMap<>())
+                    .computeIfAbsent(PeerId.of(from.peer().id()), id -> new LinkedHashMap<>())
                     .put(asks.id(), leads.beats);
         } else if (message instanceof Message.HeartbeatAck ack) {
             leads.answered.merge(from, ack.sequence(), Math::max);

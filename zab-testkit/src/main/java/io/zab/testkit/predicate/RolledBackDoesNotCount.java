@@ -12,8 +12,8 @@ import io.zab.testkit.model.ModelEpoch;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.Sender;
 import io.zab.testkit.model.Sightings.Seen;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -45,27 +45,27 @@ final class RolledBackDoesNotCount extends Predicate {
 
     /** What a leader has been told since it leads. */
     private static final class Leadership {
-        final Map<Integer, Long> sessions = new HashMap<>();
+        final Map<Integer, Long> sessions = new LinkedHashMap<>();
         final TreeMap<Integer, Sender> promisers = new TreeMap<>();
         final TreeMap<Integer, Map<StorageId, Seen>> words = new TreeMap<>();
         /** Of those that were rolled back. */
-        final Map<Integer, Shown> shown = new HashMap<>();
+        final Map<Integer, Shown> shown = new LinkedHashMap<>();
         /** What they showed when they had not promised this epoch yet: after that they can show the promise, and no more what they had forgotten. */
-        final Map<StorageId, Shown> first = new HashMap<>();
+        final Map<StorageId, Shown> first = new LinkedHashMap<>();
         /** Those of which the leader's own process had seen more when they came. */
-        final Set<StorageId> known = new HashSet<>();
+        final Set<StorageId> known = new LinkedHashSet<>();
 
         /** Those who have promised, and come with another directory since: the leader may have done without that promise. */
-        final Set<Integer> replaced = new HashSet<>();
+        final Set<Integer> replaced = new LinkedHashSet<>();
 
         boolean established;
     }
 
-    private final Map<Integer, Leadership> leaderships = new HashMap<>();
-    private final Map<Way, Shown> shown = new HashMap<>();
-    private final Map<Way, Map<StorageId, Seen>> words = new HashMap<>();
+    private final Map<Integer, Leadership> leaderships = new LinkedHashMap<>();
+    private final Map<Way, Shown> shown = new LinkedHashMap<>();
+    private final Map<Way, Map<StorageId, Seen>> words = new LinkedHashMap<>();
     /** Of each living process the last batch of which it was told, by whoever promised it an epoch, that it is committed. */
-    private final Map<Integer, ModelBatch> committed = new HashMap<>();
+    private final Map<Integer, ModelBatch> committed = new LinkedHashMap<>();
 
     RolledBackDoesNotCount() {
         super("B9");

@@ -4,14 +4,14 @@ import io.zab.Zxid;
 import io.zab.message.SnapshotHeader;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** S23: at equal zxid all applications, however they came there, have equal state and an equal table of peers. */
 final class StateEquality extends Predicate {
-    private final Map<Long, Long> digests = new HashMap<>();
+    private final Map<Long, Long> digests = new LinkedHashMap<>();
 
-    private final Map<Zxid, SnapshotHeader> headers = new HashMap<>();
+    private final Map<Zxid, SnapshotHeader> headers = new LinkedHashMap<>();
 
     StateEquality() {
         super("S23");

@@ -3,12 +3,12 @@ package io.zab.testkit.predicate;
 import io.zab.message.Promise;
 import io.zab.message.StorageId;
 import io.zab.testkit.model.ModelPeer;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** S9, S10: a directory never promises one epoch to two leaders, nor goes back. */
 final class UniquePromise extends Predicate {
-    private final Map<StorageId, Map<Long, Integer>> promises = new HashMap<>();
+    private final Map<StorageId, Map<Long, Integer>> promises = new LinkedHashMap<>();
 
     UniquePromise() {
         super("S9, S10");
@@ -46,7 +46,7 @@ final class UniquePromise extends Predicate {
         }
         int leader = promise.leader().value();
         Integer before =
-                promises.computeIfAbsent(storage, key -> new HashMap<>()).putIfAbsent(promise.epoch(), leader);
+                promises.computeIfAbsent(storage, key -> new LinkedHashMap<>()).putIfAbsent(promise.epoch(), leader);
         check(before == null || before == leader, "%s promised %d before to peer %s", peer, promise.epoch(), before);
     }
 }

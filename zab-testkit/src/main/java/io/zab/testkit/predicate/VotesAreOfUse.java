@@ -7,8 +7,8 @@ import io.zab.message.Message;
 import io.zab.message.PeerState;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.Sender;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
@@ -33,9 +33,9 @@ final class VotesAreOfUse extends Predicate {
 
     private record Pair(int self, PeerId other) {}
 
-    private final Map<Pair, Touch> touches = new HashMap<>();
-    private final Set<Pair> named = new HashSet<>();
-    private final Map<Integer, Message.Notify> said = new HashMap<>();
+    private final Map<Pair, Touch> touches = new LinkedHashMap<>();
+    private final Set<Pair> named = new LinkedHashSet<>();
+    private final Map<Integer, Message.Notify> said = new LinkedHashMap<>();
 
     VotesAreOfUse() {
         super("election");

@@ -17,6 +17,13 @@ public interface Worlds {
             trace,
             kept);
 
+    /** zab's own, and every seed has the timeouts of a node that was given none. */
+    Worlds DEFAULT_TIMEOUTS = (plan, trace, kept) -> new Simulation(
+            new Options(plan.seed(), plan.peers(), plan.steps(), plan.reduction(), Setup.DEFAULT_TIMEOUTS),
+            Workload.REGISTERS,
+            trace,
+            kept);
+
     /** zab's own, and in the end of each run more is lost than a cluster bears. */
     Worlds BEYOND_BUDGET = (plan, trace, kept) -> Simulation.beyondBudget(
             new Options(plan.seed(), plan.peers(), plan.steps(), plan.reduction(), Setup.DRAWN), trace, kept);

@@ -22,7 +22,7 @@ public final class Scenario {
 
     private final List<Part> parts = new ArrayList<>();
 
-    private Set<Enum<?>> marks = Set.of();
+    private Set<Enum<?>> marks = Collections.emptySet();
 
     /** Reads a story. */
     public Scenario(String text) {

@@ -39,7 +39,6 @@ final class Stage {
         }
         world.runAtOnce();
         takeDownWhoHasEnded();
-        world.model().tell().scan(world.model());
     }
 
     private void run(String verb, Words words) throws IOException {

@@ -3,7 +3,7 @@ package io.zab.testkit.sim;
 import io.zab.FailoverStep;
 import io.zab.message.Message;
 import io.zab.testkit.disk.SimDisk;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
@@ -21,7 +21,7 @@ final class AimedFaults {
     private final NetworkFaults network;
     private final ProtocolFaults protocol;
     private final Later later;
-    private final Map<String, Integer> moments = new HashMap<>();
+    private final Map<String, Integer> moments = new LinkedHashMap<>();
 
     AimedFaults(
             Simulation simulation,

@@ -11,7 +11,6 @@ import io.zab.testkit.history.Operation;
 import io.zab.testkit.history.Verdict;
 import io.zab.testkit.model.Violation;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +33,7 @@ final class ClientHistory {
 
     private final Map<Long, Asked> writes = new LinkedHashMap<>();
     private final Map<Long, Asked> reads = new LinkedHashMap<>();
-    private final Map<Long, KeyValueOutput.Found<Long>> seen = new HashMap<>();
+    private final Map<Long, KeyValueOutput.Found<Long>> seen = new LinkedHashMap<>();
     private final List<Operation<KeyValueInput<Long>, KeyValueOutput<Long>>> ended = new ArrayList<>();
     private long last;
 

@@ -5,6 +5,7 @@ import io.zab.storage.StorageMark;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -125,31 +126,43 @@ public final class Coverage {
 
     private String told(Enum<?> mark) {
         int at = index(mark);
-        return String.format("  %-34s %8d in %6d runs%n", mark, counts[at], runs[at]);
+        return String.format(Locale.ROOT, "  %-34s %8d in %6d runs%n", mark, counts[at], runs[at]);
     }
 
     @Override
     public synchronized String toString() {
         StringBuilder text = new StringBuilder();
         text.append(String.format(
-                "marks: %d, of which %d were never taken; the rarest are%n", MARKS.size(), never().size()));
+                Locale.ROOT,
+                "marks: %d, of which %d were never taken; the rarest are%n",
+                MARKS.size(),
+                never().size()));
         MARKS.stream()
                 .sorted(Comparator.comparingLong(mark -> runs[index(mark)]))
                 .limit(RAREST)
                 .forEach(mark -> text.append(told(mark)));
         for (Fault fault : Fault.values()) {
             text.append(String.format(
-                    "  fault %-22s %8d in %6d runs%n", fault, faults[fault.ordinal()], faultRuns[fault.ordinal()]));
+                    Locale.ROOT,
+                    "  fault %-22s %8d in %6d runs%n",
+                    fault,
+                    faults[fault.ordinal()],
+                    faultRuns[fault.ordinal()]));
         }
-        text.append(String.format("  fault %-22s %8d in %6d runs%n", "(aimed)", aimed, aimedRuns));
+        text.append(String.format(Locale.ROOT, "  fault %-22s %8d in %6d runs%n", "(aimed)", aimed, aimedRuns));
         for (DamageVerdict verdict : DamageVerdict.values()) {
-            text.append(String.format("  directories damaged: %-10s %5d%n", verdict, damages[verdict.ordinal()]));
+            text.append(String.format(
+                    Locale.ROOT, "  directories damaged: %-10s %5d%n", verdict, damages[verdict.ordinal()]));
         }
         for (RollBack what : RollBack.values()) {
-            text.append(String.format("  directories rolled back: %-13s %5d%n", what, rollBacks[what.ordinal()]));
+            text.append(String.format(
+                    Locale.ROOT, "  directories rolled back: %-13s %5d%n", what, rollBacks[what.ordinal()]));
         }
         text.append(String.format(
-                "  histories of clients that are linearizable: %d, undecided: %d%n", histories[0], histories[1]));
+                Locale.ROOT,
+                "  histories of clients that are linearizable: %d, undecided: %d%n",
+                histories[0],
+                histories[1]));
         return text.toString();
     }
 }

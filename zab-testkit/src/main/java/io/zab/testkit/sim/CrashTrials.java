@@ -11,7 +11,7 @@ import io.zab.testkit.model.Model;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.Violation;
 import java.io.IOException;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -32,7 +32,7 @@ final class CrashTrials {
     private final Options options;
     private final Model model;
     /** Of each kind of change how often it was made in each moment, or in none. */
-    private final Map<String, int[]> times = new HashMap<>();
+    private final Map<String, int[]> times = new LinkedHashMap<>();
 
     private final @Nullable DiskMoment[] doing;
 

@@ -63,5 +63,7 @@ public enum Fault {
     /** A process ends, and starts only when the others have gone on. */
     OUTAGE,
     /** No file can be opened for a while. */
-    NO_DESCRIPTORS
+    NO_DESCRIPTORS,
+    /** A link, or all of one peer, come and go at a steady beat. */
+    FLAP
 }

@@ -129,7 +129,7 @@ final class Faults implements Later {
                     SLOW_APPLY,
                     APPLY_FAILURE -> machines.strike(fault, id);
             case ROLL_BACK -> rollBack.strike(id);
-            case BREAK_LINK, PARTITION, ONE_WAY, ISOLATE, HEAL, DELAY_SPIKE, SLOW_LINK, SWIZZLE, LINK_GRAPH ->
+            case BREAK_LINK, PARTITION, ONE_WAY, ISOLATE, HEAL, DELAY_SPIKE, SLOW_LINK, SWIZZLE, LINK_GRAPH, FLAP ->
                 network.strike(fault, id);
             case COUP, FOLLOW_ANYBODY, HAND_OVER, CLOSE, BURST -> protocol.strike(fault, id);
         };

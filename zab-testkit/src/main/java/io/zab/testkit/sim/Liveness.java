@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * What must become true once a core is healed: every {@link Goal} within its time; and then it must remain so: {@link NothingChanges}, {@link QuietIsQuiet}.
  */
 final class Liveness {
-    /** In follower timeouts: so long it may take to have a leader, and then to come to rest. */
+    /** In follower timeouts: so long after the healing there must be a leader, and all be at rest. */
     private static final int LED = 10;
 
     private static final int RESTED = 20;
@@ -47,7 +47,7 @@ final class Liveness {
     void check(long until) {
         wasLed = state.leader() != null;
         List<Asked> asked = askAll();
-        if (!isLed(until) || !comesToRest(until)) {
+        if (!isLed(until) || !comesToRest(healed, until)) {
             return;
         }
         restedAfter = simulation.now() - healed;
@@ -142,7 +142,7 @@ final class Liveness {
                     return false;
                 }
             }
-            if (simulation.now() > healed + LED * timeout + FIXED_NANOS + 2 * options.snapshotNanos()) {
+            if (simulation.now() > healed + LED * timeout + slackNanos() + 2 * options.snapshotNanos()) {
                 throw miss(healed);
             }
         }
@@ -152,8 +152,11 @@ final class Liveness {
 
     /** False if the run ends before. */
     private boolean comesToRest(long until) {
-        long begun = simulation.now();
-        long end = begun + RESTED * timeout + FIXED_NANOS + workNanos();
+        return comesToRest(simulation.now(), until);
+    }
+
+    private boolean comesToRest(long begun, long until) {
+        long end = begun + RESTED * timeout + slackNanos() + workNanos();
         while (state.unmet(Goal.AT_REST) != null) {
             for (int i = 0; i < 50; i++) {
                 if (!simulation.stepOn(until)) {
@@ -165,6 +168,11 @@ final class Liveness {
             }
         }
         return true;
+    }
+
+    /** The default timeouts have to do without; those that are drawn may be a twentieth of the fixed times. */
+    private long slackNanos() {
+        return options.defaultTimeouts ? 0 : FIXED_NANOS;
     }
 
     /** What is outstanding may have to go one by one, if batches and windows are small: a round trip each, and two disks. And somebody may need a snapshot. */

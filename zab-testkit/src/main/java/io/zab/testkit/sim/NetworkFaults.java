@@ -34,6 +34,7 @@ final class NetworkFaults {
             case HEAL -> heal();
             case SLOW_LINK -> slow(id, victims.otherThan(id));
             case SWIZZLE -> swizzle();
+            case FLAP -> flap(victims.leaderOr(id));
             case LINK_GRAPH -> anyGraph();
             case DELAY_SPIKE -> simulation.network().delaySpike(simulation.now() + victims.aWhile() / 4);
             default -> throw new IllegalArgumentException("not of the network: " + fault);
@@ -97,6 +98,25 @@ final class NetworkFaults {
                 later.after(at, () -> clog(id, blocked, oneWay));
             }
         }
+    }
+
+    /** With a beat near a timeout the same attempt is broken off again and again. */
+    private void flap(int id) {
+        int other = victims.otherThan(id);
+        boolean all = random.nextBoolean();
+        long timeout = options.timings.followerTimeout().toNanos();
+        long beat = random.nextLong(timeout / 10, 3 * timeout / 2);
+        int turns = 2 * random.nextInt(2, 6);
+        for (int turn = 0; turn < turns; turn++) {
+            boolean blocked = turn % 2 == 0;
+            later.after(turn * beat, all ? () -> clog(id, blocked, false) : () -> clogLink(id, other, blocked));
+        }
+    }
+
+    private void clogLink(int a, int b, boolean blocked) {
+        simulation.note(a, blocked ? "is clogged" : "is let go", "towards " + b, b);
+        simulation.network().block(a, b, blocked);
+        simulation.network().block(b, a, blocked);
     }
 
     private void clog(int id, boolean blocked, boolean oneWay) {

@@ -15,10 +15,26 @@ public final class Options {
     /** Mostly what people have; the others for what is special about them: nobody else, no majority without all, an even number, many. */
     private static final int[] PEERS = {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7};
 
+    /** Those of a node that was given no timeouts. */
+    public static final PeerSettings.Timings DEFAULT_TIMINGS = new PeerSettings.Timings(
+            Duration.ofMillis(100),
+            Duration.ofSeconds(1),
+            Duration.ofMillis(900),
+            Duration.ofMillis(500),
+            Duration.ofSeconds(1),
+            Duration.ofSeconds(1),
+            Duration.ofMillis(25),
+            Duration.ofSeconds(1),
+            Duration.ofMillis(300));
+
+    /** Their follower timeout is five times the mean of the drawn ones. Faults and load are spread as much, else a run would be over before the first timeout. */
+    private static final int DEFAULT_PACE = 5;
+
     final long seed;
     final int peers;
     final int steps;
     final PeerSettings.Timings timings;
+    final boolean defaultTimeouts;
     final PeerSettings.Limits limits;
     final long tickNanos;
     final long hopNanos;
@@ -61,6 +77,9 @@ public final class Options {
     /** Whether clients read again as soon as they are answered. */
     final boolean eagerReads;
 
+    /** After so many steps each peer is asked for its status; that takes longer than a step, so only some seeds ask after each. */
+    final int statusEvery;
+
     final int clockDrift;
     final Reduction reduction;
     final boolean healsAll;
@@ -84,18 +103,14 @@ public final class Options {
         Aim.Beginning beginning = aim == null ? null : aim.beginning();
         // What seldom begins is given the time to; of many peers each event is a smaller step.
         this.steps = beginning == null ? steps : steps * Math.max(2, this.peers / 2 + 1);
-        long heartbeat = millis(10 + random.nextInt(40));
-        long follower = heartbeat * (5 + random.nextInt(5));
-        this.timings = new PeerSettings.Timings(
-                Duration.ofNanos(heartbeat),
-                Duration.ofNanos(follower),
-                Duration.ofNanos(Math.max(heartbeat * 4, follower * (6 + random.nextInt(4)) / 10)),
-                Duration.ofNanos(heartbeat * 5),
-                Duration.ofNanos(follower * (1 + random.nextInt(2))),
-                Duration.ofNanos(follower * (1 + random.nextInt(2))),
-                Duration.ofNanos(heartbeat / (1 + random.nextInt(4))),
-                Duration.ofNanos(follower),
-                Duration.ofNanos(heartbeat * (2 + random.nextInt(8))));
+        PeerSettings.Timings odd = oddTimings(random);
+        this.defaultTimeouts = setup.defaultTimeouts()
+                || setup.equals(Setup.DRAWN)
+                        && Randoms.of(seed, "default timeouts").nextInt(8) == 0;
+        this.timings = defaultTimeouts ? DEFAULT_TIMINGS : odd;
+        int pace = defaultTimeouts ? DEFAULT_PACE : 1;
+        long heartbeat = timings.heartbeat().toNanos();
+        long follower = timings.followerTimeout().toNanos();
         int batch = 200 << random.nextInt(5);
         int small = 8 + random.nextInt(random.nextBoolean() ? 40 : 1200);
         int payload = Randoms.of(seed, "large payloads").nextInt(12) == 0 ? 16 * small : small;
@@ -123,10 +138,10 @@ public final class Options {
         this.proveNanos = log(Randoms.of(seed, "proofs"), millis(20), millis(1_000));
         this.applyNanos = log(random, 1_000, 2_000_000);
         this.groupMax = 1 + random.nextInt(random.nextBoolean() ? 3 : 50);
-        this.loadNanos = log(random, 2_000_000, 200_000_000);
+        this.loadNanos = pace * log(random, 2_000_000, 200_000_000);
         this.burstMax = random.nextInt(4) == 0 ? 40 : 1 + random.nextInt(6);
         this.outstandingMax = 1 + random.nextInt(random.nextBoolean() ? 8 : 100);
-        this.deadlineNanos = log(random, millis(20), millis(5_000));
+        this.deadlineNanos = pace * log(random, millis(20), millis(5_000));
         SplittableRandom chunks = Randoms.of(seed, "long snapshots");
         this.chunkNanos = chunks.nextInt(8) == 0 && !healsAll ? log(chunks, follower / 50, follower / 4) : 0;
         int often = (int) log(random, 3, 120);
@@ -136,7 +151,7 @@ public final class Options {
         this.snapshotEvery = setup.snapshotEvery() == 0 ? every : setup.snapshotEvery();
         int segment = 4096 << random.nextInt(4);
         this.segmentBytes = chunkNanos > 0 ? 4096 : segment;
-        this.faultNanos = log(random, millis(3), millis(60));
+        this.faultNanos = pace * log(random, millis(3), millis(60));
         this.faultWeights = new int[Fault.values().length];
         for (Fault fault : Fault.values()) {
             // A source for each, so that one more shifts none of the others.
@@ -165,10 +180,26 @@ public final class Options {
         SplittableRandom reads = Randoms.of(seed, "slow reads");
         this.slowReads = reads.nextBoolean() && setup.faults() == null ? (int) log(reads, 1, 30) : 0;
         this.stale = random.nextBoolean() ? random.nextInt(60) : 0;
-        this.readNanos = log(random, 2_000_000, 300_000_000);
+        this.readNanos = pace * log(random, 2_000_000, 300_000_000);
         this.readBurstMax = random.nextInt(4) == 0 ? 20 : 1 + random.nextInt(4);
         this.eagerReads = Randoms.of(seed, "eager reads").nextInt(10) == 0;
+        this.statusEvery = Randoms.of(seed, "status").nextInt(32) == 0 ? 1 : 256;
         this.clockDrift = random.nextBoolean() ? (int) log(random, 1, 100) : 0;
+    }
+
+    private static PeerSettings.Timings oddTimings(SplittableRandom random) {
+        long heartbeat = millis(10 + random.nextInt(40));
+        long follower = heartbeat * (5 + random.nextInt(5));
+        return new PeerSettings.Timings(
+                Duration.ofNanos(heartbeat),
+                Duration.ofNanos(follower),
+                Duration.ofNanos(Math.max(heartbeat * 4, follower * (6 + random.nextInt(4)) / 10)),
+                Duration.ofNanos(heartbeat * 5),
+                Duration.ofNanos(follower * (1 + random.nextInt(2))),
+                Duration.ofNanos(follower * (1 + random.nextInt(2))),
+                Duration.ofNanos(heartbeat / (1 + random.nextInt(4))),
+                Duration.ofNanos(follower),
+                Duration.ofNanos(heartbeat * (2 + random.nextInt(8))));
     }
 
     /** Small ones, else there would seldom be half a snapshot. An application's own state may be large, and is to arrive in time. */

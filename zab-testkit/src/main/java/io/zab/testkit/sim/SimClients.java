@@ -13,7 +13,7 @@ import io.zab.testkit.model.Violation;
 import io.zab.testkit.predicate.Predicates;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -25,7 +25,7 @@ public final class SimClients {
     private final Environment environment;
     private final ModelPeer model;
     private final @Nullable ClientHistory history;
-    private final Map<Long, SimRequest> numbered = new HashMap<>();
+    private final Map<Long, SimRequest> numbered = new LinkedHashMap<>();
     private final List<Wish> wishes = new ArrayList<>();
     private int outstanding;
     private int submitted;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * as it should. A step is one event. Throws {@link Violation}; {@link #story(int)} then tells what happened.
  */
 public final class Simulation implements Environment {
-    private static final int SCAN_EVERY = 256;
+
     private static final int KEPT = 1024;
 
     private final Options options;
@@ -182,7 +182,7 @@ public final class Simulation implements Environment {
             violation.initCause(e);
             throw violation;
         }
-        if (steps % SCAN_EVERY == 0 && !isBeyond()) {
+        if (steps % options.statusEvery == 0 && !isBeyond()) {
             scan();
         }
     }
@@ -208,7 +208,6 @@ public final class Simulation implements Environment {
                 model.tell().status(process.model(), process.status());
             }
         }
-        model.tell().scan(model);
     }
 
     /** Ends the load and all new faults; what has gone wrong outside of the core stays as it is. */

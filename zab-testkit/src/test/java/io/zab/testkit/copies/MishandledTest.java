@@ -28,9 +28,10 @@ class MishandledTest {
         assertThat(broken).isEmpty();
     }
 
+    /** In one of many hundred seeds; the search ends with the first. */
     @Test
     void itComesToThatACopySupersedesAProcessOfTheSamePeer() {
-        assertThat(LongStream.rangeClosed(1, SEEDS).anyMatch(seed -> story(seed).contains("STOPPED SUPERSEDED")))
+        assertThat(LongStream.rangeClosed(1, 5_000).anyMatch(seed -> story(seed).contains("STOPPED SUPERSEDED")))
                 .isTrue();
     }
 

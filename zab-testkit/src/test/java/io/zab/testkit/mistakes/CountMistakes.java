@@ -7,29 +7,35 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts in how many simulated runs each deliberate mistake is noticed, and whether the tests and stories that it names notice it: puts one at a time into copies
+ * Counts how many seeds it takes to notice each deliberate mistake, and whether the tests and stories that it names notice it: puts one at a time into copies
  * of the files concerned, compiles these against all the rest, and runs. Use it by {@code zab-testkit/mistakes/count.sh}.
  */
 final class CountMistakes {
-    /** By far more than a thousand seeds take; a mistake may make a run go on for ever. */
-    private static final int MINUTES_MAX = 15;
+    /** By far more than 20,000 simulated runs take, and enough for some thousand with threads; a mistake may make a run go on for ever. */
+    private static final int MINUTES_MAX = 45;
 
     private static final String TESTS = "io.zab.testkit.mistakes.NamedTests";
+    private static final String THREADED = "io.zab.testkit.threads.ThreadedRuns";
     private static final String STORIES = "zab-testkit/src/test/resources/scenarios";
 
     private final Path root;
     private final PrintStream out;
     private final MistakenTree tree;
+    /** Of each kind of run. */
+    private final Map<List<String>, Long> seedsUsed = new LinkedHashMap<>();
+
     private long from = 1;
-    private long to = 1000;
+    private long to = 20_000;
     private int threads = 1;
-    private int catches = Integer.MAX_VALUE;
+    private int catches = 1;
     private int rotating;
     private boolean testsOnly;
     private String steps = "";
@@ -126,14 +132,6 @@ final class CountMistakes {
     }
 
     private int count(List<Mistake> mistakes) throws IOException, InterruptedException {
-        for (List<String> told :
-                mistakes.stream().map(Mistake::simulate).distinct().toList()) {
-            SeedCount unchanged = simulate(tree.unchanged(), told);
-            if (unchanged.caught() > 0 || !unchanged.ended()) {
-                out.println("Without any mistake the same seeds fail: " + unchanged.told());
-                return 1;
-            }
-        }
         List<String> named =
                 mistakes.stream().flatMap(one -> named(one).stream()).distinct().toList();
         List<String> failing = run(named, tree.unchanged());
@@ -152,13 +150,29 @@ final class CountMistakes {
             }
             out.flush();
         }
-        return surprises == 0 ? 0 : 1;
+        return passWithoutAnyMistake() && surprises == 0 ? 0 : 1;
+    }
+
+    /** Else a seed would have been counted for what is wrong anyway. */
+    private boolean passWithoutAnyMistake() throws IOException, InterruptedException {
+        for (Map.Entry<List<String>, Long> each : seedsUsed.entrySet()) {
+            to = from + each.getValue() - 1;
+            SeedCount unchanged = simulate(tree.unchanged(), each.getKey());
+            if (unchanged.caught() > 0 || !unchanged.ended()) {
+                out.println("Without any mistake the same seeds fail: " + unchanged.told());
+                return false;
+            }
+        }
+        return true;
     }
 
     /** False if it was overlooked where it should have been noticed. */
     private boolean count(Mistake mistake) throws IOException, InterruptedException {
         String classes = tree.with(mistake);
-        SeedCount count = simulate(classes, mistake.simulate());
+        SeedCount count = testsOnly || !mistake.unseen().isEmpty() ? skipped() : simulate(classes, mistake.simulate());
+        if (count.caught() > 0) {
+            seedsUsed.merge(mistake.simulate(), count.seeds(), Math::max);
+        }
         List<String> told = new ArrayList<>();
         boolean well = testsOnly || count.caught() > 0 || !mistake.unseen().isEmpty();
         told.add(count.caught() > 0 ? count.told() : well ? mistake.unseen() : "OVERLOOKED");
@@ -234,18 +248,30 @@ final class CountMistakes {
         return failed;
     }
 
-    private SeedCount simulate(String classes, List<String> told) throws IOException, InterruptedException {
+    private SeedCount skipped() {
         SeedCount count = new SeedCount(from, to);
-        if (testsOnly) {
-            count.skip();
-            return count;
+        count.skip();
+        return count;
+    }
+
+    /** The command line up to the seeds. */
+    private List<String> program(String classes, List<String> told) throws IOException {
+        if (told.contains("--threaded")) {
+            return List.of("-cp", tree.tests(List.of(THREADED)) + File.pathSeparator + classes, THREADED);
         }
-        List<String> arguments = new ArrayList<>(List.of(
-                // Logback is there for the tests; it would write between the lines that are read.
+        // Logback is there for the tests; it would write between the lines that are read.
+        return List.of(
                 "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-cp",
                 classes,
-                "io.zab.testkit.Simulate",
+                "io.zab.testkit.Simulate");
+    }
+
+    private SeedCount simulate(String classes, List<String> told) throws IOException, InterruptedException {
+        SeedCount count = new SeedCount(from, to);
+
+        List<String> arguments = new ArrayList<>(program(classes, told));
+        arguments.addAll(List.of(
                 // Two at least: one seed alone is told in another way.
                 "--seeds=" + from + ".." + Math.max(to, from + 1),
                 "--threads=" + threads,

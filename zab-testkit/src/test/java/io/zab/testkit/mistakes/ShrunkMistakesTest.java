@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -45,6 +46,12 @@ class ShrunkMistakesTest {
         assertThat(broken).as(String.join("\n", told)).isPositive();
         assertThat(broken - options - 1).as("lines of the story").isBetween(10, 60);
 
+        List<Long> events = Pattern.compile("(\\d+) events")
+                .matcher(told.get(first(told, "shrunk: .*", broken)))
+                .results()
+                .map(found -> Long.valueOf(found.group(1)))
+                .toList();
+        assertThat(events.get(1)).as("events of the smaller run").isLessThan(events.get(0));
         String replay = told.get(first(told, "replay with: .*", broken));
         List<String> again = simulate(
                 classes, replay.substring(replay.indexOf(" --seed=") + 1).split(" "));

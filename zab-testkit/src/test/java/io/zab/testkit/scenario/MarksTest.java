@@ -3,6 +3,7 @@ package io.zab.testkit.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.protocol.Mark;
+import io.zab.runtime.RuntimeMark;
 import io.zab.storage.StorageMark;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,8 @@ class MarksTest {
 
     @Test
     void thePageHasExactlyTheMarksThatThereAre() throws IOException {
-        List<String> marks = Stream.concat(Arrays.stream(Mark.values()), Arrays.stream(StorageMark.values()))
+        List<String> marks = Stream.<Enum<?>[]>of(Mark.values(), StorageMark.values(), RuntimeMark.values())
+                .flatMap(Arrays::stream)
                 .map(Enum::name)
                 .toList();
         assertThat(rows().keySet()).containsExactlyInAnyOrderElementsOf(marks);

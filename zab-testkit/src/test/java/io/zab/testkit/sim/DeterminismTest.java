@@ -22,7 +22,7 @@ class DeterminismTest {
 
     @Test
     void theSameSeedGoesTheSameWayInAJvmWithAnotherHeapCollectorAndHashing() throws IOException, InterruptedException {
-        assertThat(hashesElsewhere("-Xmx200m", "-XX:+UseSerialGC", "-XX:hashCode=2"))
+        assertThat(hashesElsewhere("-Xmx200m", "-XX:+UseSerialGC", "-XX:hashCode=2", "-Duser.language=tr"))
                 .isEqualTo(hashesElsewhere("-Xmx500m", "-XX:+UseParallelGC", "-XX:hashCode=4", "-Xint"))
                 .isEqualTo(hashesHere());
     }
@@ -31,7 +31,7 @@ class DeterminismTest {
         List<String> hashes = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
             Simulation simulation = new Simulation(new Options(seed, 0, Simulate.STEPS), null);
-            simulation.run(Simulate.STEPS);
+            simulation.run(Long.MAX_VALUE);
             hashes.add(String.format("%016x", simulation.traceHash()));
         }
         return hashes;
@@ -43,7 +43,7 @@ class DeterminismTest {
         command.add("-XX:+UnlockExperimentalVMOptions");
         command.addAll(List.of(jvmOptions));
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Simulate.class.getName()));
-        command.addAll(List.of("--seeds=1.." + SEEDS, "--hashes", "--threads=1", "--until=" + Simulate.STEPS));
+        command.addAll(List.of("--seeds=1.." + SEEDS, "--hashes", "--threads=1"));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isZero();

@@ -193,6 +193,17 @@ class FaultsTest {
     }
 
     @Test
+    void aLinkThatFlapsGoesAndComesWhileThereIsLoad() {
+        List<String> turns = new ArrayList<>();
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            story(seed, 3, Fault.FLAP).stream()
+                    .filter(one -> one.peer == 3 && one.what.contains("towards 1"))
+                    .forEach(one -> turns.add(one.what.startsWith("is clogged") ? "goes" : "comes"));
+        }
+        assertThat(turns).containsSequence("goes", "comes", "goes", "comes");
+    }
+
+    @Test
     void allGraphsOfThreePeersOccur() {
         Set<String> graphs = new TreeSet<>();
         for (long seed = 1; seed <= 400 && graphs.size() < 64; seed++) {

@@ -1,0 +1,23 @@
+package io.zab.testkit.predicate;
+
+import io.zab.message.Batch;
+import io.zab.testkit.model.ModelBatch;
+import io.zab.testkit.model.ModelPeer;
+import org.jspecify.annotations.Nullable;
+
+/** S16: a log has no gap. */
+final class Contiguity extends Predicate {
+    Contiguity() {
+        super("S16");
+    }
+
+    @Override
+    public void appending(ModelPeer peer, Batch bytes, @Nullable ModelBatch made) {
+        check(
+                bytes.previous().equals(peer.asked().tip().last()),
+                "%s appends %s, made behind %s",
+                peer,
+                bytes,
+                bytes.previous());
+    }
+}

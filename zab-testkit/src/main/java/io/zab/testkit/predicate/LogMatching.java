@@ -1,0 +1,22 @@
+package io.zab.testkit.predicate;
+
+import io.zab.message.Batch;
+import io.zab.testkit.model.ModelBatch;
+import io.zab.testkit.model.ModelPeer;
+import org.jspecify.annotations.Nullable;
+
+/** S15: two logs that share a zxid are equal up to it. */
+final class LogMatching extends Predicate {
+    LogMatching() {
+        super("S15");
+    }
+
+    @Override
+    public void appending(ModelPeer peer, Batch bytes, @Nullable ModelBatch made) {
+        check(
+                made == null || made.parent() == peer.asked().tip(),
+                "%s appends %s behind another history than it was made behind",
+                peer,
+                bytes);
+    }
+}

@@ -1,0 +1,134 @@
+package io.zab.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
+import java.lang.ref.WeakReference;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What makes a seed worth keeping: nothing that runs in a simulation, of the library or of the testkit, hangs on anything else. Read from the byte code. */
+class SeedAloneTest {
+    private static final List<String> ROOMS = List.of(
+            "protocol.",
+            "message.",
+            "storage.",
+            "testkit.sim.",
+            "testkit.disk.",
+            "testkit.duty.",
+            "testkit.copies.",
+            "testkit.model.",
+            "testkit.predicate.",
+            "testkit.history.",
+            "testkit.scenario.",
+            "testkit.GuardedMachine",
+            "testkit.MachineWorkload");
+
+    /** Of real processes only. */
+    private static final Pattern NOT_SIMULATED =
+            Pattern.compile(".*\\.(FileDisk|ChannelFile|Inspection|HistoryRecorder)\\b.*");
+
+    private static final List<JavaClass> SIMULATED = new ClassFileImporter()
+            .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.zab").stream()
+                    .filter(type -> ROOMS.stream().anyMatch(room -> isIn(type, room)))
+                    .filter(type -> !NOT_SIMULATED.matcher(type.getName()).matches())
+                    .toList();
+
+    /** Each with patterns that are looked for in the full name of what is called. */
+    enum Ban {
+        CLOCK("System.(nanoTime|currentTimeMillis)", "java.time.\\w+.now", "java.time.Clock", "java.util.Date"),
+        CHANCE(
+                "Math.random",
+                "Random.<init>\\(\\)",
+                "ThreadLocalRandom",
+                "SecureRandom",
+                "randomUUID",
+                "RandomGenerator.(of|getDefault)",
+                "Collections.shuffle\\(java.util.List\\)"),
+        THREADS("java.lang.Thread", "java.util.concurrent.(?!atomic)", "java.util.Timer", "\\.parallel(Stream)?\\("),
+        FILES_AND_SOCKETS("^java.net", "^java.nio.(file|channels)", "^java.io.File\\."),
+        COLLECTOR("identityHashCode", "java.lang.ref\\."),
+        LOCALE(
+                "(Locale|TimeZone).getDefault",
+                "defaultCharset",
+                "String.(getBytes|toLowerCase|toUpperCase)\\(\\)",
+                "String.<init>\\(\\[B(, int, int)?\\)",
+                "^java.*\\.(format|printf)\\(java.lang.String",
+                "String.formatted"),
+        ORDER_OF_MEMBERS("Class.getDeclared\\w+s\\("),
+        /** Byte code does not show which map is only looked into; so each keeps the order in which it was filled, or is sorted. */
+        ORDER_OF_HASHES(
+                "java.util.(Identity|Weak)?Hash(Map|Set|table).<init>",
+                "java.util.(Set|Map).(of|copyOf)",
+                "Collectors.(to(Unmodifiable)?(Set|Map)|groupingBy)");
+
+        private final String calls;
+
+        Ban(String... calls) {
+            this.calls = String.join("|", calls);
+        }
+
+        List<String> brokenBy(List<JavaClass> types) {
+            Pattern banned = Pattern.compile(calls);
+            return types.stream()
+                    .flatMap(type -> type.getAccessesFromSelf().stream())
+                    .filter(access ->
+                            banned.matcher(access.getTarget().getFullName()).find())
+                    .map(JavaAccess::getDescription)
+                    .toList();
+        }
+    }
+
+    static final class Offender {
+        List<Object> breaksEveryBan() {
+            return List.of(
+                    System.nanoTime(),
+                    new SplittableRandom(),
+                    Thread.currentThread(),
+                    Path.of(""),
+                    new WeakReference<>(this),
+                    String.format("%,d", 1),
+                    getClass().getDeclaredMethods(),
+                    new HashMap<>());
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void nothingInASimulationHangsOn(Ban ban) {
+        assertThat(ban.brokenBy(SIMULATED)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void itWouldBeNoticed(Ban ban) {
+        assertThat(ban.brokenBy(List.of(new ClassFileImporter().importClass(Offender.class))))
+                .isNotEmpty();
+    }
+
+    @Test
+    void noStaticFieldCanBeAssigned() {
+        assertThat(SIMULATED.stream().flatMap(type -> type.getFields().stream()))
+                .filteredOn(field -> field.getModifiers().contains(JavaModifier.STATIC))
+                .allMatch(field -> field.getModifiers().contains(JavaModifier.FINAL));
+    }
+
+    @Test
+    void noRoomIsEmpty() {
+        assertThat(ROOMS).allMatch(room -> SIMULATED.stream().anyMatch(type -> isIn(type, room)));
+    }
+
+    private static boolean isIn(JavaClass type, String room) {
+        return type.getName().startsWith("io.zab." + room);
+    }
+}

@@ -1,0 +1,89 @@
+package io.zab.testkit.threads;
+
+import io.zab.Snapshot;
+import io.zab.StateMachine;
+import io.zab.Transaction;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** A state machine that keeps the numbers of all requests, and does on demand whatever an application might do in the middle of its work. */
+final class Ledger implements StateMachine {
+    private static final Runnable NOTHING = () -> {};
+
+    private final Order order;
+    private final int ballast;
+    private final boolean keepsFailuresToItself;
+    private final List<Long> requests = new ArrayList<>();
+    private final Queue<Runnable> whileApplying = new ConcurrentLinkedQueue<>();
+    private final AtomicReference<Runnable> whileWriting = new AtomicReference<>(NOTHING);
+
+    Ledger(Order order, SplittableRandom random) {
+        this.order = order;
+        this.ballast = random.nextInt(4) == 0 ? random.nextInt(200_000) : 0;
+        this.keepsFailuresToItself = random.nextBoolean();
+    }
+
+    /** Once, after so many more transactions. */
+    void whileApplying(int after, Runnable deed) {
+        whileApplying.addAll(Collections.nCopies(after, NOTHING));
+        whileApplying.add(deed);
+    }
+
+    /** Once, in the next snapshot. */
+    void whileWriting(Runnable deed) {
+        whileWriting.set(deed);
+    }
+
+    /** On the thread that applies. */
+    int size() {
+        return requests.size();
+    }
+
+    @Override
+    public byte[] apply(Transaction transaction) {
+        Objects.requireNonNullElse(whileApplying.poll(), NOTHING).run();
+        add(transaction.payload().getLong(0));
+        return ByteBuffer.allocate(Integer.BYTES).putInt(size() - 1).array();
+    }
+
+    private void add(long request) {
+        order.holds(size(), request);
+        requests.add(request);
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        List<Long> view = List.copyOf(requests);
+        return file -> {
+            try (DataOutputStream out = new DataOutputStream(keepsFailuresToItself ? new PrintStream(file) : file)) {
+                out.writeInt(ballast);
+                whileWriting.getAndSet(NOTHING).run();
+                out.write(new byte[ballast]);
+                out.writeInt(view.size());
+                for (long request : view) {
+                    out.writeLong(request);
+                }
+            }
+        };
+    }
+
+    @Override
+    public void restore(DataInputStream in) throws IOException {
+        requests.clear();
+        in.skipNBytes(in.readInt());
+        for (int left = in.readInt(); left > 0; left--) {
+            add(in.readLong());
+        }
+    }
+}

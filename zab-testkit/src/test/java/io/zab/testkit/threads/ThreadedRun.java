@@ -1,0 +1,257 @@
+package io.zab.testkit.threads;
+
+import io.zab.NodeStatus;
+import io.zab.PeerAddress;
+import io.zab.PeerId;
+import io.zab.testkit.disk.SimDisk;
+import io.zab.testkit.model.Violation;
+import io.zab.testkit.sim.Randoms;
+import io.zab.transport.InMemoryNetwork;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a simulation leaves out: whole nodes with their threads, on simulated disks and the network in memory, beside an application that misbehaves. The seed draws settings and deeds; the
+ * operating system draws the rest, so a seed does not go the same way twice. What is checked holds however the threads take turns, as long as they get to run within the timeouts now and then.
+ */
+final class ThreadedRun {
+    private static final int DEEDS = 16;
+
+    /** Of every wait; by far more than any deadline, and than the 10 s for which a node awaits a later snapshot. */
+    private static final Duration PATIENCE = Duration.ofSeconds(40);
+
+    private enum Deed {
+        RESTART,
+        POWER_LOSS,
+        POWER_LOSS_OF_ALL,
+        DISK_FAILS,
+        DISK_LOW,
+        CUT_OFF,
+        HAND_OVER,
+        APPLY_HANGS,
+        APPLY_THROWS,
+        APPLY_CLOSES,
+        SNAPSHOT_HANGS,
+        SNAPSHOT_FAILS,
+        CALLBACK_CLOSES,
+        EXECUTOR_ENDS
+    }
+
+    private final String cluster;
+    private final SplittableRandom random;
+    private final InMemoryNetwork network = new InMemoryNetwork();
+    private final Order order = new Order();
+    private final List<Life.Machine> machines = new ArrayList<>();
+    private final List<Life> lives = new ArrayList<>();
+    private final List<Deed> deeds = new ArrayList<>(List.of(Deed.RESTART));
+    private final List<String> done = new ArrayList<>();
+    private int processes;
+
+    ThreadedRun(long seed) {
+        cluster = "seed" + seed;
+        random = Randoms.of(seed, "threaded");
+        TreeMap<PeerId, PeerAddress> peers = new TreeMap<>();
+        int size = random.nextInt(4) == 0 ? 1 : 3;
+        for (int id = 1; id <= size; id++) {
+            peers.put(PeerId.of(id), new PeerAddress(PeerId.of(id), "memory-" + id, 1));
+            machines.add(new Life.Machine(
+                    cluster, PeerId.of(id), peers, new SimDisk("disk" + id, random.split()), network.transport(id)));
+        }
+        Arrays.stream(Deed.values()).filter(deed -> random.nextBoolean()).forEach(deeds::add);
+    }
+
+    /** Once. Returns what was broken, null if nothing was. */
+    @Nullable
+    Violation run() {
+        try {
+            machines.forEach(machine -> lives.add(start(machine)));
+            serve();
+            for (int i = 0; i < DEEDS; i++) {
+                lives.forEach(life -> life.burst(random.split()));
+                commit(deeds.get(random.nextInt(deeds.size())), random.nextInt(lives.size()), random.split());
+                if (random.nextBoolean()) {
+                    serve();
+                }
+            }
+            serve();
+            await("RoomComesBack", () -> lives.stream().allMatch(life -> life.isStopped() || isIdle(life)));
+            lives.forEach(this::end);
+            await(
+                    "NoThreadIsLeft",
+                    () -> Thread.getAllStackTraces().keySet().stream()
+                            .noneMatch(thread -> thread.getName().startsWith("zab-" + cluster + "-")));
+            order.end();
+            return order.broken();
+        } catch (Violation violation) {
+            return violation;
+        } catch (RuntimeException e) {
+            order.check(false, "NeverThrows", "%s at %s", e, List.of(e.getStackTrace()));
+            return order.broken();
+        } finally {
+            for (Life life : lives) {
+                life.node.close();
+                life.endExecutor();
+            }
+        }
+    }
+
+    /** A fault that was armed may still take the quorum away: then what is outstanding stays so. */
+    private static boolean isIdle(Life life) {
+        NodeStatus status = life.node.status();
+        return !status.ready() || status.outstandingRequests() == 0 && status.outstandingBytes() == 0;
+    }
+
+    private void commit(Deed deed, int victim, SplittableRandom dice) {
+        done.add(deed + " " + (victim + 1));
+        Life life = lives.get(victim);
+        int soon = dice.nextInt(12);
+        switch (deed) {
+            case RESTART -> restart(victim);
+            case POWER_LOSS -> life.ledger.whileApplying(soon, () -> life.disk.end(SimDisk::powerLoss));
+            case POWER_LOSS_OF_ALL -> {
+                List<Life> all = List.copyOf(lives);
+                life.ledger.whileApplying(soon, () -> all.forEach(each -> each.disk.end(SimDisk::powerLoss)));
+            }
+            case DISK_FAILS -> life.disk.hurt(anyFailure(dice));
+            case DISK_LOW -> runLow(life, dice);
+            case CUT_OFF -> cutOff(victim, dice);
+            case HAND_OVER -> lives.forEach(Life::handOver);
+            case APPLY_HANGS -> hang(victim, dice, hanging -> life.ledger.whileApplying(soon, hanging));
+            case APPLY_THROWS -> life.ledger.whileApplying(soon, life::fail);
+            case APPLY_CLOSES -> life.ledger.whileApplying(soon, life.node::close);
+            case SNAPSHOT_HANGS -> hang(victim, dice, life.ledger::whileWriting);
+            case SNAPSHOT_FAILS -> {
+                Consumer<SimDisk> failure = anyFailure(dice);
+                life.ledger.whileWriting(() -> life.disk.hurt(failure));
+            }
+            case CALLBACK_CLOSES -> life.propose(Long.BYTES, Duration.ofMillis(200), applied -> life.node.close());
+            case EXECUTOR_ENDS -> {
+                life.endExecutor();
+                life.burst(dice);
+                restart(victim);
+            }
+        }
+    }
+
+    private static Consumer<SimDisk> anyFailure(SplittableRandom dice) {
+        return switch (dice.nextInt(4)) {
+            case 0 -> SimDisk::failNextSync;
+            case 1 -> disk -> disk.mayOpen(false);
+            default -> SimDisk::failNextTransfer;
+        };
+    }
+
+    private void runLow(Life life, SplittableRandom dice) {
+        life.disk.change(disk -> disk.fill(Life.RESERVE_BYTES / 2, false));
+        await(
+                "LowDiskIsSeen",
+                () -> life.isStopped()
+                        || life.disk.isGone()
+                        || life.node.status().diskLow());
+        load(dice);
+        life.disk.change(SimDisk::makeRoom);
+    }
+
+    /** For so long that it may need a snapshot. */
+    private void cutOff(int victim, SplittableRandom dice) {
+        IntStream.range(0, lives.size())
+                .filter(other -> other != victim)
+                .forEach(other -> network.cut(victim + 1, other + 1));
+        for (int left = 1 + dice.nextInt(4); left > 0; left--) {
+            load(dice);
+        }
+        network.heal();
+    }
+
+    /** While a thread stands in the application, all that is asked is answered, and the node can be closed. */
+    private void hang(int victim, SplittableRandom dice, Consumer<Runnable> where) {
+        CountDownLatch over = new CountDownLatch(1);
+        where.accept(() -> {
+            try {
+                over.await();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        try {
+            load(dice);
+            switch (dice.nextInt(6)) {
+                case 0 -> restart(victim);
+                case 1, 2, 3 -> {
+                    cutOff(victim, dice);
+                    load(dice);
+                    lives.get(victim).disk.hurt(anyFailure(dice));
+                }
+                default -> load(dice);
+            }
+        } finally {
+            over.countDown();
+        }
+    }
+
+    private void load(SplittableRandom dice) {
+        lives.forEach(life -> life.burst(dice));
+        await("EveryFutureEnds", () -> lives.stream().allMatch(Life::hasAnsweredAll));
+    }
+
+    /** Each peer has a request applied; whoever has stopped is started again for that. */
+    private void serve() {
+        for (int i = 0; i < lives.size(); i++) {
+            int peer = i;
+            AtomicBoolean served = new AtomicBoolean();
+            await("AllServeAgain", () -> {
+                IntStream.range(0, lives.size())
+                        .filter(each -> lives.get(each).isStopped()
+                                || lives.get(each).disk.isGone())
+                        .forEach(this::restart);
+                Life life = lives.get(peer);
+                if (life.hasAnsweredAll() && !served.get()) {
+                    life.propose(Long.BYTES, Duration.ofSeconds(1), served::set);
+                }
+                return served.get();
+            });
+        }
+    }
+
+    private Life start(Life.Machine machine) {
+        return new Life(++processes, machine, order, Randoms.of(processes, cluster));
+    }
+
+    private void restart(int peer) {
+        end(lives.get(peer));
+        lives.set(peer, start(machines.get(peer)));
+    }
+
+    private void end(Life life) {
+        life.node.close();
+        life.endExecutor();
+        await("EveryFutureEnds", life::hasAnsweredAll);
+        life.disk.end(SimDisk::processCrash);
+    }
+
+    /** Looks again and again: of much that is awaited here a node tells nobody. */
+    private void await(String promise, BooleanSupplier kept) {
+        long until = System.nanoTime() + PATIENCE.toNanos();
+        while (!kept.getAsBoolean()) {
+            order.check(System.nanoTime() - until < 0, promise, "not within %s: %s", PATIENCE, lives);
+            order.requireUnbroken();
+            LockSupport.parkNanos(5_000_000);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "peers=" + machines.size() + " " + done;
+    }
+}

@@ -1,0 +1,28 @@
+package io.zab.testkit.threads;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ThreadedRunsTest {
+    private static final int SEEDS = 48;
+
+    /** The rarest mark is taken in one run of a dozen; it counts as never taken after so many. */
+    private static final int AT_MOST = 20 * SEEDS;
+
+    @Test
+    void whateverTheApplicationAndTheDisksDoEveryFutureEndsAndTellsTheTruth() throws Exception {
+        ThreadedRuns runs = new ThreadedRuns();
+        List<String> broken = new ArrayList<>();
+
+        for (int from = 1; from < AT_MOST && broken.isEmpty() && !runs.never().isEmpty(); from += SEEDS) {
+            runs.run(from, from + SEEDS - 1, broken::add);
+        }
+
+        System.out.println(runs.rarest());
+        assertThat(broken).isEmpty();
+        assertThat(runs.never()).as("branches that no run has taken").isEmpty();
+    }
+}
