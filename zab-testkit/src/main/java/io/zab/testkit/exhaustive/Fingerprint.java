@@ -38,11 +38,19 @@ final class Fingerprint {
     private static final long LATEST = EPOCH + (1L << 50);
 
     private final Shapes shapes;
+    private final Filling filling;
     private final IdentityHashMap<Object, Long> seen = new IdentityHashMap<>();
     private long now;
     private long hash;
 
-    Fingerprint(Shapes shapes) {
+    /** Whether the order in which a linked map or set was filled is part of the state. */
+    enum Filling {
+        MATTERS,
+        IS_CHANCE
+    }
+
+    Fingerprint(Shapes shapes, Filling filling) {
+        this.filling = filling;
         this.shapes = shapes;
     }
 
@@ -133,7 +141,7 @@ final class Fingerprint {
 
     private void collection(Collection<?> at) {
         mix(at.size());
-        if (at instanceof HashSet<?> && !(at instanceof LinkedHashSet<?>)) {
+        if (at instanceof HashSet<?> && !(at instanceof LinkedHashSet<?> && filling == Filling.MATTERS)) {
             long[] hashes = at.stream().mapToLong(this::alone).sorted().toArray();
             for (long one : hashes) {
                 mix(one);
@@ -148,7 +156,7 @@ final class Fingerprint {
     /** In the order of the keys' hashes: that of a hash table depends on how it came about. */
     private void map(Map<?, ?> at) {
         mix(at.size());
-        if (!(at instanceof HashMap<?, ?>) || at instanceof LinkedHashMap<?, ?>) {
+        if (!(at instanceof HashMap<?, ?>) || at instanceof LinkedHashMap<?, ?> && filling == Filling.MATTERS) {
             at.forEach((key, value) -> {
                 visit(key);
                 visit(value);

@@ -20,7 +20,7 @@ final class Judge {
     }
 
     Judge(Shapes shapes, int kept) {
-        this.fingerprint = new Fingerprint(shapes);
+        this.fingerprint = new Fingerprint(shapes, Fingerprint.Filling.IS_CHANCE);
         this.ghosts = new Lineage<>(new Copier(shapes), (model, told) -> told.tell(model), kept);
     }
 

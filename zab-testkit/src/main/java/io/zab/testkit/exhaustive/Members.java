@@ -31,7 +31,7 @@ final class Members {
     private final Map<Given, Step> steps = new HashMap<>();
 
     Members(Shapes shapes, Messages messages, int kept) {
-        this.fingerprint = new Fingerprint(shapes);
+        this.fingerprint = new Fingerprint(shapes, Fingerprint.Filling.MATTERS);
         this.messages = messages;
         this.members = new Lineage<>(new Copier(shapes), Members::again, kept);
     }

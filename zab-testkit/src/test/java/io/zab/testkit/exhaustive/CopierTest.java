@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class CopierTest {
     private final Shapes shapes = new Shapes();
     private final Copier copier = new Copier(shapes);
-    private final Fingerprint fingerprint = new Fingerprint(shapes);
+    private final Fingerprint fingerprint = new Fingerprint(shapes, Fingerprint.Filling.MATTERS);
 
     @Test
     void aCopyIsLikeItsOriginalAndGoesItsOwnWay() {
