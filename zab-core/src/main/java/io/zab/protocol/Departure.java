@@ -32,6 +32,11 @@ final class Departure {
             return true;
         }
         boolean leads = role instanceof Leading leading && leading.established();
+        // Also while something is unfinished: it may hand over meanwhile, for another cause.
+        if (role instanceof Leading leading && leads) {
+            ledEpoch = leading.epoch();
+            establishedAt = Long.MIN_VALUE; // Of an earlier successor, that did not last: this one has another.
+        }
         boolean unfinished = context.submissions.unsettled() > 0 || context.barriers.unanswered() > 0;
         // A state machine that hangs must not keep a leader from handing over. Whoever does not lead has nothing else
         // to do than to wait for it.
@@ -39,8 +44,6 @@ final class Departure {
             return false;
         }
         if (role instanceof Leading leading && leads) {
-            ledEpoch = leading.epoch();
-            establishedAt = Long.MIN_VALUE; // Of an earlier successor, that did not last: this one has another.
             leading.makeWay();
             return context.settings.voters().size() == 1;
         }

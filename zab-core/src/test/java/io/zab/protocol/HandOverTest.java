@@ -355,6 +355,20 @@ class HandOverTest {
         assertThat(peer.peer.hasLeft()).isTrue();
     }
 
+    /** Seed 158837911359. */
+    @Test
+    void aLeaderThatLeavesWaitsForASuccessorThatWasWishedForWhileSomethingWasUnfinished() {
+        peer.barrier("unanswered", peer.now() + 20 * OnePeer.MS);
+        peer.peer.leave();
+        transferTo(2);
+        leads(2, 3);
+
+        peer.pass(80, 1, 2);
+        assertThat(peer.peer.hasLeft()).as("its acknowledgements may be needed").isFalse();
+        peer.pass(100, 1, 2);
+        assertThat(peer.peer.hasLeft()).isTrue();
+    }
+
     @Test
     void aLeaderThatLeavesFinishesWhatWasSubmittedFirst() {
         peer.propose("a");
