@@ -1,5 +1,9 @@
 package io.zab.protocol;
 
+import io.zab.PeerId;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /**
  * How a peer leaves so that nobody is harmed: what it has taken is finished, then a leader hands over, and it stays until the next one is established,
  * which may need its promise, and a heartbeat more, since that may need its acknowledgements. All of it within a bound, and only while a quorum can be reached at all. On the clock, not in protocol time: whoever closes a
@@ -9,19 +13,47 @@ final class Departure {
     private static final long BOUND_NANOS = 1_000_000_000;
 
     private final PeerContext context;
-    private final long begun;
-    /** The epoch in which it has led, 0 if it has not since it leaves. */
+    private boolean leaving;
+    private long begun;
+    /** The epoch in which it has last led; 0 if it has not, or long before it began to leave. */
     private long ledEpoch;
-    /** When this peer has seen that its successor is established. */
-    private long establishedAt = Long.MIN_VALUE;
+
+    private long ledUntil;
+    /** Who says that it is established in a later epoch, and since when this peer has seen that. */
+    private @Nullable PeerId successor;
+
+    private long successorSince;
 
     Departure(PeerContext context) {
         this.context = context;
-        this.begun = context.clock;
+    }
+
+    /** A second time changes nothing. */
+    void begin() {
+        if (leaving) {
+            return;
+        }
+        leaving = true;
+        begun = context.clock;
+        if (begun - ledUntil >= BOUND_NANOS) {
+            ledEpoch = 0;
+        }
+    }
+
+    /** Also before it leaves: who hands over and is then closed is needed just as much. */
+    void ends(PeerRole role) {
+        if (role instanceof Leading leading && leading.established()) {
+            ledEpoch = leading.epoch();
+            ledUntil = context.clock;
+            successor = null; // An earlier one did not last: this term has another.
+        }
     }
 
     /** Once a round, before the role is judged: whether this peer may go now. */
     boolean isOver(PeerRole role) {
+        if (!leaving) {
+            return false;
+        }
         long passed = context.clock - begun;
         if (passed >= BOUND_NANOS) {
             context.effects.mark(Mark.LEFT_WITHOUT_WAITING_ON);
@@ -32,11 +64,6 @@ final class Departure {
             return true;
         }
         boolean leads = role instanceof Leading leading && leading.established();
-        // Also while something is unfinished: it may hand over meanwhile, for another cause.
-        if (role instanceof Leading leading && leads) {
-            ledEpoch = leading.epoch();
-            establishedAt = Long.MIN_VALUE; // Of an earlier successor, that did not last: this one has another.
-        }
         boolean unfinished = context.submissions.unsettled() > 0 || context.barriers.unanswered() > 0;
         // A state machine that hangs must not keep a leader from handing over. Whoever does not lead has nothing else
         // to do than to wait for it.
@@ -59,12 +86,13 @@ final class Departure {
      * the two of them, while all others are still being synchronised.
      */
     private boolean isNoLongerNeeded() {
-        boolean established = context.links.establishedAfter(ledEpoch) != null;
-        if (established && establishedAt == Long.MIN_VALUE) {
-            establishedAt = context.clock;
+        PeerId established = context.links.establishedAfter(ledEpoch);
+        if (!Objects.equals(established, successor)) {
+            successor = established;
+            successorSince = context.clock;
         }
-        return established
-                && context.clock - establishedAt
+        return established != null
+                && context.clock - successorSince
                         >= context.settings.timings().heartbeat().toNanos();
     }
 }

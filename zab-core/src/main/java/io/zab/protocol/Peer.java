@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Peer {
     private final PeerContext context;
+    private final Departure departure;
     private final SnapshotShelf snapshots;
     /** What this process found in its directory when it began. */
     private final Opening found;
@@ -40,7 +41,7 @@ public final class Peer {
     private boolean started;
     private boolean ready;
     private boolean hasServed;
-    private @Nullable Departure departure;
+
     private boolean left;
 
     /**
@@ -51,6 +52,7 @@ public final class Peer {
      */
     public Peer(PeerSettings settings, Recovered recovered, Effects effects, RandomGenerator random) {
         context = new PeerContext(settings, recovered, effects, random);
+        this.departure = new Departure(context);
         role = new Stopped(context);
         found = Opening.of(recovered, settings.boot());
         snapshots = new SnapshotShelf(
@@ -89,7 +91,7 @@ public final class Peer {
     /** All input that waited has been given: judge timeouts, pack and send what waits. */
     public void endOfInput() {
         context.submissions.judgeDeadlines();
-        left = departure != null && departure.isOver(role);
+        left = departure.isOver(role);
         context.barriers.judgeDeadlines();
         step(role.endOfInput());
         context.transfers.judge(role);
@@ -246,9 +248,7 @@ public final class Peer {
      * tells when {@link #close} may be called; within a second.
      */
     public void leave() {
-        if (departure == null) {
-            departure = new Departure(context);
-        }
+        departure.begin();
     }
 
     /** Whether this peer was told to leave, and may be closed now. */
@@ -360,6 +360,7 @@ public final class Peer {
         PeerRole former = role;
         PeerId leader = successor.leader() == null ? former.leader() : successor.leader();
         long epoch = Math.max(former.epoch(), successor.epoch());
+        departure.ends(former);
         // The sessions of the former role end before anything else: nothing of it may leave any more (rules G1, G6).
         former.leave();
         context.gate.clear();

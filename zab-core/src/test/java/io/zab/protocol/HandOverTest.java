@@ -370,6 +370,44 @@ class HandOverTest {
     }
 
     @Test
+    void whoHasJustHandedOverAndIsThenClosedWaitsForItsSuccessor() {
+        transferTo(2);
+        peer.peer.leave();
+        peer.round(1);
+        assertThat(peer.peer.hasLeft()).as("its promise may be needed").isFalse();
+
+        leads(2, 3);
+        peer.pass(120, 1, 2);
+        assertThat(peer.peer.hasLeft()).isTrue();
+    }
+
+    @Test
+    void whoHandedOverLongAgoLeavesAtOnce() {
+        transferTo(2);
+        leads(2, 3);
+        peer.pass(1100, 1, 2);
+
+        peer.peer.leave();
+        peer.round(1);
+        assertThat(peer.peer.hasLeft()).isTrue();
+    }
+
+    @Test
+    void aLeaderThatLeavesGivesTheSuccessorOfItsSuccessorAHeartbeatToo() {
+        peer.peer.leave();
+        peer.round(1);
+        leads(2, 3);
+        peer.round(1);
+        peer.linkDown(2).pass(150, 1);
+
+        leads(1, 4);
+        peer.pass(80, 1);
+        assertThat(peer.peer.hasLeft()).as("its acknowledgements may be needed").isFalse();
+        peer.pass(40, 1);
+        assertThat(peer.peer.hasLeft()).isTrue();
+    }
+
+    @Test
     void aLeaderThatLeavesFinishesWhatWasSubmittedFirst() {
         peer.propose("a");
         peer.peer.leave();

@@ -6,7 +6,7 @@ import io.zab.protocol.Mark;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader that is being closed stays for a heartbeat after it has last led: its successor may need its acknowledgements.
+ * Who is closed stays for a heartbeat after it has last handed over, also if it had done so before: its successor may need its acknowledgements.
  */
 final class StaysForItsSuccessor extends Duty {
 
@@ -14,6 +14,8 @@ final class StaysForItsSuccessor extends Duty {
     private long ledAt;
 
     private boolean hasLed;
+    /** It has waited as long as it may, or reaches no quorum. */
+    private boolean excused;
 
     StaysForItsSuccessor(Situation situation) {
         super(situation, "patience");
@@ -21,6 +23,9 @@ final class StaysForItsSuccessor extends Duty {
 
     @Override
     void turns(Reason reason, @Nullable PeerId leader) {
+        if (reason == Reason.CLOSED && !excused) {
+            leaves();
+        }
         if (it.term.established && it.term.handsOver) {
             hasLed = true;
             ledAt = it.clock;
@@ -29,9 +34,14 @@ final class StaysForItsSuccessor extends Duty {
 
     @Override
     void marks(Mark mark) {
-        if (mark == Mark.LEFT_TO_A_SUCCESSOR
-                && hasLed
-                && it.clock - ledAt < it.timings.heartbeat().toNanos()) {
+        excused |= mark == Mark.LEFT_WITHOUT_WAITING_ON || mark == Mark.LEFT_WITHOUT_A_QUORUM;
+        if (mark == Mark.LEFT_TO_A_SUCCESSOR) {
+            leaves();
+        }
+    }
+
+    private void leaves() {
+        if (hasLed && it.clock - ledAt < it.timings.heartbeat().toNanos()) {
             throw broken("leaves %d us after it has handed over", (it.clock - ledAt) / 1000);
         }
     }
