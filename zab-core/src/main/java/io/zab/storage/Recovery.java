@@ -238,6 +238,8 @@ final class Recovery {
     private Opened putInOrder(
             Identity identity, DiskFile metaFile, Meta found, @Nullable SnapshotHeader snapshot, LogScan scan)
             throws IOException {
+        // A copy may have left out the folder while it was empty; no snapshot could be written or received then.
+        disk.createFolder(Snapshots.FOLDER);
         // The slot may be in the page cache only (a killed process, a failed sync). It is written again where it is,
         // not as the next number in the other place: the slot before is there, the truth if this one should vanish.
         MetaFile.write(metaFile, found);

@@ -54,6 +54,20 @@ class FileDiskTest {
         }
     }
 
+    /** Mishandled clusters found it, on a drive that lied. */
+    @Test
+    void theEmptyFolderForSnapshotsIsMadeAgainIfACopyHasLeftItOut() throws IOException {
+        try (DiskStore store = open(new FileDisk(temporary))) {
+            promise(store, 1);
+        }
+        Files.delete(temporary.resolve("snapshots"));
+
+        try (DiskStore store = open(new FileDisk(temporary))) {
+            assertThat(store.recovered().promise().epoch()).isOne();
+            assertThat(temporary.resolve("snapshots")).isDirectory();
+        }
+    }
+
     @Test
     void aBatchStandsInTheLogByteForByte() throws IOException {
         Batch batch = batch(z(1, 0), 3, 50);
