@@ -58,6 +58,8 @@ public final class Mishandled {
     private final Map<StoredPeer, Integer> sides = new LinkedHashMap<>();
     /** A link is made in one of so many rounds. */
     private final int dialling;
+    /** Whether drives begin to lie now and then. In few seeds: little else is learnt of directories that are damaged all the time. */
+    private final boolean lying;
 
     /**
      * A run that has not begun; the same seed goes the same way.
@@ -78,6 +80,7 @@ public final class Mishandled {
         if (Randoms.of(seed, "dawdling").nextInt(8) == 0) {
             rounds.machines().forEach(StoredPeer::dawdle);
         }
+        lying = Randoms.of(seed, "lying").nextInt(8) == 0;
         for (Deed deed : Deed.values()) {
             if (random.nextBoolean()) {
                 permille.put(deed, 1 + random.nextInt(1 + random.nextInt(deed.most)));
@@ -127,6 +130,10 @@ public final class Mishandled {
         if (random.nextInt(12) == 0) {
             machine.copy();
         }
+        if (lying && random.nextInt(100) == 0) {
+            story.tell(machine.id, "FAULT", "LYING_DRIVE");
+            machine.lie();
+        }
     }
 
     private void commit(Deed deed, StoredPeer victim) throws IOException {
@@ -135,6 +142,7 @@ public final class Mishandled {
             case CRASH -> rounds.crash(victim);
             case PUT_BACK -> ended(victim).putBack();
             case PUT_ALL_BACK -> voters().forEach(machine -> ended(machine).putBack());
+
             case WIPE -> ended(victim).wipe();
             case WIPE_ALL -> voters().forEach(machine -> ended(machine).wipe());
             case CLONE -> {
@@ -222,6 +230,6 @@ public final class Mishandled {
     /** What the seed has drawn. */
     @Override
     public String toString() {
-        return "peers=" + size + " dialling=" + dialling + " in 1000 rounds: " + permille;
+        return "peers=" + size + " dialling=" + dialling + " lying=" + lying + " in 1000 rounds: " + permille;
     }
 }

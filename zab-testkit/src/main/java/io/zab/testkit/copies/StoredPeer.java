@@ -170,6 +170,11 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         dawdles = true;
     }
 
+    /** Its drive takes syncs for done without doing them, until the power is lost. */
+    void lie() {
+        disk.lie();
+    }
+
     /** Somebody deletes its directory. */
     void wipe() {
         disk.wipe();
@@ -193,7 +198,9 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
 
     void start(long now) throws IOException {
         store = open(disk);
-        hasty = random.nextInt(HASTY_LIVES) == 0 ? new HastyTwin(disk, this::open, random.split()) : null;
+        hasty = random.nextInt(HASTY_LIVES) == 0 && !disk.lies()
+                ? new HastyTwin(disk, this::open, random.split())
+                : null;
         var found = store.recovered();
         TreeSet<PeerId> voters = new TreeSet<>();
         for (int voter = 1; voter <= size; voter++) {

@@ -49,6 +49,7 @@ public final class SimDisk implements Disk {
     private long room = Long.MAX_VALUE;
     private boolean fullAtSync;
     private boolean mayOpen = true;
+    private boolean lies;
     private @Nullable String owner;
     private int process;
     private Consumer<StorageMark> marks = mark -> {};
@@ -137,6 +138,16 @@ public final class SimDisk implements Disk {
         return mayOpen;
     }
 
+    /** Until the power is lost the drive says of each sync that it is done, and does nothing: then anything that was written meanwhile may be gone. A copy or a twin is honest. */
+    public void lie() {
+        lies = true;
+    }
+
+    /** Whether its syncs do nothing. */
+    public boolean lies() {
+        return lies;
+    }
+
     /** The process is gone; the operating system keeps what it wrote. Its open files are dead. */
     public void processCrash() {
         owner = null;
@@ -149,6 +160,7 @@ public final class SimDisk implements Disk {
         processCrash();
         written.clear(); // Which of them have happened is not known.
         names.powerLoss(random);
+        lies = false;
     }
 
     /** The machine is gone, and with it everything that was not synced. */
@@ -156,6 +168,7 @@ public final class SimDisk implements Disk {
         processCrash();
         written.clear();
         names.powerLoss(null);
+        lies = false;
     }
 
     /** The directory has been emptied. */
@@ -307,7 +320,9 @@ public final class SimDisk implements Disk {
     public void syncDirectory(String folder) throws IOException {
         requireDescriptor(folder);
         operation("sync directory " + folder);
-        names.sync(folder);
+        if (!lies) {
+            names.sync(folder);
+        }
     }
 
     @Override
@@ -472,7 +487,7 @@ public final class SimDisk implements Disk {
                 inode.sync(random.nextInt(inode.unsynced() + 1));
                 throw new SimulatedCrash("sync " + name);
             }
-            inode.sync(inode.unsynced());
+            inode.sync(lies ? 0 : inode.unsynced());
         }
 
         @Override

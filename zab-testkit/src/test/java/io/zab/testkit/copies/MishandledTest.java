@@ -36,6 +36,12 @@ class MishandledTest {
     }
 
     @Test
+    void drivesLieInSomeOfTheseSeeds() {
+        assertThat(LongStream.rangeClosed(1, SEEDS).anyMatch(seed -> story(seed).contains("LYING_DRIVE")))
+                .isTrue();
+    }
+
+    @Test
     void theSameSeedGoesTheSameWay() {
         assertThat(story(7)).isNotEmpty().isEqualTo(story(7));
     }

@@ -51,6 +51,23 @@ class SimDiskTest {
     }
 
     @Test
+    void aDriveThatLiesLosesWhatWasSyncedAndIsHonestAfterThePowerLoss() throws IOException {
+        write("a", "text", true);
+        disk.syncDirectory("");
+        disk.lie();
+        write("a", "lost", true);
+        write("b", "lost", true);
+        disk.syncDirectory("");
+        disk.powerLossLosingAllUnsynced();
+        assertThat(disk.list("")).containsExactly("a");
+        assertThat(read("a")).isEqualTo("text");
+
+        write("a", "kept", true);
+        disk.powerLossLosingAllUnsynced();
+        assertThat(read("a")).isEqualTo("kept");
+    }
+
+    @Test
     void aDiskMayBecomeWhatItWas() throws IOException {
         write("a", "text", true);
         disk.syncDirectory("");

@@ -193,7 +193,7 @@ class FaultsTest {
     }
 
     @Test
-    void aLinkThatFlapsGoesAndComesWhileThereIsLoad() {
+    void aLinkThatFlapsGoesAndComesAgainAndAgain() {
         List<String> turns = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
             story(seed, 3, Fault.FLAP).stream()
