@@ -312,15 +312,25 @@ class LeadingTest {
         assertThat(makesWay()).isTrue();
     }
 
-    /** Leads with 1, and 2 comes with a higher promise. */
+    /** Seed 2368: it would learn nothing until the next failover. */
+    @Test
+    void makesWayForTheHigherPromiseOfADirectoryThatDoesNotCountToo() {
+        assertThat(makesWay(OnePeer.storage(22))).isTrue();
+    }
+
     private boolean makesWay() {
+        return makesWay(OnePeer.storage(2));
+    }
+
+    /** Leads with 1, and 2 comes with a higher promise in this directory. */
+    private boolean makesWay(StorageId directory) {
         peer.reasons.clear();
         peer.sent.clear();
         peer.leading(1);
         long epoch = peer.peer.status().epoch();
         peer.receive(1, ackEpoch(1, epoch, "1:5")).durable();
         peer.receive(1, ack(1, epoch, "1:5"));
-        peer.linkUp(2).receive(2, new Message.FollowerInfo(2, promise(epoch + 1, 2), FORMATION));
+        peer.linkUp(2, directory).receive(2, new Message.FollowerInfo(2, promise(epoch + 1, 2), FORMATION));
         boolean makesWay = peer.role() != Role.LEADING;
         if (makesWay) {
             assertThat(peer.reasons).last().isEqualTo(Reason.HIGHER_EPOCH_PROMISED);
