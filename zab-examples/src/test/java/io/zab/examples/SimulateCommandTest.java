@@ -111,6 +111,17 @@ class SimulateCommandTest {
     }
 
     @Test
+    void aFailureThatCannotBeWrittenToTheFolderIsPrintedInstead() throws IOException {
+        Path noFolder = Files.createFile(folder.resolve("a file"));
+
+        assertThat(run(BROKEN, "--seed", "5", "--seeds", "1", "--threads", "1", "--dir", "" + noFolder))
+                .isEqualTo(1);
+
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("give another --dir", "shrunk: ", "--replay");
+        assertThat(out.toString(StandardCharsets.UTF_8)).contains("FAILED seed 5");
+    }
+
+    @Test
     void whatCannotBeRunIsRefused() {
         for (List<String> options : List.of(
                 List.of("--minutes", "0"),

@@ -6,7 +6,7 @@ import io.zab.testkit.run.Shrinker;
 import io.zab.testkit.run.Shrunk;
 import io.zab.testkit.run.Worlds;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +29,7 @@ final class Failures {
     private final Worlds worlds;
     private final Path folder;
     private final Duration shrinkFor;
+    private final PrintStream instead;
     private final List<Kept> kept = new ArrayList<>();
     private final ExecutorService reducer = Executors.newSingleThreadExecutor(task -> {
         Thread thread = new Thread(task, "simulation-reducer");
@@ -43,7 +44,9 @@ final class Failures {
      */
     record Kept(long seed, String broken, String replay, Path file) {}
 
-    Failures(Worlds worlds, Path folder, Duration shrinkFor) {
+    /** @param instead gets what cannot be written to the folder: a failure that took hours to find is not to be lost for that */
+    Failures(Worlds worlds, Path folder, Duration shrinkFor, PrintStream instead) {
+        this.instead = instead;
         this.worlds = worlds;
         this.folder = folder;
         this.shrinkFor = shrinkFor;
@@ -96,7 +99,7 @@ final class Failures {
             Files.createDirectories(folder);
             Files.writeString(file, text);
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot write what failed to " + file, e);
+            instead.println("Cannot write " + file + " (" + e + "); give another --dir. It would say:\n" + text);
         }
     }
 }

@@ -8,6 +8,7 @@ import io.zab.testkit.run.Worlds;
 import io.zab.testkit.sim.Coverage;
 import io.zab.testkit.sim.HealTimes;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -48,7 +49,7 @@ public record LongRun(
      * @param lengths of them all
      * @param last the last seed, however much time is left
      * @param folder where failures are kept; made at the first one
-     * @param progress gets a line every ten seconds
+     * @param progress gets a line every ten seconds, and what cannot be kept in the folder
      */
     public static LongRun of(
             Worlds worlds,
@@ -60,7 +61,7 @@ public record LongRun(
             Path folder,
             PrintStream progress)
             throws InterruptedException {
-        Failures failures = new Failures(worlds, folder, SHRINKING);
+        Failures failures = new Failures(worlds, folder, SHRINKING, progress);
         Coverage coverage = new Coverage();
         HealTimes healTimes = new HealTimes();
         Campaign campaign = new Campaign(worlds, plan, last, atMost, (one, world, failure) -> {
@@ -122,7 +123,7 @@ public record LongRun(
                 .append(": ")
                 .append(one.broken)
                 .append("\n  told in ")
-                .append(one.file)
+                .append(Files.exists(one.file) ? one.file : "the lines above")
                 .append("\n  replay with: ")
                 .append(one.replay)
                 .append('\n'));

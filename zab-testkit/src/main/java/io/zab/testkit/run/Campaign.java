@@ -131,16 +131,18 @@ public final class Campaign {
             stop();
         }
         for (Worker worker : workers) {
-            Error error = worker.error;
-            if (error != null) {
+            if (worker.thrown instanceof Error error) {
                 throw error;
+            }
+            if (worker.thrown instanceof RuntimeException exception) {
+                throw exception;
             }
         }
         return progress();
     }
 
     private final class Worker implements Runnable {
-        private volatile @Nullable Error error;
+        private volatile @Nullable Throwable thrown;
 
         @Override
         public void run() {
@@ -154,8 +156,8 @@ public final class Campaign {
                     Plan one = plan.seed(seed);
                     one(lengths == null ? one : lengths.of(one));
                 }
-            } catch (Error e) {
-                error = e;
+            } catch (RuntimeException | Error e) {
+                thrown = e;
                 stop();
             }
         }
