@@ -41,7 +41,6 @@ public final class Peer {
     private boolean started;
     private boolean ready;
     private boolean hasServed;
-
     private boolean left;
 
     /**

@@ -142,7 +142,6 @@ public final class Mishandled {
             case CRASH -> rounds.crash(victim);
             case PUT_BACK -> ended(victim).putBack();
             case PUT_ALL_BACK -> voters().forEach(machine -> ended(machine).putBack());
-
             case WIPE -> ended(victim).wipe();
             case WIPE_ALL -> voters().forEach(machine -> ended(machine).wipe());
             case CLONE -> {

@@ -198,6 +198,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
 
     void start(long now) throws IOException {
         store = open(disk);
+        // What was opened on a drive that lies is not durable, so its twin could go back behind that.
         hasty = random.nextInt(HASTY_LIVES) == 0 && !disk.lies()
                 ? new HastyTwin(disk, this::open, random.split())
                 : null;
