@@ -13,6 +13,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.DataDirectoryException;
 import io.zab.Zxid;
 import io.zab.message.Batch;
+import io.zab.message.EpochEnds;
+import io.zab.message.SnapshotHeader;
+import io.zab.message.StoreOp;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -64,7 +67,11 @@ class FileDiskTest {
 
         try (DiskStore store = open(new FileDisk(temporary))) {
             assertThat(store.recovered().promise().epoch()).isOne();
-            assertThat(temporary.resolve("snapshots")).isDirectory();
+            append(store, epoch(Zxid.NONE, 1));
+            store.writeSnapshot(new SnapshotHeader(z(1, 0), EpochEnds.of(z(1, 0), 0), List.of(), List.of()))
+                    .close();
+            store.perform(new StoreOp.PublishSnapshot(z(1, 0), Zxid.NONE));
+            assertThat(temporary.resolve("snapshots")).isNotEmptyDirectory();
         }
     }
 
