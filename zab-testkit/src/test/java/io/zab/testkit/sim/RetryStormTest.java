@@ -1,0 +1,80 @@
+package io.zab.testkit.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Ten times the clients come at once, and each asks again as soon as it has given up. Every promise holds meanwhile, and the overload does not outlive its cause. */
+class RetryStormTest {
+    private static final int PEERS = 3;
+    /** At each peer. */
+    private static final int CLIENTS = 10;
+
+    private static final long SECOND = 1_000_000_000;
+
+    private static final long PATIENT = 10 * SECOND;
+
+    private Simulation simulation;
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 5, 6})
+    void clientsWhoWaitLongEnoughKeepTheThroughput(long seed) {
+        long calm = calmThroughput(seed);
+
+        assertThat(answeredInASecond(10 * CLIENTS, PATIENT)).isGreaterThan(calm * 9 / 10);
+    }
+
+    /** In the storm itself most requests are out of time when their turn comes: queues are bounded by length, not by age. */
+    @ParameterizedTest
+    @ValueSource(longs = {2, 5, 6})
+    void aSecondAfterAStormOfImpatientClientsTheThroughputIsBack(long seed) {
+        long calm = calmThroughput(seed);
+        long fourLatencies = 4 * PEERS * CLIENTS * SECOND / calm; // Little's law
+        answeredInASecond(10 * CLIENTS, fourLatencies);
+        answeredInASecond(10 * CLIENTS, fourLatencies);
+        assertThat(answeredInASecond(10 * CLIENTS, fourLatencies))
+                .as("it is an overload")
+                .isLessThan(calm * 9 / 10);
+
+        answeredInASecond(CLIENTS, fourLatencies);
+
+        assertThat(answeredInASecond(CLIENTS, fourLatencies)).isGreaterThan(calm * 9 / 10);
+    }
+
+    @AfterEach
+    void allComesToRest() {
+        simulation.run(Long.MAX_VALUE);
+        assertThat(simulation.healTime()).isNotNull();
+    }
+
+    /** Of a new cluster without faults, the worse of two seconds: it wanders without any storm, in seed 6 between 870 and 1,700. */
+    private long calmThroughput(long seed) {
+        Reduction quiet = Reduction.NONE.without(Set.of(Fault.HEAL)).load(0, 0);
+        simulation =
+                new Simulation(new Options(seed, PEERS, 1, quiet, new Setup(16, 1_000, Set.of(), true, true)), null);
+        simulation.run(1);
+        answeredInASecond(1, PATIENT);
+        answeredInASecond(1, PATIENT);
+        return Math.min(answeredInASecond(CLIENTS, PATIENT), answeredInASecond(CLIENTS, PATIENT));
+    }
+
+    private long answeredInASecond(int clients, long patienceNanos) {
+        List<SimRequest> asked = new ArrayList<>();
+        long until = simulation.now() + SECOND;
+        while (simulation.now() < until) {
+            for (int id = 1; id <= PEERS; id++) {
+                SimProcess process = simulation.process(id);
+                while (process != null && process.clients().outstanding() < clients) {
+                    asked.add(simulation.load().submit(process, patienceNanos));
+                }
+            }
+            simulation.stepOn(Long.MAX_VALUE);
+        }
+        return asked.stream().filter(SimRequest::isApplied).count();
+    }
+}
