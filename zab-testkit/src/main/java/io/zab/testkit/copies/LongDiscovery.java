@@ -1,6 +1,5 @@
 package io.zab.testkit.copies;
 
-import io.zab.PeerId;
 import io.zab.Role;
 import java.io.IOException;
 import java.util.List;
@@ -47,7 +46,7 @@ final class LongDiscovery {
         for (StoredPeer machine : voters) {
             prepare(machine, forgetful && random.nextInt(3) == 0);
         }
-        leader.peer().declareCandidate();
+        leader.lead();
         for (int round = 0;
                 round < ROUNDS_MAX
                         && leader.isAlive()
@@ -58,7 +57,7 @@ final class LongDiscovery {
                     drive(machine);
                 }
             }
-            rounds.next((a, b) -> a == leader || b == leader, () -> random.nextInt(3) > 0);
+            rounds.next((a, b) -> a == leader || b == leader, (from, to) -> random.nextInt(3) > 0);
             rounds.endThoseThatAreOver();
             if (leader.role() == Role.LOOKING && leader.isIdle()) {
                 return;
@@ -72,7 +71,7 @@ final class LongDiscovery {
         if (!machine.isAlive() || machine.stopped() != null || forgets) {
             rounds.crash(machine);
             if (random.nextBoolean()) {
-                machine.putBack();
+                machine.drive.putBack();
             }
             rounds.start(machine);
         }
@@ -80,7 +79,7 @@ final class LongDiscovery {
 
     private void drive(StoredPeer machine) throws IOException {
         if (machine.role() == Role.LOOKING) {
-            machine.peer().declareFollower(PeerId.of(leader.id));
+            machine.follow(leader);
             rounds.hold(machine, random.nextBoolean() ? random.nextInt(lag) : 0);
             machine.stall(machine == unlucky || random.nextInt(3) == 0 ? 0 : random.nextInt(slowness));
         } else if (machine.role() == Role.FOLLOWING
@@ -94,12 +93,12 @@ final class LongDiscovery {
 
     private void comeAgain(StoredPeer machine) throws IOException {
         if (machine != unlucky && random.nextBoolean()) {
-            machine.peer().declareFollower(PeerId.of(leader.id));
+            machine.follow(leader);
             return;
         }
         rounds.crash(machine);
         if (machine == unlucky) {
-            machine.wipe();
+            machine.drive.wipe();
         }
         rounds.start(machine);
     }

@@ -1,6 +1,6 @@
 package io.zab.testkit.copies;
 
-import io.zab.PeerId;
+import io.zab.Role;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Randoms;
 import java.io.IOException;
@@ -13,8 +13,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One cluster to which all is done that operators are told never to do, without a budget: directories are deleted and put back from copies of any age while others run, and a copy is started
- * beside its original. What was acknowledged may be gone then. Still histories never mix, each process does its duties and throws nothing, and left alone nobody uses up epochs in vain.
+ * One cluster to which all is done that operators are told never to do, without a budget: directories are deleted and put back from copies of any age while others run, a copy is started
+ * beside its original, and peers are given other lists of peers. What was acknowledged may be gone then. Still histories never mix, each process does its duties and throws nothing, and left alone nobody uses up epochs in vain.
  */
 public final class Mishandled {
     private static final int ROUNDS = 1000;
@@ -25,8 +25,8 @@ public final class Mishandled {
     /** So often the calm may bring another epoch. */
     private static final int CALMS_MAX = 12;
 
-    /** What may be done in a round, and in how many of a thousand at most. */
-    private enum Deed {
+    /** What may be done in a round: in how many of a thousand at most, and in one of how many seeds (else of two). */
+    enum Deed {
         CRASH(20),
         PUT_BACK(30),
         PUT_ALL_BACK(8),
@@ -40,12 +40,30 @@ public final class Mishandled {
         SLOW_SYNC(900),
         DISK_STALL(20),
         LONG_DISCOVERY(40),
-        SCHISM(10);
+        SCHISM(10),
+        RETIRE(20, 4),
+        MOVE(10, 4),
+        FORGOTTEN_PROMISE(30, 4),
+        DAWDLE(200, 4),
+        // Little else is learnt of directories that are damaged, or refused, all the time.
+        LYING_DRIVE(40, 8),
+        OTHER_PEER_LIST(20, 8);
 
         final int most;
+        final int seeds;
 
         Deed(int most) {
+            this(most, 2);
+        }
+
+        Deed(int most, int seeds) {
             this.most = most;
+            this.seeds = seeds;
+        }
+
+        /** Whether it disturbs no peace, and so may be done while the cluster forms. */
+        boolean isSilent() {
+            return this == DAWDLE || this == LYING_DRIVE;
         }
     }
 
@@ -58,8 +76,6 @@ public final class Mishandled {
     private final Map<StoredPeer, Integer> sides = new LinkedHashMap<>();
     /** A link is made in one of so many rounds. */
     private final int dialling;
-    /** Whether drives begin to lie now and then. In few seeds: little else is learnt of directories that are damaged all the time. */
-    private final boolean lying;
 
     /**
      * A run that has not begun; the same seed goes the same way.
@@ -74,15 +90,12 @@ public final class Mishandled {
         dialling = 1 + random.nextInt(random.nextBoolean() ? 2 : 12);
 
         for (int id = 1; id <= size; id++) {
-            rounds.add(id, size, random.split());
+            rounds.add(id, random.split());
         }
-        rounds.add(1 + random.nextInt(size), size, random.split());
-        if (Randoms.of(seed, "dawdling").nextInt(8) == 0) {
-            rounds.machines().forEach(StoredPeer::dawdle);
-        }
-        lying = Randoms.of(seed, "lying").nextInt(8) == 0;
+        rounds.add(1 + random.nextInt(size), random.split());
+
         for (Deed deed : Deed.values()) {
-            if (random.nextBoolean()) {
+            if (random.nextInt(deed.seeds) == 0) {
                 permille.put(deed, 1 + random.nextInt(1 + random.nextInt(deed.most)));
             }
         }
@@ -98,14 +111,16 @@ public final class Mishandled {
                     commit(Deed.SCHISM, anyVoter()); // While there is still one history to part.
                 }
                 for (Map.Entry<Deed, Integer> each : permille.entrySet()) {
-                    if (story.round() >= peace && random.nextInt(1000) < each.getValue()) {
+                    if ((story.round() >= peace || each.getKey().isSilent())
+                            && random.nextInt(1000) < each.getValue()) {
                         commit(each.getKey(), anyVoter());
                     }
                 }
                 if (spare().isAlive() && random.nextInt(8) == 0) {
                     rounds.submit(spare());
                 }
-                rounds.next((a, b) -> reach(a, b) && random.nextInt(dialling) == 0, () -> random.nextInt(3) > 0);
+                rounds.next(
+                        (a, b) -> reach(a, b) && random.nextInt(dialling) == 0, (from, to) -> random.nextInt(3) > 0);
                 rounds.endThoseThatAreOver();
             }
             leaveAlone();
@@ -128,11 +143,7 @@ public final class Mishandled {
             rounds.submit(machine);
         }
         if (random.nextInt(12) == 0) {
-            machine.copy();
-        }
-        if (lying && random.nextInt(100) == 0) {
-            story.tell(machine.id, "FAULT", "LYING_DRIVE");
-            machine.lie();
+            machine.drive.copy();
         }
     }
 
@@ -140,12 +151,13 @@ public final class Mishandled {
         story.tell(victim.id, "FAULT", deed);
         switch (deed) {
             case CRASH -> rounds.crash(victim);
-            case PUT_BACK -> ended(victim).putBack();
-            case PUT_ALL_BACK -> voters().forEach(machine -> ended(machine).putBack());
-            case WIPE -> ended(victim).wipe();
-            case WIPE_ALL -> voters().forEach(machine -> ended(machine).wipe());
+            case PUT_BACK -> ended(victim).drive.putBack();
+            case PUT_ALL_BACK ->
+                voters().forEach(machine -> ended(machine).drive.putBack());
+            case WIPE -> ended(victim).drive.wipe();
+            case WIPE_ALL -> voters().forEach(machine -> ended(machine).drive.wipe());
             case CLONE -> {
-                ended(spare()).becomeCopyOf(voters().get(spare().id - 1));
+                ended(spare()).drive.becomeCopyOf(voters().get(spare().id - 1).drive);
                 rounds.start(spare());
             }
             case BREAK_LINK -> rounds.unlink(victim, anyVoter());
@@ -159,8 +171,27 @@ public final class Mishandled {
                     victim.leave();
                 }
             }
+            case RETIRE ->
+                voters().stream()
+                        .filter(machine -> machine.isAlive() && machine.role() == Role.LEADING)
+                        .forEach(StoredPeer::retire);
+            case MOVE -> ended(victim).drive.moveFileByFile();
+            case FORGOTTEN_PROMISE -> new ForgottenPromise(rounds, voters(), random).play();
+            case DAWDLE -> victim.dawdle();
+            case LYING_DRIVE -> victim.drive.lie();
+            case OTHER_PEER_LIST -> secede(victim);
             case SLOW_SYNC -> victim.stall(1 + random.nextInt(5));
             case DISK_STALL -> victim.stall(random.nextInt(200));
+        }
+    }
+
+    /** Some are started anew with a list of only themselves, as if that could make a majority of them. */
+    private void secede(StoredPeer first) throws IOException {
+        List<StoredPeer> listed = voters().stream()
+                .filter(machine -> machine == first || random.nextBoolean())
+                .toList();
+        for (StoredPeer machine : listed) {
+            rounds.start(ended(machine), listed);
         }
     }
 
@@ -178,11 +209,10 @@ public final class Mishandled {
 
     private void coup(StoredPeer leader) {
         for (StoredPeer machine : voters()) {
-            boolean takesPart = machine.isAlive() && machine.stopped() == null;
-            if (takesPart && machine == leader) {
-                machine.peer().declareCandidate();
-            } else if (takesPart && random.nextInt(4) > 0) {
-                machine.peer().declareFollower(PeerId.of(leader.id));
+            if (machine == leader) {
+                machine.lead();
+            } else if (random.nextInt(4) > 0) {
+                machine.follow(leader);
             }
         }
     }
@@ -190,6 +220,9 @@ public final class Mishandled {
     private void leaveAlone() throws IOException {
         story.tell(0, "HEAL", "");
         rounds.crash(spare());
+        voters().stream()
+                .filter(machine -> machine.isAlive() && machine.hello().voters().size() < size)
+                .forEach(rounds::crash);
         for (int calm = 0; calm < CALMS_MAX; calm++) {
             List<Long> before = rounds.promisedEpochs();
             for (int round = 0; round < CALM_ROUNDS; round++) {
@@ -198,7 +231,7 @@ public final class Mishandled {
                         rounds.start(machine);
                     }
                 }
-                rounds.next((a, b) -> true, () -> true);
+                rounds.next((a, b) -> true, (from, to) -> true);
                 rounds.endThoseThatAreOver();
             }
             if (rounds.promisedEpochs().equals(before)) {
@@ -229,6 +262,6 @@ public final class Mishandled {
     /** What the seed has drawn. */
     @Override
     public String toString() {
-        return "peers=" + size + " dialling=" + dialling + " lying=" + lying + " in 1000 rounds: " + permille;
+        return "peers=" + size + " dialling=" + dialling + " in 1000 rounds: " + permille;
     }
 }

@@ -1,8 +1,8 @@
 package io.zab.testkit.copies;
 
 import io.zab.PeerId;
-import io.zab.message.FormationId;
 import io.zab.message.Message;
+import io.zab.transport.Hello;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -10,8 +10,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Machines and their links; time passes in rounds. Several machines may run the same peer: everybody else is linked with one of them at a time, as a handshake sees to. */
@@ -38,12 +38,24 @@ final class Rounds {
         return machines;
     }
 
-    void add(int id, int size, SplittableRandom random) {
-        machines.add(new StoredPeer(id, size, random, story));
+    void add(int id, SplittableRandom random) {
+        machines.add(new StoredPeer(id, random, story));
     }
 
     void start(StoredPeer machine) throws IOException {
-        machine.start(now);
+        start(machine, machines);
+    }
+
+    /** It is told that the peers of these machines are all that there are. */
+    void start(StoredPeer machine, List<StoredPeer> listed) throws IOException {
+        TreeSet<PeerId> voters = new TreeSet<>();
+        listed.forEach(each -> voters.add(PeerId.of(each.id)));
+        machine.start(now, voters);
+    }
+
+    void restart(StoredPeer machine) throws IOException {
+        crash(machine);
+        start(machine);
     }
 
     void submit(StoredPeer machine) {
@@ -84,9 +96,10 @@ final class Rounds {
      * One round.
      *
      * @param reach whether two machines that have no link get one now
-     * @param arrives whether what is under way on a link arrives now
+     * @param arrives whether what is under way from one to the other arrives now
      */
-    void next(BiPredicate<StoredPeer, StoredPeer> reach, BooleanSupplier arrives) throws IOException {
+    void next(BiPredicate<StoredPeer, StoredPeer> reach, BiPredicate<StoredPeer, StoredPeer> arrives)
+            throws IOException {
         now += ROUND_NANOS;
         story.nextRound();
         List<StoredPeer> alive = machines.stream().filter(StoredPeer::isAlive).toList();
@@ -97,7 +110,7 @@ final class Rounds {
                         && wire(a, b.id) == null
                         && wire(b, a.id) == null
                         && reach.test(a, b)
-                        && areOfOneFormation(a, b)) {
+                        && Hello.whyNotLinked(a.hello(), b.hello()) == null) {
                     links++;
                     link(a, b);
                     link(b, a);
@@ -105,7 +118,7 @@ final class Rounds {
             }
         }
         for (Wire wire : wires) {
-            if (arrives.getAsBoolean() && story.round() >= heldUntil.getOrDefault(wire.to, 0L)) {
+            if (arrives.test(wire.from, wire.to) && story.round() >= heldUntil.getOrDefault(wire.to, 0L)) {
                 deliver(wire);
             }
         }
@@ -129,7 +142,7 @@ final class Rounds {
     private void link(StoredPeer from, StoredPeer to) {
         wires.add(new Wire(from, to, links, new ArrayDeque<>()));
         story.tell(from.id, "link up", to.id);
-        from.watched().linkUp(PeerId.of(to.id), links, to.opening());
+        from.watched().linkUp(PeerId.of(to.id), links, to.hello().opening());
     }
 
     private @Nullable Wire wire(StoredPeer from, int to) {
@@ -139,13 +152,6 @@ final class Rounds {
             }
         }
         return null;
-    }
-
-    /** As a handshake asks (rule B2). */
-    private static boolean areOfOneFormation(StoredPeer a, StoredPeer b) {
-        FormationId one = a.watched().formation();
-        FormationId other = b.watched().formation();
-        return one == null || other == null || one.equals(other);
     }
 
     /** Of each living process. */

@@ -26,16 +26,16 @@ final class Schism {
 
     /** Returns one of those who were not put back. */
     StoredPeer play() throws IOException {
-        majority.forEach(StoredPeer::copy);
+        majority.forEach(machine -> machine.drive.copy());
         List<StoredPeer> all = new ArrayList<>(majority);
         all.addAll(minority);
         if (random.nextInt(4) == 0) {
-            majority.forEach(rounds::crash);
-        } // They will have forgotten a promise, too.
+            majority.forEach(rounds::crash); // They will have forgotten a promise, too.
+        }
         goOn(all);
         for (StoredPeer machine : majority) {
             rounds.crash(machine);
-            machine.putBackLatest();
+            machine.drive.putBackLatest();
         }
         if (random.nextInt(4) > 0) {
             goOn(majority);
@@ -43,8 +43,7 @@ final class Schism {
         // Of the two sides only one process remembers what is committed, and it is not the one that will lead.
         for (StoredPeer machine : all) {
             if (minority.indexOf(machine) < 1) {
-                rounds.crash(machine);
-                rounds.start(machine);
+                rounds.restart(machine);
             }
         }
         return minority.get(0);
@@ -66,7 +65,7 @@ final class Schism {
             } else if (any.isAlive() && random.nextInt(round > whole - 6 ? 2 : 40) == 0) {
                 rounds.submit(any);
             }
-            rounds.next((a, b) -> together.contains(a) && together.contains(b), () -> random.nextInt(3) > 0);
+            rounds.next((a, b) -> together.contains(a) && together.contains(b), (from, to) -> random.nextInt(3) > 0);
             rounds.endThoseThatAreOver();
         }
     }

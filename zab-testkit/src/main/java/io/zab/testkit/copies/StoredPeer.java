@@ -7,6 +7,7 @@ import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.message.Batch;
 import io.zab.message.BootId;
+import io.zab.message.ConfigurationEntry;
 import io.zab.message.Message;
 import io.zab.message.Opening;
 import io.zab.message.Place;
@@ -14,17 +15,17 @@ import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Applier;
+import io.zab.protocol.FormedWith;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
 import io.zab.protocol.Request;
 import io.zab.storage.Store;
-import io.zab.testkit.disk.SimDisk;
 import io.zab.testkit.duty.WatchedPeer;
 import io.zab.testkit.model.Mix;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Options;
-import io.zab.testkit.sim.SimDirectories;
 import io.zab.testkit.sim.UnheededEffects;
+import io.zab.transport.Hello;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -32,6 +33,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -58,20 +60,16 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
     private static final PeerSettings.Limits LIMITS =
             new PeerSettings.Limits(300, 300, 600, 600, 4000, 4000, 600, 128, 4, 1_000_000);
 
-    private static final int SEGMENT_BYTES = 600;
+    private static final int PAYLOAD_BYTES_MAX = 1 << 10;
     private static final int SNAPSHOT_EVERY = 8;
 
-    /** One process in so many has a {@link HastyTwin}. */
-    private static final int HASTY_LIVES = 32;
     /** Of working and asking for more; by far more than a round needs. */
     private static final int TURNS_MAX = 1000;
 
     final int id;
+    final Drive drive;
     private final Story story;
-    private final int size;
-    private final SimDisk disk;
     private final SplittableRandom random;
-    private final List<SimDisk> copies = new ArrayList<>();
 
     private @Nullable Store store;
     private @Nullable HastyTwin hasty;
@@ -88,18 +86,19 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
     private long digest;
     private int sinceSnapshot;
     private int stalledRounds;
+    private boolean retires;
     private boolean leaving;
     private boolean dawdles;
+    private SortedSet<PeerId> voters = new TreeSet<>();
 
     /** A snapshot that is written, and of which the peer does not know yet. */
     private @Nullable Zxid unreported;
 
-    StoredPeer(int id, int size, SplittableRandom random, Story story) {
+    StoredPeer(int id, SplittableRandom random, Story story) {
         this.story = story;
         this.id = id;
-        this.size = size;
         this.random = random;
-        this.disk = new SimDisk("disk" + id, random.split());
+        this.drive = new Drive(PeerId.of(id), random);
     }
 
     boolean isAlive() {
@@ -119,14 +118,23 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         return role;
     }
 
-    /** Why its process has stopped by itself; null if it has not. */
+    /** Why its process has stopped; null if it has not. */
     @Nullable
     Reason stopped() {
         return stopped;
     }
 
-    Opening opening() {
-        return alive(opening);
+    /** What its process says in a handshake. */
+    Hello hello() {
+        return new Hello(
+                "mishandled",
+                voters,
+                PeerId.of(id),
+                alive(opening),
+                watched().formation(),
+                PAYLOAD_BYTES_MAX,
+                Options.DEFAULT_TIMINGS.heartbeat(),
+                Options.DEFAULT_TIMINGS.followerTimeout());
     }
 
     /** Of all that the application has applied. */
@@ -141,25 +149,6 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         return part;
     }
 
-    // ---- its disk
-
-    /** Somebody keeps what a power loss would leave of it. */
-    void copy() {
-        copies.add(disk.copy(true, random.split()));
-    }
-
-    /** Somebody puts one of the copies, if there are any, in the place of its directory. */
-    void putBack() {
-        if (!copies.isEmpty()) {
-            disk.become(copies.get(random.nextInt(copies.size())));
-        }
-    }
-
-    /** The same with the copy that was made last. */
-    void putBackLatest() {
-        disk.become(copies.get(copies.size() - 1));
-    }
-
     /** Its disk does nothing for so many rounds, at least. */
     void stall(int rounds) {
         stalledRounds = Math.max(stalledRounds, rounds);
@@ -170,54 +159,34 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         dawdles = true;
     }
 
-    /** Its drive takes syncs for done without doing them, until the power is lost. */
-    void lie() {
-        disk.lie();
-    }
-
-    /** Somebody deletes its directory. */
-    void wipe() {
-        disk.wipe();
-    }
-
-    /** Somebody copies the directory of another machine here. */
-    void becomeCopyOf(StoredPeer original) {
-        disk.become(original.disk.copy(true, random.split()));
-    }
-
-    /** Opens the directory as a process would, to look at it. */
-    Store look() throws IOException {
-        return open(disk.copy(false, random.split()));
-    }
-
-    private Store open(SimDisk from) throws IOException {
-        return SimDirectories.PRODUCTION.open(from, PeerId.of(id), SEGMENT_BYTES, random.split());
-    }
-
     // ---- its process
 
-    void start(long now) throws IOException {
-        store = open(disk);
-        // What was opened on a drive that lies is not durable, so its twin could go back behind that.
-        hasty = random.nextInt(HASTY_LIVES) == 0 && !disk.lies()
-                ? new HastyTwin(disk, this::open, random.split())
-                : null;
+    /** A process that is told that these are the voters. */
+    void start(long now, SortedSet<PeerId> listed) throws IOException {
+        store = drive.open();
+        hasty = drive.drawTwin();
         var found = store.recovered();
-        TreeSet<PeerId> voters = new TreeSet<>();
-        for (int voter = 1; voter <= size; voter++) {
-            voters.add(PeerId.of(voter));
-        }
+        voters = listed;
+
         BootId boot = new BootId(new UUID(random.nextLong(), random.nextLong()));
         opening = Opening.of(found, boot);
         applier = new Applier(PeerId.of(id), boot, found.snapshot());
         digest = 0;
         story.tell(id, "starts", opening);
-        peer = new WatchedPeer(
-                new PeerSettings(PeerId.of(id), voters, 0, boot, 1 << 10, Options.DEFAULT_TIMINGS, LIMITS),
-                found,
-                this,
-                random.split());
+        PeerSettings settings =
+                new PeerSettings(PeerId.of(id), voters, 0, boot, PAYLOAD_BYTES_MAX, Options.DEFAULT_TIMINGS, LIMITS);
+        peer = new WatchedPeer(settings, found, this, random.split());
         peer.start(now);
+        if (FormedWith.contradiction(settings, found.configurations()) != null) {
+            peer().close(Reason.CONFIGURATION_REFUSED); // As a node refuses to start.
+        } else if (found.configurations().stream().anyMatch(this::isFormedByOthers)) {
+            throw Violation.of(
+                    "B2", "peer %d takes part as one of %s, in a cluster that others have formed", id, voters);
+        }
+    }
+
+    private boolean isFormedByOthers(ConfigurationEntry entry) {
+        return entry.sealed() && !entry.configuration().voters().keySet().equals(voters);
     }
 
     /** The process is gone, and perhaps the power is. */
@@ -225,6 +194,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         store = null;
         peer = null;
         stopped = null;
+        retires = false;
         leaving = false;
         applier = null;
         opening = null;
@@ -235,10 +205,20 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         written = 0;
         synced = 0;
         sinceSnapshot = 0;
-        if (random.nextBoolean()) {
-            disk.powerLoss();
-        } else {
-            disk.processCrash();
+        drive.crash();
+    }
+
+    /** Without an election; nothing if its process has ended. */
+    void lead() {
+        if (isAlive() && stopped == null) {
+            peer().declareCandidate();
+        }
+    }
+
+    /** Without an election; nothing if its process has ended, or has not that leader in its list. */
+    void follow(StoredPeer leader) {
+        if (isAlive() && stopped == null && voters.contains(PeerId.of(leader.id))) {
+            peer().declareFollower(PeerId.of(leader.id));
         }
     }
 
@@ -246,6 +226,12 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         if (!leaving) {
             peer().submit(new OneRequest(number, now + 10_000_000_000L));
         }
+    }
+
+    /** Its application asks for a hand-over, and closes it as soon as it leads no more. */
+    void retire() {
+        retires = true;
+        peer().transfer(() -> null);
     }
 
     /** Its application is about to close it. */
@@ -261,12 +247,16 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
 
     /** Whether its process has nothing left to do but to end. */
     boolean isOver() {
-        return isAlive() && (stopped != null || peer().hasLeft()) && isIdle();
+        return isAlive() && stopped != null && isIdle();
     }
 
     /** Ends the round whose inputs it has been given, and returns what it sends. */
     List<Sending> work() throws IOException {
+        if (retires && role != Role.LEADING) {
+            leave();
+        }
         watched().endOfInput();
+
         boolean diskWorks = stalledRounds-- <= 0;
         for (int turn = 0; diskWorks && !logWork.isEmpty() || !applyWork.isEmpty(); turn++) {
             if (turn == TURNS_MAX) {
@@ -278,14 +268,27 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
             workOnApplication();
             watched().endOfInput();
         }
-        if (unreported != null && random.nextInt(20) == 0) {
-            peer().snapshotWritten(unreported);
-            unreported = null;
-            watched().endOfInput();
+        perhapsReportSnapshot();
+        if (stopped == null && peer().hasLeft()) {
+            peer().close(Reason.CLOSED); // It ends like one that has stopped by itself: once its disk is done.
         }
         ArrayList<Sending> said = sent;
         sent = new ArrayList<>();
         return said;
+    }
+
+    /** Most likely right after a promise, and the disk takes its time over it: nothing else leaves a write under way when a leader's plan comes. */
+    private void perhapsReportSnapshot() {
+        if (unreported == null) {
+            return;
+        }
+        boolean promises = sent.stream().anyMatch(one -> one.message instanceof Message.AckEpoch);
+        if (random.nextInt(promises ? 2 : 100) == 0) {
+            peer().snapshotWritten(unreported);
+            unreported = null;
+            watched().endOfInput();
+            stall(random.nextInt(10));
+        }
     }
 
     private void workOnLog() throws IOException {
@@ -306,6 +309,19 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
             directory.sync();
             synced = written;
             watched().stored(synced);
+            requireNothingDurableBehindACut();
+        }
+    }
+
+    private void requireNothingDurableBehindACut() {
+        for (LogWork waiting : logWork) {
+            if (waiting instanceof LogWork.Write write && write.op instanceof StoreOp.Truncate cut) {
+                Zxid durable = peer().status().durable();
+                if (durable.isAfter(cut.to())) {
+                    throw Violation.of(
+                            "G6", "peer %d takes %s for durable, and has asked for a cut to %s", id, durable, cut.to());
+                }
+            }
         }
     }
 

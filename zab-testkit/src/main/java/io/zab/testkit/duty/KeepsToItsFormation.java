@@ -50,7 +50,7 @@ final class KeepsToItsFormation extends Duty {
             long same = next.voters().values().stream()
                     .filter(earlier.voters()::containsValue)
                     .count();
-            if (!it.isMajority(same)) {
+            if (2 * same <= earlier.voters().size()) {
                 throw broken("goes on forming with %d of the directories that began it", same);
             }
         }

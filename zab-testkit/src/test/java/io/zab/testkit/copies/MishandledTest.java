@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class MishandledTest {
     private static final int SEEDS = 400;
@@ -35,9 +37,11 @@ class MishandledTest {
                 .isTrue();
     }
 
-    @Test
-    void drivesLieInSomeOfTheseSeeds() {
-        assertThat(LongStream.rangeClosed(1, SEEDS).anyMatch(seed -> story(seed).contains("LYING_DRIVE")))
+    @ParameterizedTest
+    @EnumSource
+    void eachDeedIsDoneInSomeOfTheseSeeds(Mishandled.Deed deed) {
+        assertThat(LongStream.rangeClosed(1, SEEDS)
+                        .anyMatch(seed -> story(seed).lines().anyMatch(line -> line.endsWith("FAULT " + deed))))
                 .isTrue();
     }
 

@@ -44,7 +44,7 @@ final class OldCopies {
         random = new SplittableRandom(seed);
         this.size = size;
         for (int id = 1; id <= size; id++) {
-            cluster.add(id, size, random.split());
+            cluster.add(id, random.split());
         }
     }
 
@@ -73,7 +73,7 @@ final class OldCopies {
             for (int id = 1; id <= size; id++) {
                 cluster.crash(machine(id));
                 if (random.nextInt(3) != 0) {
-                    machine(id).putBack();
+                    machine(id).drive.putBack();
                 }
             }
             served.clear();
@@ -94,12 +94,12 @@ final class OldCopies {
         }
         // A copy from before the first start would be a deleted directory, which does not count.
         if (random.nextInt(20) == 0 && machine(id).isAlive()) {
-            machine(id).copy();
+            machine(id).drive.copy();
         }
     }
 
     private @Nullable String round() throws IOException {
-        cluster.next((a, b) -> true, () -> true);
+        cluster.next((a, b) -> true, (from, to) -> true);
         String objection = null;
         for (int id = 1; id <= size && objection == null; id++) {
             objection = machine(id).isAlive() ? whyContradicts(id) : null;
@@ -164,7 +164,7 @@ final class OldCopies {
     private boolean isAnybodyAble() throws IOException {
         List<Recovered> all = new ArrayList<>();
         for (int id = 1; id <= size; id++) {
-            try (Store store = machine(id).look()) {
+            try (Store store = machine(id).drive.look()) {
                 all.add(store.recovered());
             }
         }
