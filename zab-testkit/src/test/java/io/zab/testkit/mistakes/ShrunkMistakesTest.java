@@ -12,10 +12,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A red seed of thousands of events becomes something to read. With little time here; with a minute it becomes smaller. */
+/** A red seed of thousands of events becomes something to read. */
 class ShrunkMistakesTest {
     private static final Path ROOT = Path.of("..");
-    private static final int SECONDS = 4;
+    /** So long that each reduction comes to its end: how far one gets that is cut off depends on the machine. */
+    private static final int SECONDS = 200;
 
     @TempDir
     private static Path work;
@@ -77,7 +78,7 @@ class ShrunkMistakesTest {
                             lines.add(line);
                             return !line.startsWith("  the whole run");
                         },
-                        2,
+                        5,
                         TimeUnit.MINUTES);
         return lines;
     }
