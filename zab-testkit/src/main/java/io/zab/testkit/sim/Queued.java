@@ -24,9 +24,13 @@ final class Queued {
         this.chunks = 17L * limits.snapshotChunkBytes();
     }
 
+    /** A configuration and its seal wait for no window (seed 668307613571); that they come one at a time is rule S29. */
     static long bytes(StoreOp op) {
         if (op instanceof StoreOp.Append append) {
-            return append.batch().lengthBytes();
+            return switch (append.batch().kind()) {
+                case CONFIGURATION, SEAL -> 0;
+                default -> append.batch().lengthBytes();
+            };
         }
         return op instanceof StoreOp.ReceiveChunk chunk ? chunk.bytes().remaining() : 0;
     }
