@@ -23,6 +23,9 @@ class SeedAloneTest {
             "protocol.",
             "message.",
             "storage.",
+            "transport.Hello",
+            "Zxid",
+            "PeerId",
             "testkit.sim.",
             "testkit.disk.",
             "testkit.duty.",
@@ -31,6 +34,9 @@ class SeedAloneTest {
             "testkit.predicate.",
             "testkit.history.",
             "testkit.scenario.",
+            "testkit.run.Plan",
+            "testkit.run.Lengths",
+            "testkit.run.Worlds",
             "testkit.GuardedMachine",
             "testkit.MachineWorkload");
 
