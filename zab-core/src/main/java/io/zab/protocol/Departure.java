@@ -41,7 +41,7 @@ final class Departure {
     }
 
     /** Also before it leaves: who hands over and is then closed is needed just as much. */
-    void ends(PeerRole role) {
+    void roleEnds(PeerRole role) {
         if (role instanceof Leading leading && leading.established()) {
             ledEpoch = leading.epoch();
             ledUntil = context.clock;

@@ -359,7 +359,7 @@ public final class Peer {
         PeerRole former = role;
         PeerId leader = successor.leader() == null ? former.leader() : successor.leader();
         long epoch = Math.max(former.epoch(), successor.epoch());
-        departure.ends(former);
+        departure.roleEnds(former);
         // The sessions of the former role end before anything else: nothing of it may leave any more (rules G1, G6).
         former.leave();
         context.gate.clear();
