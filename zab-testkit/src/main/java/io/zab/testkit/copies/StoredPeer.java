@@ -237,7 +237,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
     /** Its application is about to close it. */
     void leave() {
         leaving = true;
-        peer().leave();
+        watched().leave();
     }
 
     /** Whether its disk has done all that it was asked. */

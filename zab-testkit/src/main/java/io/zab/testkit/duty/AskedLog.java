@@ -1,5 +1,6 @@
 package io.zab.testkit.duty;
 
+import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.message.Batch;
 import io.zab.message.Configuration;
@@ -10,6 +11,7 @@ import io.zab.message.Place;
 import io.zab.message.Promise;
 import io.zab.message.RecordKind;
 import io.zab.message.Recovered;
+import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
 import java.util.List;
 import java.util.TreeMap;
@@ -148,10 +150,13 @@ final class AskedLog {
     }
 
     /** Whether that directory counts in a formed cluster, whatever is known of commits (rule B5). */
-    boolean surelyCounts(Session session) {
+    boolean surelyCounts(PeerId peer, StorageId storage) {
         return isFormed()
-                && configurations.tailMap(sealed()).values().stream()
-                        .allMatch(each -> each.binds(session.peer, session.storage));
+                && configurations.tailMap(sealed()).values().stream().allMatch(each -> each.binds(peer, storage));
+    }
+
+    boolean surelyCounts(Session session) {
+        return surelyCounts(session.peer, session.storage);
     }
 
     /** Whether it does not, whatever is known of commits. */

@@ -34,6 +34,9 @@ abstract class Duty {
     /** It has taken in that a link is down. */
     void unlinked() {}
 
+    /** Its application is about to close it; perhaps not for the first time. */
+    void toldToLeave() {}
+
     /** Its role ends; the situation is still that of the role. */
     void turns(Reason reason, @Nullable PeerId leader) {}
 

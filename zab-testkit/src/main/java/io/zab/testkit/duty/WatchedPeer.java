@@ -128,6 +128,12 @@ public final class WatchedPeer {
         }
     }
 
+    /** {@link Peer#leave}. */
+    public void leave() {
+        duties.forEach(Duty::toldToLeave);
+        peer.leave();
+    }
+
     /** {@link Peer#stored}. */
     public void stored(long number) {
         it.readsWaitSince = it.now;

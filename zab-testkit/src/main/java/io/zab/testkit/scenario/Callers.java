@@ -2,6 +2,7 @@ package io.zab.testkit.scenario;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
+import io.zab.testkit.duty.WatchedPeer;
 import io.zab.testkit.predicate.Predicates;
 import io.zab.testkit.sim.SimProcess;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ final class Callers {
     }
 
     void leave(Actor actor) {
-        actor.live().input(core -> core.peer().leave());
+        actor.live().input(WatchedPeer::leave);
     }
 
     private long deadline(Words words) {

@@ -24,7 +24,7 @@ final class Queued {
         this.chunks = 17L * limits.snapshotChunkBytes();
     }
 
-    /** A configuration and its seal wait for no window (seed 668307613571); that they come one at a time is rule S29. */
+    /** A configuration and its seal wait for no window (seed 668307613571); rule S29 lets one configuration come at a time. */
     static long bytes(StoreOp op) {
         if (op instanceof StoreOp.Append append) {
             return switch (append.batch().kind()) {

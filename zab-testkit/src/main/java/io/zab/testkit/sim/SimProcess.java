@@ -263,7 +263,7 @@ public final class SimProcess {
     /** The application is about to close it, and submits nothing more. */
     public void leave() {
         leaving = true;
-        input(core -> core.peer().leave());
+        input(WatchedPeer::leave);
     }
 
     /** Whether it was told to leave. */
