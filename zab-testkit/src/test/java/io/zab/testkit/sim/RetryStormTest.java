@@ -22,24 +22,26 @@ class RetryStormTest {
     private Simulation simulation;
 
     @ParameterizedTest
-    @ValueSource(longs = {2, 5, 6})
+    @ValueSource(longs = {1, 2, 5, 6, 7})
     void clientsWhoWaitLongEnoughKeepTheThroughput(long seed) {
         long calm = calmThroughput(seed);
 
         assertThat(answeredInASecond(10 * CLIENTS, PATIENT)).isGreaterThan(calm * 9 / 10);
     }
 
-    /** In the storm itself most requests are out of time when their turn comes: queues are bounded by length, not by age. */
+    /**
+     * In the storm itself most requests are out of time when their turn comes: queues are bounded by length, not by age. Of the first eight seeds these
+     * are the ones that it overloads; the others write more in it than before.
+     */
     @ParameterizedTest
-    @ValueSource(longs = {2, 5, 6})
+    @ValueSource(longs = {1, 2, 5, 6, 7})
     void aSecondAfterAStormOfImpatientClientsTheThroughputIsBack(long seed) {
         long calm = calmThroughput(seed);
         long fourLatencies = 4 * PEERS * CLIENTS * SECOND / calm; // Little's law
         answeredInASecond(10 * CLIENTS, fourLatencies);
         answeredInASecond(10 * CLIENTS, fourLatencies);
-        assertThat(answeredInASecond(10 * CLIENTS, fourLatencies))
-                .as("it is an overload")
-                .isLessThan(calm * 9 / 10);
+        List<SimRequest> storm = askedInASecond(10 * CLIENTS, fourLatencies);
+        assertThat(answered(storm)).as("it is an overload").isLessThan(Math.min(calm * 9 / 10, storm.size() / 2));
 
         answeredInASecond(CLIENTS, fourLatencies);
 
@@ -64,6 +66,14 @@ class RetryStormTest {
     }
 
     private long answeredInASecond(int clients, long patienceNanos) {
+        return answered(askedInASecond(clients, patienceNanos));
+    }
+
+    private static long answered(List<SimRequest> asked) {
+        return asked.stream().filter(SimRequest::isApplied).count();
+    }
+
+    private List<SimRequest> askedInASecond(int clients, long patienceNanos) {
         List<SimRequest> asked = new ArrayList<>();
         long until = simulation.now() + SECOND;
         while (simulation.now() < until) {
@@ -75,6 +85,6 @@ class RetryStormTest {
             }
             simulation.stepOn(Long.MAX_VALUE);
         }
-        return asked.stream().filter(SimRequest::isApplied).count();
+        return asked;
     }
 }
