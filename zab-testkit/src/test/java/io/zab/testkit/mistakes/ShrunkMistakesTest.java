@@ -17,6 +17,10 @@ class ShrunkMistakesTest {
     private static final Path ROOT = Path.of("..");
     /** So long that each reduction comes to its end: how far one gets that is cut off depends on the machine. */
     private static final int SECONDS = 200;
+    /** "Within a minute", in a unit that is the same on every machine: a run takes 10 to 35 ms on a busy one. */
+    private static final long RUNS_MAX = 1_700;
+    /** So many fit into a story beside what came of them. */
+    private static final long FAULTS_MAX = 30;
 
     @TempDir
     private static Path work;
@@ -47,16 +51,25 @@ class ShrunkMistakesTest {
         assertThat(broken).as(String.join("\n", told)).isPositive();
         assertThat(broken - options - 1).as("lines of the story").isBetween(10, 60);
 
-        List<Long> events = Pattern.compile("(\\d+) events")
-                .matcher(told.get(first(told, "shrunk: .*", broken)))
-                .results()
-                .map(found -> Long.valueOf(found.group(1)))
-                .toList();
-        assertThat(events.get(1)).as("events of the smaller run").isLessThan(events.get(0));
+        String figures = told.get(first(told, "shrunk: .*", broken));
+        List<Long> events = numbersOf("events", figures);
+        List<Long> faults = numbersOf("faults", figures);
+        assertThat(events.get(1)).as(figures).isLessThan(events.get(0));
+        assertThat(faults.get(1)).as(figures).isLessThanOrEqualTo(Math.min(FAULTS_MAX, faults.get(0) / 2));
+        assertThat(numbersOf("runs", figures).get(0)).as(figures).isLessThanOrEqualTo(RUNS_MAX);
+
         String replay = told.get(first(told, "replay with: .*", broken));
         List<String> again = simulate(
                 classes, replay.substring(replay.indexOf(" --seed=") + 1).split(" "));
         assertThat(again).contains(told.get(broken));
+    }
+
+    private static List<Long> numbersOf(String what, String figures) {
+        return Pattern.compile("(\\d+) " + what)
+                .matcher(figures)
+                .results()
+                .map(found -> Long.valueOf(found.group(1)))
+                .toList();
     }
 
     private static int first(List<String> lines, String pattern, int from) {
