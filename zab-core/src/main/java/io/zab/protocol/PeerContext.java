@@ -193,7 +193,7 @@ final class PeerContext {
         }
         Links.Link link = links.to(to);
         if (link != null && link.number == linkNumber) {
-            effects.send(to, linkNumber, message);
+            effects.send(to, linkNumber, message instanceof Message.AckEpoch ack ? witnessed.upToDate(ack) : message);
         }
     }
 

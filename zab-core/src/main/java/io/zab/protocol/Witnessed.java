@@ -4,6 +4,7 @@ import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.message.BootId;
 import io.zab.message.FormationId;
+import io.zab.message.Message;
 import io.zab.message.Opening;
 import io.zab.message.Place;
 import io.zab.message.Sighting;
@@ -176,6 +177,17 @@ final class Witnessed {
         boolean older =
                 known.told.isForgetful() && known.own.exceeds(process.promise().epoch(), process.last());
         return older ? known.own : null;
+    }
+
+    /**
+     * A promise is worded before it is durable, and a link may have come up while it waited. Whoever was found out by that is told of, too: else it would count
+     * beside one who knows better (seed 284138044867).
+     */
+    Message.AckEpoch upToDate(Message.AckEpoch ack) {
+        List<Sighting> now = ack.witnessed().stream()
+                .map(seen -> isForgetful(seen.peer(), seen.storage()) ? seen.forgetful() : seen)
+                .toList();
+        return new Message.AckEpoch(ack.session(), ack.epoch(), ack.range(), ack.knownCommit(), ack.heardCommit(), now);
     }
 
     /** All of it, for others. */

@@ -526,6 +526,19 @@ class RollBacksTest {
                 .containsExactly(of(1, storage(1)).promised(2));
     }
 
+    @Test
+    void whoIsFoundOutWhileAPromiseWaitsForTheDiskIsToldOfWithIt() {
+        follower.followingIn(1, 2);
+        follower.linkDown(1).linkUp(3).round(1);
+        follower.receive(3, follower.notify(3, PeerState.LEADING_ESTABLISHED, "1:5", null, 3, 3));
+        Message.FollowerInfo second = follower.sent(Message.FollowerInfo.class).get(1);
+        follower.receive(3, new Message.NewEpoch(second.session(), 3));
+
+        follower.linkUp(1, opening(1, 11, 1, "1:5"));
+
+        assertThat(told()).containsExactly(of(1, storage(1)).forgetful());
+    }
+
     /** A later process of peer 1, which has found this promise in its directory, offers an epoch. */
     private void offers(int boot, long found, long epoch) {
         follower.linkDown(1).durable().linkUp(1, opening(1, boot, found, "1:5")).round(1);
