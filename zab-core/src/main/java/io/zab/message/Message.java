@@ -100,7 +100,7 @@ public sealed interface Message {
      * @param range what it holds durably
      * @param knownCommit what of its history it knows to be committed
      * @param heardCommit what it was told is committed, whether its history holds that or not (rule B9)
-     * @param witnessed what its process has seen of others' directories before it was offered this epoch (rule B9)
+     * @param witnessed what its process has seen of others' directories before it was offered this epoch, and which of them it has found out since (rule B9)
      */
     record AckEpoch(
             long session,

@@ -181,7 +181,7 @@ final class Witnessed {
 
     /**
      * A promise is worded before it is durable, and a link may have come up while it waited. Whoever was found out by that is told of, too: else it would count
-     * beside one who knows better (seed 284138044867).
+     * beside one who knows better (seed 284138044867). Not {@link #all()} anew, which by now holds the leader's own offer.
      */
     Message.AckEpoch upToDate(Message.AckEpoch ack) {
         List<Sighting> now = ack.witnessed().stream()

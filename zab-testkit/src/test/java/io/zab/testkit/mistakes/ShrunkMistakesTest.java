@@ -17,7 +17,7 @@ class ShrunkMistakesTest {
     private static final Path ROOT = Path.of("..");
     /** So long that each reduction comes to its end: how far one gets that is cut off depends on the machine. */
     private static final int SECONDS = 200;
-    /** "Within a minute", in a unit that is the same on every machine: a run takes 10 to 35 ms on a busy one. */
+    /** "Within a minute", in a unit that is the same on every machine: a run of these five takes 10 to 35 ms on a busy one. */
     private static final long RUNS_MAX = 1_700;
     /** So many fit into a story beside what came of them. */
     private static final long FAULTS_MAX = 30;
