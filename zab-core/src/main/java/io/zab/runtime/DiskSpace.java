@@ -6,7 +6,7 @@ import java.io.IOException;
 
 /**
  * How much room is left on the disk. A write that finds none is final, as any that fails: the node stops. So below a reserve it takes no more proposals, and hands
- * leadership over, once, to whoever is fittest; what others propose is still written. All that ends when there is room again.
+ * leadership over, once, to whoever is fittest; what others propose is still written. All that ends when there is {@linkplain #enoughAgainBytes enough room} again.
  *
  * <p>Looked at by the log thread, since a disk may take its time to answer; asked by any.
  */
@@ -42,6 +42,11 @@ final class DiskSpace {
 
     long reserveBytes() {
         return reserveBytes;
+    }
+
+    /** From when on a disk that was low takes proposals again. Somewhat more than the reserve: else it would go back and forth at the line. */
+    long enoughAgainBytes() {
+        return reserveBytes + reserveBytes / 8;
     }
 
     /** The log thread, each second: a disk that takes in more than the reserve meanwhile is faster than any. */
@@ -90,16 +95,16 @@ final class DiskSpace {
 
     void judge(long usable) {
         boolean was = room.low();
-        // Somewhat more, before it takes proposals again: else it would go back and forth at the line.
-        boolean low = usable < (was ? reserveBytes + reserveBytes / 8 : reserveBytes);
+        boolean low = usable < (was ? enoughAgainBytes() : reserveBytes);
         room = new Room(usable, low);
         if (low) {
             RuntimeMark.DISK_LOW.hit();
             log.limited(
                     "disk-low",
-                    "the disk has room for " + usable + " bytes more, which is less than the reserve of " + reserveBytes
-                            + ": this node takes no proposals until there is room again. Make room, since it stops when there"
-                            + " is none for what others propose");
+                    "the disk has room for " + usable + " bytes more, and has fallen below the reserve of "
+                            + reserveBytes + ": this node takes no proposals until there is room for "
+                            + enoughAgainBytes()
+                            + " bytes. Make room, since it stops when there is none for what others propose");
             makeWay();
         } else if (was) {
             RuntimeMark.DISK_HAS_ROOM_AGAIN.hit();

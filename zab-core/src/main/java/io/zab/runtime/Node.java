@@ -73,7 +73,8 @@ final class Node implements ZabNode {
         }
         DiskSpace.Room room = space.room();
         if (room.low()) {
-            return CompletableFuture.failedFuture(texts.storageLow(room.usableBytes(), space.reserveBytes()));
+            return CompletableFuture.failedFuture(
+                    texts.storageLow(room.usableBytes(), space.reserveBytes(), space.enoughAgainBytes()));
         }
         return entrance.enter(new Pending(payload, deadline, until), OutcomeTexts.NOT_APPLIED);
     }

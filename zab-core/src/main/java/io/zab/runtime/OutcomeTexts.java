@@ -51,11 +51,11 @@ final class OutcomeTexts {
                 + ". Phase: not accepted. Repeat it when some have completed, or raise outstandingMax(...)");
     }
 
-    ZabException storageLow(long usableBytes, long reserveBytes) {
-        return new StorageLowException(
-                "Not applied: the disk of " + named() + " has room for " + usableBytes
-                        + " bytes more, and the reserve is " + reserveBytes
-                        + " bytes. Phase: not accepted. Repeating it on another node is safe, and here when there is room again");
+    ZabException storageLow(long usableBytes, long reserveBytes, long enoughAgainBytes) {
+        return new StorageLowException("Not applied: the disk of " + named() + " has room for " + usableBytes
+                + " bytes more, and has fallen below the reserve of " + reserveBytes
+                + " bytes. Phase: not accepted. Repeating it on another node is safe, and here when there is room for "
+                + enoughAgainBytes + " bytes");
     }
 
     ZabException closed(String not, @Nullable String stoppedBy) {

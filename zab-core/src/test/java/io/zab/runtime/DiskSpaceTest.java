@@ -92,7 +92,8 @@ class DiskSpaceTest {
         await("refused", () -> !takes(node));
 
         assertThat(failure(node.propose(bytes("x"))))
-                .hasMessageContaining("room for 999 bytes more, and the reserve is 1000 bytes");
+                .hasMessageContaining("room for 999 bytes more, and has fallen below the reserve of 1000 bytes")
+                .hasMessageEndingWith("when there is room for 1125 bytes");
         assertThat(node.read(() -> "read").get(20, TimeUnit.SECONDS)).isEqualTo("read");
         assertThat(node.status().ready()).isTrue();
         assertThat(node.status().diskUsableBytes()).isEqualTo(RESERVE - 1);

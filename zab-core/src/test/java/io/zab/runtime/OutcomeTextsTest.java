@@ -62,10 +62,10 @@ class OutcomeTextsTest {
                         "Repeat it when"),
                 new Case(
                         "disk low",
-                        TEXTS.storageLow(1000, 2000),
+                        TEXTS.storageLow(1000, 2000, 2250),
                         StorageLowException.class,
                         "not accepted",
-                        "when there is room again"),
+                        "when there is room for 2250 bytes"),
                 new Case(
                         "closed before",
                         TEXTS.closed(OutcomeTexts.NOT_APPLIED, null),

@@ -54,8 +54,9 @@ final class StatusCommand extends ClientCommand {
                     + " of the data directory");
         }
         if (Boolean.TRUE.equals(status.get("diskLow"))) {
-            out.println("disk low   it has room for " + status.get("diskUsableBytes")
-                    + " bytes more, less than its reserve: this node takes no proposals until there is room again");
+            out.println(
+                    "disk low   it has room for " + status.get("diskUsableBytes")
+                            + " bytes more, and has fallen below its reserve: this node takes no proposals until there is more room; its log says how much");
         }
         if (status.get("failure") != null) {
             out.println("failure    " + status.get("failure"));
