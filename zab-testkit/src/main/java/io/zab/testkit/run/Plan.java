@@ -67,6 +67,15 @@ public record Plan(long seed, int peers, int steps, long until, Reduction reduct
      * @throws IllegalArgumentException if there is no such word, or its value is none
      */
     public Plan with(String name, String value) {
+        try {
+            return withWord(name, value);
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(
+                    name + " must be a whole number, and not too large, but was \"" + value + "\"", e);
+        }
+    }
+
+    private Plan withWord(String name, String value) {
         return switch (name) {
             case "seed" -> seed(Long.parseLong(value));
             case "peers" -> peers(Integer.parseInt(value));
@@ -91,7 +100,12 @@ public record Plan(long seed, int peers, int steps, long until, Reduction reduct
     private static Set<Fault> kinds(String value) {
         Set<Fault> kinds = EnumSet.noneOf(Fault.class);
         for (String kind : value.split(",")) {
-            kinds.add(Fault.valueOf(kind));
+            try {
+                kinds.add(Fault.valueOf(kind));
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(
+                        "there is no fault " + kind + "; there are " + EnumSet.allOf(Fault.class), e);
+            }
         }
         return kinds;
     }

@@ -25,6 +25,10 @@ class PlanTest {
     void whatIsNoWordIsRefused() {
         assertThatThrownBy(() -> Plan.parse("seed=1 colour=red")).hasMessageContaining("colour");
         assertThatThrownBy(() -> Plan.parse("seed")).hasMessageContaining("name=value");
+        assertThatThrownBy(() -> Plan.parse("seed=x"))
+                .hasMessage("seed must be a whole number, and not too large, but was \"x\"");
+        assertThatThrownBy(() -> Plan.parse("without=KILL,FIRE"))
+                .hasMessageStartingWith("there is no fault FIRE; there are [KILL, ");
     }
 
     @Test
