@@ -8,7 +8,6 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -277,13 +276,7 @@ public final class SimDisk implements Disk {
     @Override
     public List<String> list(String folder) throws IOException {
         requireDescriptor(folder);
-        List<String> found = new ArrayList<>();
-        for (String name : names.files()) {
-            if (SimNames.folderOf(name).equals(folder)) {
-                found.add(folder.isEmpty() ? name : name.substring(folder.length() + 1));
-            }
-        }
-        return found;
+        return names.in(folder);
     }
 
     @Override

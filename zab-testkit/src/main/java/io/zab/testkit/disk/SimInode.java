@@ -8,8 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The content of one file, whatever its name: what the process reads, what the media hold, and the changes in between. */
 final class SimInode {
-    private static final int SECTOR = 512;
-
     /** A change that no sync has covered yet; {@code bytes} is empty for a change of the length. */
     private record Change(long position, byte[] bytes, boolean resize) {}
 
@@ -46,7 +44,7 @@ final class SimInode {
     void rot(int offset, byte[] bytes) {
         for (SimContent content : List.of(cache, media)) {
             if (offset < content.size()) {
-                content.write(offset, bytes, 0, Math.min(bytes.length, content.size() - offset));
+                content.write(offset, bytes.clone(), 0, Math.min(bytes.length, content.size() - offset));
             }
         }
     }
@@ -136,7 +134,7 @@ final class SimInode {
             return;
         }
         for (int at = position; at < end; ) {
-            int next = Math.min(end, (at / SECTOR + 1) * SECTOR);
+            int next = Math.min(end, SimContent.nextSector(at));
             if (tear.nextBoolean()) {
                 media.write(at, change.bytes, at - position, next - at);
             }

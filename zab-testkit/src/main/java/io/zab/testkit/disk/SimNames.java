@@ -45,6 +45,18 @@ final class SimNames {
         return List.copyOf(files.keySet());
     }
 
+    /** The files in this folder, without it, sorted. */
+    List<String> in(String folder) {
+        int begins = folder.isEmpty() ? 0 : folder.length() + 1;
+        List<String> found = new ArrayList<>();
+        for (String name : files.keySet()) {
+            if (name.lastIndexOf('/') + 1 == begins && name.startsWith(folder)) {
+                found.add(name.substring(begins));
+            }
+        }
+        return found;
+    }
+
     @Nullable
     SimInode file(String name) {
         return files.get(name);
@@ -81,9 +93,13 @@ final class SimNames {
         if (pending.isEmpty()) {
             return;
         }
-        List<Pending> synced =
-                pending.stream().filter(one -> one.folder.equals(folder)).toList();
-        pending.removeAll(synced);
+        List<Pending> synced = new ArrayList<>();
+        for (Pending one : pending) {
+            if (one.folder.equals(folder)) {
+                synced.add(one);
+            }
+        }
+        pending.removeIf(one -> one.folder.equals(folder));
         for (Pending one : synced) {
             makeDurable(one.change);
             if (one.change instanceof Change.Rename rename) {
