@@ -17,18 +17,17 @@ import io.zab.protocol.Mark;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.Request;
 import io.zab.protocol.Transfer;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Passes each effect on, and then shows it to the duties: so the story of a run has the one that was objected to. */
-record WatchedEffects(Effects outside, Situation it, List<Duty> duties) implements Effects {
+record WatchedEffects(Effects outside, Situation it, Duties duties) implements Effects {
     @Override
     public void send(PeerId to, long link, Message message) {
         outside.send(to, link, message);
         Link up = message instanceof Message.LinkPing ? null : it.link(to, link);
         if (up != null) {
             it.sends(up, message);
-            for (Duty duty : duties) {
+            for (Duty duty : duties.sends) {
                 duty.sends(up, message);
             }
         }
@@ -43,7 +42,7 @@ record WatchedEffects(Effects outside, Situation it, List<Duty> duties) implemen
     @Override
     public void store(long number, StoreOp op) {
         outside.store(number, op);
-        for (Duty duty : duties) {
+        for (Duty duty : duties.stores) {
             duty.stores(op);
         }
         it.log.perform(op);
@@ -97,7 +96,7 @@ record WatchedEffects(Effects outside, Situation it, List<Duty> duties) implemen
     public void roleChanged(
             Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {
         outside.roleChanged(from, to, reason, leader, epoch, last, detail);
-        duties.forEach(duty -> duty.turns(reason, leader));
+        duties.all.forEach(duty -> duty.turns(reason, leader));
         it.turns(to, leader);
     }
 
@@ -105,7 +104,7 @@ record WatchedEffects(Effects outside, Situation it, List<Duty> duties) implemen
     public void step(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {
         outside.step(kind, peer, epoch, zxid, detail);
         it.term.steps(kind, epoch);
-        duties.forEach(duty -> duty.steps(kind, peer));
+        duties.all.forEach(duty -> duty.steps(kind, peer));
     }
 
     @Override
@@ -116,6 +115,8 @@ record WatchedEffects(Effects outside, Situation it, List<Duty> duties) implemen
     @Override
     public void mark(Mark mark) {
         outside.mark(mark);
-        duties.forEach(duty -> duty.marks(mark));
+        for (Duty duty : duties.marks) {
+            duty.marks(mark);
+        }
     }
 }

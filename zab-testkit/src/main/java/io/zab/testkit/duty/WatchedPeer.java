@@ -12,8 +12,6 @@ import io.zab.message.Recovered;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -23,14 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WatchedPeer {
     private final Situation it;
-    private final List<Duty> duties = new ArrayList<>();
+    private final Duties duties;
     private final Peer peer;
 
     /** Around a new peer, which is made of these. */
     public WatchedPeer(PeerSettings settings, Recovered found, Effects effects, RandomGenerator random) {
         it = new Situation(settings, found);
-        peer = new Peer(settings, found, new WatchedEffects(effects, it, duties), random);
-        duties.addAll(List.of(
+        duties = new Duties(
                 new ElectsWhomItReaches(it),
                 new FollowsWhoLeads(it),
                 new UnfitDoesNotLead(it),
@@ -39,13 +36,14 @@ public final class WatchedPeer {
                 new StaysForItsSuccessor(it),
                 new KeepsItsFollowers(it),
                 new BindsWhoHasLearnt(it),
-                new KnowsItsConfiguration(it, peer::configurations),
+                new KnowsItsConfiguration(it, () -> peer().configurations()),
                 new KeepsToItsFormation(it),
                 new BeginsAnEpochOnce(it),
-                new LearnsWhatIsCommitted(it, () -> peer.status().committed()),
-                new AdoptsWithoutLoss(it, () -> peer.status().committed()),
+                new LearnsWhatIsCommitted(it, () -> peer().status().committed()),
+                new AdoptsWithoutLoss(it, () -> peer().status().committed()),
                 new TellsWhatItHasSeen(it),
-                new BelievesWhoCounts(it)));
+                new BelievesWhoCounts(it));
+        peer = new Peer(settings, found, new WatchedEffects(effects, it, duties), random);
     }
 
     /** For all that no duty hangs on. */
@@ -76,7 +74,7 @@ public final class WatchedPeer {
         Term before = it.term;
         peer.endOfInput();
         if (it.term == before) {
-            for (Duty duty : duties) {
+            for (Duty duty : duties.stays) {
                 duty.stays();
             }
         }
@@ -87,7 +85,7 @@ public final class WatchedPeer {
         Link link = new Link(other, number, theirs, it.now);
         it.links.add(link);
         peer.linkUp(other, number, theirs);
-        duties.forEach(duty -> duty.linked(link));
+        duties.all.forEach(duty -> duty.linked(link));
     }
 
     /** {@link Peer#linkDown}. */
@@ -95,7 +93,7 @@ public final class WatchedPeer {
         boolean wasUp = it.links.remove(it.link(other, number));
         peer.linkDown(other, number, detail);
         if (wasUp) {
-            duties.forEach(Duty::unlinked);
+            duties.all.forEach(Duty::unlinked);
         }
     }
 
@@ -119,18 +117,18 @@ public final class WatchedPeer {
             peer.message(from, number, message);
             return;
         }
-        for (Duty duty : duties) {
+        for (Duty duty : duties.takes) {
             duty.takes(link, message);
         }
         peer.message(from, number, message);
-        for (Duty duty : duties) {
+        for (Duty duty : duties.took) {
             duty.took(link, message);
         }
     }
 
     /** {@link Peer#leave}. */
     public void leave() {
-        duties.forEach(Duty::toldToLeave);
+        duties.all.forEach(Duty::toldToLeave);
         peer.leave();
     }
 

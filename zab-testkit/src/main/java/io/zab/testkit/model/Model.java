@@ -30,8 +30,8 @@ public final class Model {
     private final ModelPeer[] peers;
     private final Observer tell;
     private final ModelBatch root = ModelBatch.root();
-    private final Map<Long, ModelBatch> byLast = new LinkedHashMap<>();
-    private final Map<Long, ModelBatch> byFirst = new LinkedHashMap<>();
+    private final Map<NumberKey, ModelBatch> byLast = new LinkedHashMap<>();
+    private final Map<NumberKey, ModelBatch> byFirst = new LinkedHashMap<>();
     private final Map<Long, ModelEpoch> epochs = new LinkedHashMap<>();
     private final List<ModelBatch> committed = new ArrayList<>();
     private final Sightings sightings = new Sightings();
@@ -46,7 +46,7 @@ public final class Model {
         for (int id = 1; id <= size; id++) {
             peers[id] = new ModelPeer(id, root);
         }
-        byLast.put(Zxid.NONE.value(), root);
+        byLast.put(new NumberKey(Zxid.NONE.value()), root);
         committed.add(root);
         tell.attach(this);
     }
@@ -88,7 +88,7 @@ public final class Model {
 
     /** The batch that ends with {@code zxid}; null if none was ever made. */
     public @Nullable ModelBatch endingWith(Zxid zxid) {
-        return byLast.get(zxid.value());
+        return byLast.get(new NumberKey(zxid.value()));
     }
 
     /** The epoch, null if its record was never made. */
@@ -193,13 +193,13 @@ public final class Model {
             tell.opensEpoch(peer, bytes.first().epoch());
         }
         ModelBatch tip = peer.asked.tip();
-        ModelBatch batch = byFirst.get(bytes.first().value());
+        ModelBatch batch = byFirst.get(new NumberKey(bytes.first().value()));
         tell.appending(peer, bytes, batch);
         boolean made = batch == null;
         if (batch == null) {
             batch = ModelBatch.behind(tip, bytes, peer.id());
-            byFirst.put(bytes.first().value(), batch);
-            ModelBatch same = byLast.put(bytes.last().value(), batch);
+            byFirst.put(new NumberKey(bytes.first().value()), batch);
+            ModelBatch same = byLast.put(new NumberKey(bytes.last().value()), batch);
             if (same != null) {
                 throw Violation.of("S2", "%s appends %s, but %s was made", peer, bytes, same);
             }
@@ -233,7 +233,7 @@ public final class Model {
     }
 
     private ModelBatch known(ModelPeer peer, Zxid zxid, String what) {
-        ModelBatch batch = byLast.get(zxid.value());
+        ModelBatch batch = byLast.get(new NumberKey(zxid.value()));
         if (batch == null) {
             throw Violation.of("S1", "%s is to %s %s, where no batch ends", peer, what, zxid);
         }

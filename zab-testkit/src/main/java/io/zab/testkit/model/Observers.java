@@ -54,6 +54,8 @@ final class Observers implements Observer {
     private final Observer[] readPointed;
     private final Observer[] readDone;
     private final Observer[] queued;
+    private final Observer[] committed;
+    private final Observer[] status;
 
     Observers(List<? extends Observer> observers) {
         this.observers = observers.toArray(new Observer[0]);
@@ -73,6 +75,8 @@ final class Observers implements Observer {
         this.readPointed = whoCaresFor("readPointed");
         this.readDone = whoCaresFor("readDone");
         this.queued = whoCaresFor("queued");
+        this.committed = whoCaresFor("committed");
+        this.status = whoCaresFor("status");
     }
 
     private Observer[] whoCaresFor(String what) {
@@ -136,7 +140,7 @@ final class Observers implements Observer {
 
     @Override
     public void committed(ModelBatch batch, long epoch) {
-        for (Observer observer : observers) {
+        for (Observer observer : committed) {
             observer.committed(batch, epoch);
         }
     }
@@ -325,7 +329,7 @@ final class Observers implements Observer {
 
     @Override
     public void status(ModelPeer peer, PeerStatus status) {
-        for (Observer observer : observers) {
+        for (Observer observer : this.status) {
             observer.status(peer, status);
         }
     }

@@ -6,6 +6,7 @@ import io.zab.testkit.model.Model;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.ModelRead;
+import io.zab.testkit.model.NumberKey;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,8 +28,8 @@ final class LinearizableReads extends Predicate {
      */
     private record Began(Zxid known, long epoch) {}
 
-    private final Map<Long, Began> began = new LinkedHashMap<>();
-    private final Map<Long, Zxid> effects = new LinkedHashMap<>();
+    private final Map<NumberKey, Began> began = new LinkedHashMap<>();
+    private final Map<NumberKey, Zxid> effects = new LinkedHashMap<>();
 
     LinearizableReads() {
         super("S27");
@@ -36,7 +37,7 @@ final class LinearizableReads extends Predicate {
 
     @Override
     public void effect(ModelPeer peer, Transaction record) {
-        effects.putIfAbsent(record.payload().getLong(0), record.zxid());
+        effects.putIfAbsent(new NumberKey(record.payload().getLong(0)), record.zxid());
     }
 
     @Override
@@ -46,13 +47,13 @@ final class LinearizableReads extends Predicate {
 
     @Override
     public void resultLost(ModelPeer peer, long request) {
-        known = Zxid.max(known, effects.getOrDefault(request, Zxid.NONE));
+        known = Zxid.max(known, effects.getOrDefault(new NumberKey(request), Zxid.NONE));
     }
 
     @Override
     public void readAsked(ModelPeer peer, ModelRead read) {
         if (read.linearizable()) {
-            began.put(read.number(), new Began(known, epochOfAQuorum()));
+            began.put(new NumberKey(read.number()), new Began(known, epochOfAQuorum()));
         }
     }
 
@@ -97,6 +98,6 @@ final class LinearizableReads extends Predicate {
     }
 
     private Began of(ModelRead read) {
-        return Objects.requireNonNull(began.get(read.number()), read::toString);
+        return Objects.requireNonNull(began.get(new NumberKey(read.number())), read::toString);
     }
 }

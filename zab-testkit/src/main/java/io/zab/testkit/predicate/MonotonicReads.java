@@ -3,6 +3,7 @@ package io.zab.testkit.predicate;
 import io.zab.Zxid;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.ModelRead;
+import io.zab.testkit.model.NumberKey;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -13,7 +14,7 @@ import java.util.Map;
 final class MonotonicReads extends Predicate {
     private final Map<Long, Zxid> ofProcess = new LinkedHashMap<>();
     private final Map<Integer, Zxid> ofClient = new LinkedHashMap<>();
-    private final Map<Long, Zxid> seenBefore = new LinkedHashMap<>();
+    private final Map<NumberKey, Zxid> seenBefore = new LinkedHashMap<>();
 
     MonotonicReads() {
         super("S28");
@@ -34,12 +35,12 @@ final class MonotonicReads extends Predicate {
         Zxid seen = ofClient.getOrDefault(read.client(), Zxid.NONE);
         Zxid atLeast = read.atLeast();
         // A client that asks for less than it has seen has asked for it.
-        seenBefore.put(read.number(), atLeast == null ? seen : Zxid.min(seen, atLeast));
+        seenBefore.put(new NumberKey(read.number()), atLeast == null ? seen : Zxid.min(seen, atLeast));
     }
 
     @Override
     public void readDone(ModelPeer peer, ModelRead read, Zxid seen) {
-        Zxid before = seenBefore.getOrDefault(read.number(), Zxid.NONE);
+        Zxid before = seenBefore.getOrDefault(new NumberKey(read.number()), Zxid.NONE);
         check(!seen.isBefore(before), "%s sees %s; its client had seen %s", read, seen, before);
         Zxid inProcess = ofProcess.getOrDefault(read.number() >>> 32, Zxid.NONE);
         check(!seen.isBefore(inProcess), "%s sees %s at %s; one before saw %s there", read, seen, peer, inProcess);

@@ -27,7 +27,12 @@ public abstract class Predicate implements Observer {
 
     final void check(boolean holds, String format, Object... values) {
         if (!holds) {
-            throw new Violation(getClass().getSimpleName(), rule, String.format(Locale.ROOT, format, values));
+            throw broken(format, values);
         }
+    }
+
+    /** For a check in every step: {@link #check} boxes its values even if all is well. */
+    final Violation broken(String format, Object... values) {
+        return new Violation(getClass().getSimpleName(), rule, String.format(Locale.ROOT, format, values));
     }
 }

@@ -10,6 +10,8 @@ final class QueuesStayBounded extends Predicate {
 
     @Override
     public void queued(ModelPeer peer, String queue, long much, long bound) {
-        check(much <= bound, "%s: %d wait in %s, and the bound is %d", peer, much, queue, bound);
+        if (much > bound) {
+            throw broken("%s: %d wait in %s, and the bound is %d", peer, much, queue, bound);
+        }
     }
 }

@@ -10,6 +10,7 @@ import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.ModelRead;
 import io.zab.testkit.model.Sender;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -101,12 +102,13 @@ final class ReadsAreConfirmed extends Predicate {
 
     private void checkConfirmed(ModelPeer leader, Leadership leads, long before, Object reply) {
         ModelBatch tip = leader.asked().tip();
-        long confirmed = 1 // by the leader itself
-                + leads.answered.entrySet().stream()
-                        .filter(one -> one.getValue() > before && model().counts(one.getKey(), tip))
-                        .map(one -> one.getKey().peer().id())
-                        .distinct()
-                        .count();
+        BitSet others = new BitSet();
+        leads.answered.forEach((sender, beat) -> {
+            if (beat > before && model().counts(sender, tip)) {
+                others.set(sender.peer().id());
+            }
+        });
+        int confirmed = 1 + others.cardinality();
         check(
                 confirmed >= Model.quorum(tip, model().size()),
                 "%s answers %s, confirmed by %d of those who count",

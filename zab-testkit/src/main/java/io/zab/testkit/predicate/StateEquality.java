@@ -4,12 +4,13 @@ import io.zab.Zxid;
 import io.zab.message.SnapshotHeader;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.model.NumberKey;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** S23: at equal zxid all applications, however they came there, have equal state and an equal table of peers. */
 final class StateEquality extends Predicate {
-    private final Map<Long, Long> digests = new LinkedHashMap<>();
+    private final Map<NumberKey, Long> digests = new LinkedHashMap<>();
 
     private final Map<Zxid, SnapshotHeader> headers = new LinkedHashMap<>();
 
@@ -39,7 +40,7 @@ final class StateEquality extends Predicate {
     }
 
     private void compare(ModelPeer peer, ModelBatch batch, long digest) {
-        Long before = digests.putIfAbsent(batch.last().value(), digest);
+        Long before = digests.putIfAbsent(new NumberKey(batch.last().value()), digest);
         check(before == null || before == digest, "%s has another state at %s than others had", peer, batch);
     }
 }

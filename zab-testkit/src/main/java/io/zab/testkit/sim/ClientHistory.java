@@ -9,6 +9,7 @@ import io.zab.testkit.history.KeyValueOutput;
 import io.zab.testkit.history.LinearizabilityChecker;
 import io.zab.testkit.history.Operation;
 import io.zab.testkit.history.Verdict;
+import io.zab.testkit.model.NumberKey;
 import io.zab.testkit.model.Violation;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,7 +33,7 @@ final class ClientHistory {
     }
 
     private final Map<Long, Asked> writes = new LinkedHashMap<>();
-    private final Map<Long, Asked> reads = new LinkedHashMap<>();
+    private final Map<NumberKey, Asked> reads = new LinkedHashMap<>();
     private final Map<Long, KeyValueOutput.Found<Long>> seen = new LinkedHashMap<>();
     private final List<Operation<KeyValueInput<Long>, KeyValueOutput<Long>>> ended = new ArrayList<>();
     private long last;
@@ -73,11 +74,11 @@ final class ClientHistory {
     // ---- reads that must see everything acknowledged before
 
     void asks(long read, long now) {
-        reads.put(read, asked(read, KeyValueInput.get(), at(now)));
+        reads.put(new NumberKey(read), asked(read, KeyValueInput.get(), at(now)));
     }
 
     void saw(long read, Register application, long now) {
-        Asked asked = reads.remove(read);
+        Asked asked = reads.remove(new NumberKey(read));
         if (asked != null) {
             KeyValueOutput<Long> answer = application.read(key(read));
             ended.add(asked.ends(answer, at(now)));

@@ -1,0 +1,74 @@
+package io.zab.testkit.duty;
+
+import io.zab.message.Message;
+import io.zab.message.StoreOp;
+import io.zab.protocol.Mark;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The duties of one process; and for what happens in every step, those of them that do something about it: to tell the others takes as long. */
+final class Duties {
+    private static final Hook TAKES = new Hook("takes", Link.class, Message.class);
+    private static final Hook TOOK = new Hook("took", Link.class, Message.class);
+    private static final Hook SENDS = new Hook("sends", Link.class, Message.class);
+    private static final Hook STORES = new Hook("stores", StoreOp.class);
+    private static final Hook MARKS = new Hook("marks", Mark.class);
+    private static final Hook STAYS = new Hook("stays");
+
+    final List<Duty> all;
+    final Duty[] takes;
+    final Duty[] took;
+    final Duty[] sends;
+    final Duty[] stores;
+    final Duty[] marks;
+    final Duty[] stays;
+
+    Duties(Duty... duties) {
+        this.all = List.of(duties);
+        this.takes = TAKES.among(duties);
+        this.took = TOOK.among(duties);
+        this.sends = SENDS.among(duties);
+        this.stores = STORES.among(duties);
+        this.marks = MARKS.among(duties);
+        this.stays = STAYS.among(duties);
+    }
+
+    /** A method of {@link Duty}, and whether a class overrides it. */
+    private static final class Hook extends ClassValue<Boolean> {
+        private final String name;
+        private final Class<?>[] parameters;
+
+        Hook(String name, Class<?>... parameters) {
+            this.name = name;
+            this.parameters = parameters;
+            if (!isDeclaredBy(Duty.class)) {
+                // Nobody would be told, and nobody would object to anything.
+                throw new IllegalArgumentException("A duty has no method " + name + List.of(parameters));
+            }
+        }
+
+        /** Those that override it, in their order. */
+        Duty[] among(Duty[] duties) {
+            List<Duty> found = new ArrayList<>();
+            for (Duty duty : duties) {
+                if (get(duty.getClass())) {
+                    found.add(duty);
+                }
+            }
+            return found.toArray(new Duty[0]);
+        }
+
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return type != Duty.class && (isDeclaredBy(type) || get(type.getSuperclass()));
+        }
+
+        private boolean isDeclaredBy(Class<?> type) {
+            try {
+                return type.getDeclaredMethod(name, parameters) != null;
+            } catch (NoSuchMethodException none) {
+                return false;
+            }
+        }
+    }
+}
