@@ -81,6 +81,9 @@ public record EpochEnds(List<Place> ends) {
 
     /** These ends of a history that is read from {@code base} on: without what is long past. */
     public EpochEnds from(Zxid base) {
+        if (ends.size() <= EARLIER_MAX) {
+            return this; // without counting: few histories know more epochs
+        }
         long earlier = ends.stream().filter(end -> end.epoch() < base.epoch()).count();
         return earlier <= EARLIER_MAX ? this : new EpochEnds(ends.subList((int) earlier - EARLIER_MAX, ends.size()));
     }
@@ -110,7 +113,12 @@ public record EpochEnds(List<Place> ends) {
 
     /** Whether no history with these ends can hold that record. */
     public boolean contradict(Place other) {
-        return ends.stream().anyMatch(end -> end.contradicts(other));
+        for (Place end : ends) {
+            if (end.contradicts(other)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

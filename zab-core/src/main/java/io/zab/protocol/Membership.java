@@ -6,6 +6,7 @@ import io.zab.message.Configuration;
 import io.zab.message.ConfigurationEntry;
 import io.zab.message.StorageId;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -26,12 +27,13 @@ import org.jspecify.annotations.Nullable;
 final class Membership {
     private final SortedSet<PeerId> listed;
     private final boolean formed;
-    private final List<Configuration> active;
+    /** The newest first. An array: it is walked for each follower in every round. */
+    private final Configuration[] active;
 
     private Membership(SortedSet<PeerId> listed, boolean formed, List<Configuration> active) {
         this.listed = listed;
         this.formed = formed;
-        this.active = active;
+        this.active = active.toArray(Configuration[]::new);
     }
 
     static Membership of(List<ConfigurationEntry> entries, Zxid committed, SortedSet<PeerId> listed) {
@@ -63,18 +65,23 @@ final class Membership {
 
     /** Whether there is no configuration at all. */
     boolean virgin() {
-        return active.isEmpty();
+        return active.length == 0;
     }
 
     /** The newest configuration; null for a virgin. */
     @Nullable
     Configuration newest() {
-        return active.isEmpty() ? null : active.get(0);
+        return virgin() ? null : active[0];
     }
 
     /** Whether any active configuration binds this directory: it counts, or did, or is to. */
     boolean binds(PeerId peer, StorageId storage) {
-        return active.stream().anyMatch(configuration -> configuration.binds(peer, storage));
+        for (Configuration each : active) {
+            if (each.binds(peer, storage)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Whether this directory of this peer counts: bound by every active configuration. A virgin takes any listed voter's. */
@@ -102,7 +109,7 @@ final class Membership {
     /** How many voters a quorum takes, to tell people; with several active configurations the most that one of them asks for. */
     int quorumSize() {
         return formed
-                ? active.stream()
+                ? Arrays.stream(active)
                         .mapToInt(configuration -> configuration.voters().size() / 2 + 1)
                         .max()
                         .orElseThrow()

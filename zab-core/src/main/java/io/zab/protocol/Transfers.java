@@ -25,6 +25,9 @@ final class Transfers {
 
     /** Once a round. */
     void judge(PeerRole role) {
+        if (sent.isEmpty()) {
+            return; // as in nearly every round
+        }
         sent.removeIf(wish -> {
             PeerId leader = leaderAfter(wish.epoch, role);
             boolean late = context.now - wish.until >= 0;

@@ -31,6 +31,7 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine) 
     static final String NAME = "identity";
     static final String TEMPORARY = "identity.tmp";
     static final int FORMAT = 1;
+    private static final String BEGINNING = "zab data directory\nformat=" + FORMAT + "\n";
     private static final int MAX_BYTES = 64 * 1024;
     /** The first two lines and the last one stay as they are in every later format. */
     private static final Pattern ANY_VERSION =
@@ -41,8 +42,8 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine) 
 
     /** Makes the identity durable: it appears whole or not at all. */
     void write(Disk disk) throws IOException {
-        String text = "zab data directory\nformat=" + FORMAT + "\ncluster=" + cluster + "\npeer=" + peer + "\nstorage="
-                + storage + "\n" + (quarantine == 0 ? "" : "quarantine=" + quarantine + "\n");
+        String text = BEGINNING + "cluster=" + cluster + "\npeer=" + peer + "\nstorage=" + storage + "\n"
+                + (quarantine == 0 ? "" : "quarantine=" + quarantine + "\n");
         try (DiskFile file = disk.open(TEMPORARY, true)) {
             file.setSize(0);
             file.write(0, ByteBuffer.wrap((text + "crc32c=" + checksum(text) + "\n").getBytes(StandardCharsets.UTF_8)));
@@ -71,7 +72,10 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine) 
             file.read(0, bytes);
             text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
         }
-        refuseNewer(text);
+        // What begins like ours is of our format, or damaged: it need not be matched twice.
+        if (!text.startsWith(BEGINNING)) {
+            refuseNewer(text);
+        }
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
             throw new Damage(NAME, 0, "it is not the identity of a data directory");

@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentedLog implements AutoCloseable {
     private static final int STAGING_BYTES = 1024 * 1024;
+    /** Whole sectors, as every power of two above it: so a group and the zeros behind it are one write. */
+    private static final int FIRST_STAGING_BYTES = 4096;
+
     private static final int FILL_BYTES = 4 * 1024 * 1024;
     private static final int WINDOW_BYTES = 128 * 1024;
 
@@ -121,7 +124,7 @@ final class SegmentedLog implements AutoCloseable {
     }
 
     private void ensureStaging(long wanted) {
-        long capacity = Math.min(STAGING_BYTES, Math.max(64 * 1024, Long.highestOneBit(wanted - 1) * 2));
+        long capacity = Math.min(STAGING_BYTES, Math.max(FIRST_STAGING_BYTES, Long.highestOneBit(wanted - 1) * 2));
         if (staging.capacity() < capacity) {
             staging = disk.newBuffer((int) capacity);
         }
