@@ -60,6 +60,11 @@ final class NodeProcess {
     }
 
     void start() throws IOException {
+        start(System.getProperty("java.class.path"));
+    }
+
+    /** Starts the node from the given class path, which may hold another version of this program. */
+    void start(String classPath) throws IOException {
         Files.createDirectories(directory);
         List<String> command = new ArrayList<>(wrapper);
         command.addAll(List.of(
@@ -68,7 +73,7 @@ final class NodeProcess {
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
                 "-cp",
-                System.getProperty("java.class.path"),
+                classPath,
                 "io.zab.examples.Main",
                 "node"));
         command.addAll(List.of("--id", "" + id, "--cluster", cluster, "--name", "demo"));
