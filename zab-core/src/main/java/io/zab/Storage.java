@@ -1,8 +1,8 @@
 package io.zab;
 
 import io.zab.storage.Disk;
-import io.zab.storage.FileDisk;
-import io.zab.storage.InMemoryDisk;
+import io.zab.storage.disk.FileDisk;
+import io.zab.storage.disk.InMemoryDisk;
 import java.nio.file.Path;
 
 /** Where a node keeps its data: one node at a time, and always the same one. Safe for all threads. */

@@ -45,6 +45,7 @@ class ArchitectureTest {
     private static final String MESSAGE = "io.zab.message";
     private static final String PROTOCOL = "io.zab.protocol";
     private static final String STORAGE = "io.zab.storage";
+    private static final String DISK = "io.zab.storage.disk";
     private static final String RUNTIME = "io.zab.runtime";
     private static final String TRANSPORT = "io.zab.transport";
 
@@ -83,7 +84,7 @@ class ArchitectureTest {
 
     @Test
     void protocolAndStorageDoTheSameOnEveryHost() {
-        for (String room : List.of(PROTOCOL, MESSAGE, STORAGE)) {
+        for (String room : List.of(PROTOCOL, MESSAGE, STORAGE, DISK)) {
             check(room, Arrows.doNothingThat("hangs on the host", Arrows::hangsOnTheHost));
             check(
                     room,
@@ -108,16 +109,18 @@ class ArchitectureTest {
 
     @Test
     void storageKnowsNeitherProtocolNorTransport() {
-        check(
-                STORAGE,
-                Arrows.haveNoArrow(
-                        "to protocol, transport or runtime",
-                        arrow -> isIn(arrow.getTargetClass(), PROTOCOL, TRANSPORT, RUNTIME)));
+        for (String room : List.of(STORAGE, DISK)) {
+            check(
+                    room,
+                    Arrows.haveNoArrow(
+                            "to protocol, transport or runtime",
+                            arrow -> isIn(arrow.getTargetClass(), PROTOCOL, TRANSPORT, RUNTIME)));
+        }
     }
 
     @Test
     void transportDoesNotKnowTheLog() {
-        check(TRANSPORT, Arrows.haveNoArrow("to storage", arrow -> isIn(arrow.getTargetClass(), STORAGE)));
+        check(TRANSPORT, Arrows.haveNoArrow("to storage", arrow -> isIn(arrow.getTargetClass(), STORAGE, DISK)));
     }
 
     @Test
@@ -135,7 +138,7 @@ class ArchitectureTest {
     /** A network takes time of its own: the in-memory one has a clock for its delays, which the protocol never sees. */
     @Test
     void onlyRuntimeReadsTheClock() {
-        for (String room : List.of(API, MESSAGE, PROTOCOL, STORAGE, TRANSPORT)) {
+        for (String room : List.of(API, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT)) {
             check(
                     room,
                     Arrows.doNothingThat(
@@ -149,7 +152,7 @@ class ArchitectureTest {
 
     @Test
     void onlyTheBuildersStartTouchesTheRuntime() {
-        for (String room : List.of(API, MESSAGE, PROTOCOL, STORAGE, TRANSPORT)) {
+        for (String room : List.of(API, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT)) {
             check(
                     room,
                     Arrows.haveNoArrow(
@@ -164,7 +167,7 @@ class ArchitectureTest {
                 API,
                 Arrows.haveNoArrow(
                         "to storage but from Storage to Disk",
-                        arrow -> isIn(arrow.getTargetClass(), STORAGE) && !isFromStorageToDisk(arrow)));
+                        arrow -> isIn(arrow.getTargetClass(), STORAGE, DISK) && !isFromStorageToDisk(arrow)));
     }
 
     // What the module shows.
@@ -191,7 +194,7 @@ class ArchitectureTest {
     @Test
     void everyPackageIsARoomOfThePicture() {
         assertThat(PRODUCTION.stream().map(JavaClass::getPackageName).collect(Collectors.toSet()))
-                .containsExactlyInAnyOrder(API, MESSAGE, PROTOCOL, STORAGE, RUNTIME, TRANSPORT);
+                .containsExactlyInAnyOrder(API, MESSAGE, PROTOCOL, STORAGE, DISK, RUNTIME, TRANSPORT);
     }
 
     // Promises to whoever embeds the library.

@@ -28,18 +28,29 @@ class DocumentsTest {
     private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
     private static final Pattern MEMBER = Pattern.compile("(?<![.\\w])([A-Z]\\w+)\\.([a-z]\\w+)\\b(?!\\.)");
     private static final Pattern JAVA_FILE = Pattern.compile("[\\w/]+/\\w+\\.java");
-    private static final Pattern TYPE = Pattern.compile("(?<![-\\w])[A-Z][a-z]+[A-Z]\\w+\\b(?!\\.java)");
+    private static final Pattern TYPE =
+            Pattern.compile("(?<![-\\w])[A-Z][a-z]+[A-Z]\\w+\\b(?!\\.java)|^[A-Z][a-z]+(?=$|[.#][a-zA-Z])");
+    private static final Pattern COMMENT_OR_STRING =
+            Pattern.compile("\"(?:\\\\.|[^\"\\\\\\n])*+\"|//.*|/\\*(?s:.*?)\\*/");
     private static final Pattern RULE = Pattern.compile("\\b[ABGSL][1-9]\\d?\\b");
     private static final Pattern RULE_CITED =
             Pattern.compile("\\(?\\brules? ([ABGSL]\\d+(?:(?:, | and | to )[ABGSL]\\d+)*)");
     private static final Pattern BUG = Pattern.compile("ZOOKEEPER-\\d+(?:, -\\d+)*|(?:etcd|logcabin) #\\d+");
+
+    /** Capitalised words in code spans that name something other than a type of this project or one that it uses. */
+    private static final Set<String> NOT_TYPES = Set.of(
+            "UseSerialGC", "AllIsAnswered", "AllIsApplied", "NobodyIsLockedOut", "QueuesAreEmpty", "SomebodyLeads");
 
     /** Name of the type to its source. */
     private static final Map<String, String> SOURCES = sources("src");
 
     @Test
     void everyMethodAndTypeThatAPageNamesExists() {
-        String all = String.join("\n", SOURCES.values());
+        // A word in a comment or a message does not show that a type of that name exists.
+        Set<String> identifiers = SOURCES.values().stream()
+                .flatMap(source -> Arrays.stream(
+                        COMMENT_OR_STRING.matcher(source).replaceAll(" ").split("\\W+")))
+                .collect(Collectors.toSet());
         Set<String> missing = new TreeSet<>();
         for (Path page : pages()) {
             for (String code : codeIn(page)) {
@@ -52,7 +63,7 @@ class DocumentsTest {
                     }
                 }
                 for (Matcher type = TYPE.matcher(code); type.find(); ) {
-                    if (!SOURCES.containsKey(type.group()) && !hasWord(all, type.group())) {
+                    if (!identifiers.contains(type.group()) && !NOT_TYPES.contains(type.group())) {
                         missing.add(page + ": " + type.group());
                     }
                 }
@@ -147,7 +158,10 @@ class DocumentsTest {
 
     private static Map<String, String> sources(String folder) {
         Map<String, String> sources = new TreeMap<>();
-        for (String module : List.of("zab-core", "zab-transport-netty", "zab-testkit", "zab-examples")) {
+        for (String module : List.of("zab-core", "zab-transport-netty", "zab-testkit", "zab-recipes", "zab-examples")) {
+            if (!Files.isDirectory(ROOT.resolve(module).resolve(folder))) {
+                continue;
+            }
             try (Stream<Path> files = Files.walk(ROOT.resolve(module).resolve(folder))) {
                 for (Path file :
                         files.filter(each -> each.toString().endsWith(".java")).collect(Collectors.toList())) {

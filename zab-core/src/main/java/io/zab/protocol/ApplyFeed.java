@@ -90,7 +90,7 @@ final class ApplyFeed {
         }
         readingGeneration = generation;
         context.effects.mark(Mark.APPLIED_FROM_DISK);
-        context.reads.ask(
+        context.logReads.submit(
                 new ReadOp.ReadLog(cursor, context.settings.limits().batchBytesMax()),
                 result -> read(generation, result));
     }
@@ -124,7 +124,7 @@ final class ApplyFeed {
         installingOperation = operation;
     }
 
-    void stored(long operation) {
+    void onStored(long operation) {
         if (installing != null && operation >= installingOperation) {
             cursor = installing.zxid();
             restoring = true;
@@ -149,7 +149,7 @@ final class ApplyFeed {
     }
 
     /** Whether that counts: not if a later snapshot has overtaken this one. */
-    boolean restored(Zxid zxid) {
+    boolean onRestored(Zxid zxid) {
         if (!restoring || !zxid.equals(cursor)) {
             return false;
         }

@@ -13,53 +13,53 @@ import java.util.Set;
  */
 final class Broadcast {
     private final PeerContext context;
-    private final Sessions sessions;
-    private final Proposing proposing;
+    private final LeaderSessions sessions;
+    private final LeaderBatcher batcher;
     private final ReadRounds reads;
-    private final HandOver handOver;
-    private final Rebinding rebinding;
+    private final LeaderTransfer leaderTransfer;
+    private final LearnerPromotion promotion;
     private final long epoch;
     private long judgedAt;
 
-    Broadcast(PeerContext context, Sessions sessions, Serving serving, long epoch) {
+    Broadcast(PeerContext context, LeaderSessions sessions, LeaderReplication replication, long epoch) {
         this.context = context;
         this.sessions = sessions;
         this.epoch = epoch;
-        proposing = new Proposing(context, sessions);
-        reads = new ReadRounds(context, sessions, serving, epoch);
-        rebinding = new Rebinding(context, sessions, epoch);
-        handOver = new HandOver(context, sessions, epoch);
+        batcher = new LeaderBatcher(context, sessions);
+        reads = new ReadRounds(context, sessions, replication, epoch);
+        promotion = new LearnerPromotion(context, sessions, epoch);
+        leaderTransfer = new LeaderTransfer(context, sessions, epoch);
     }
 
-    HandOver handOver() {
-        return handOver;
+    LeaderTransfer leaderTransfer() {
+        return leaderTransfer;
     }
 
     /** A quorum holds the epoch record; a seal, if there is one, has been appended. */
     void begin() {
         Zxid epochRecord = Zxid.of(epoch, 0);
         context.submissions.openSession(epochRecord, sessions.own().credit);
-        context.submissions.applied(context.feed.applied(), context.ownEntry);
+        context.submissions.onApplied(context.feed.applied(), context.ownEntry);
         sessions.all().forEach(this::maybeUpToDate);
     }
 
     /** The leadership ends. */
     void end() {
-        handOver.end();
+        leaderTransfer.end();
         reads.end();
-        if (rebinding.isPending()) {
+        if (promotion.isPending()) {
             context.effects.mark(Mark.REBINDING_INTERRUPTED);
         }
     }
 
     // ---- requests
 
-    Next onForward(FollowerProgress session, Message.Forward forward) {
+    Transition onForward(FollowerProgress session, Message.Forward forward) {
         try {
             forward.requests().check(session.peer.value());
         } catch (MalformedBatchException e) {
             sessions.end(session, Message.Rejection.PROTOCOL_VIOLATION, String.valueOf(e.getMessage()));
-            return Next.STAY;
+            return Transition.STAY;
         }
         session.forwardedBytes += forward.requests().lengthBytes();
         if (session.forwardedBytes > session.credit && !session.forwarded.isEmpty()) {
@@ -68,10 +68,10 @@ final class Broadcast {
                     session,
                     Message.Rejection.PROTOCOL_VIOLATION,
                     session.forwardedBytes + " bytes of requests on a credit of " + session.credit);
-            return Next.STAY;
+            return Transition.STAY;
         }
         session.forwarded.addLast(forward.requests());
-        return Next.STAY;
+        return Transition.STAY;
     }
 
     /** All input has been handled: packs what waits, and asks for the reads that do. */
@@ -86,36 +86,36 @@ final class Broadcast {
 
     /** Packs and proposes what waits, unless that is the successor's. */
     private void propose() {
-        if (handOver.isDraining()) {
+        if (leaderTransfer.isDraining()) {
             return;
         }
-        rebinding.advance();
+        promotion.advance();
         Batch batch;
-        while ((batch = proposing.next(context.wallMillis)) != null) {
+        while ((batch = batcher.takeBatch(context.wallMillis)) != null) {
             propose(context, sessions, batch);
         }
     }
 
     /** Appends what this leader proposes; its own acknowledgement follows once durable, like any other. */
-    static void propose(PeerContext context, Sessions sessions, Batch batch) {
+    static void propose(PeerContext context, LeaderSessions sessions, Batch batch) {
         context.history.append(batch, context.now);
         context.sendOnceDurable(context.self, new Message.Ack(sessions.own().session, batch.epoch(), batch.last()));
     }
 
     // ---- reads
 
-    Next onReadIndex(FollowerProgress session, Message.ReadIndex question) {
+    Transition onReadIndex(FollowerProgress session, Message.ReadIndex question) {
         reads.ask(session, question.id());
-        return Next.STAY;
+        return Transition.STAY;
     }
 
-    void heartbeatAnswered() {
+    void onHeartbeatReply() {
         reads.confirm();
     }
 
     // ---- commit
 
-    void acknowledged(FollowerProgress session) {
+    void onAcknowledged(FollowerProgress session) {
         if (session.match.isAfter(context.history.committed())) {
             tryCommit();
         }
@@ -130,7 +130,7 @@ final class Broadcast {
                 context.effects.mark(Mark.COMMIT_WITHOUT_OWN_DISK);
             }
             context.history.learnCommit(held);
-            proposing.committed(held);
+            batcher.onCommitted(held);
             // If a configuration is among it, others count from here on (rule B5).
             held = sessions.heldByQuorum();
         }
@@ -158,31 +158,31 @@ final class Broadcast {
 
     // ---- whether it may go on
 
-    Next judge() {
+    Transition checkLeadership() {
         // Not before all is committed: as long as its log writes it cannot lead, and whoever does cuts that off.
-        if (proposing.epochIsExhausted() && context.history.committed().equals(context.history.last())) {
-            return handOver.toItself(Reason.EPOCH_EXHAUSTED, "the log ends at " + context.history.last());
+        if (batcher.epochIsExhausted() && context.history.committed().equals(context.history.last())) {
+            return leaderTransfer.completeToSelf(Reason.EPOCH_EXHAUSTED, "the log ends at " + context.history.last());
         }
         long stalled = context.diskStalledNanos();
-        if (stalled > context.settings.timings().diskStall().toNanos() && context.memory.mayHandOverForItsDisk()) {
-            handOver.beginToFittest(
+        if (stalled > context.settings.timings().diskStall().toNanos() && context.election.mayTransferForDisk()) {
+            leaderTransfer.beginToBestTarget(
                     Reason.DISK_STALLED, "the disk has brought nothing to its end for " + stalled / 1_000_000 + " ms");
         }
-        Next handedOver = handOver.judge();
+        Transition handedOver = leaderTransfer.advance();
         if (!handedOver.stays()) {
             return handedOver;
         }
         // Rounds come as fast as messages; silence is measured in heartbeats.
         if (context.now - judgedAt < context.settings.timings().heartbeat().toNanos() / 10) {
-            return Next.STAY;
+            return Transition.STAY;
         }
         judgedAt = context.now;
         Set<PeerId> heard =
                 sessions.heardWithin(context.settings.timings().leaderTimeout().toNanos());
         if (context.membership().isQuorum(heard)) {
-            return Next.STAY;
+            return Transition.STAY;
         }
         context.effects.mark(Mark.QUORUM_LOST);
-        return Next.look(context, Reason.QUORUM_LOST, "only " + heard + " were heard of lately");
+        return Transition.look(context, Reason.QUORUM_LOST, "only " + heard + " were heard of lately");
     }
 }

@@ -42,9 +42,9 @@ final class Discovery {
     }
 
     private final PeerContext context;
-    private final Sessions sessions;
-    private final RollBacks rollBacks;
-    private final MissingCommit missingCommit;
+    private final LeaderSessions sessions;
+    private final LeaderRollbackCheck rollbackCheck;
+    private final LeaderCommitCheck commitCheck;
     private final TreeMap<PeerId, Acked> acked = new TreeMap<>();
     /** Who has promised, but with a history that cannot be beside this one, and why. */
     private final TreeMap<PeerId, String> refused = new TreeMap<>();
@@ -56,11 +56,11 @@ final class Discovery {
     private long judgedVersion;
     private @Nullable Adoption adoption;
 
-    Discovery(PeerContext context, Sessions sessions, RollBacks rollBacks) {
+    Discovery(PeerContext context, LeaderSessions sessions, LeaderRollbackCheck rollbackCheck) {
         this.context = context;
         this.sessions = sessions;
-        this.rollBacks = rollBacks;
-        missingCommit = new MissingCommit(context, sessions, rollBacks);
+        this.rollbackCheck = rollbackCheck;
+        commitCheck = new LeaderCommitCheck(context, sessions, rollbackCheck);
     }
 
     void begin() {
@@ -76,7 +76,7 @@ final class Discovery {
     // ---- the epoch
 
     /** A follower has opened a session, before or after the epoch was chosen. */
-    void introduced(FollowerProgress session) {
+    void onIntroduced(FollowerProgress session) {
         // A promise is that of a directory. Else this one would be asked for the history of the other,
         // and have this log cut to its own (rule B5).
         Acked earlier = acked.get(session.peer);
@@ -93,7 +93,7 @@ final class Discovery {
 
     private void maybeChooseEpoch() {
         TreeSet<PeerId> introduced = new TreeSet<>();
-        long highest = Math.max(context.promise().epoch(), context.memory.highestPromiseSeen());
+        long highest = Math.max(context.promise().epoch(), context.election.highestAcceptedEpoch());
         for (FollowerProgress session : sessions.all()) {
             // Whoever has records of an epoch, or has promised it to this peer, counting or not: it is not begun again
             // (rule B10).
@@ -111,7 +111,7 @@ final class Discovery {
         if (!context.membership().isQuorum(introduced) || highest >= Zxid.MAX_EPOCH - 1) {
             return;
         }
-        if (highest == context.memory.highestPromiseSeen()
+        if (highest == context.election.highestAcceptedEpoch()
                 && highest > context.promise().epoch()) {
             context.effects.mark(Mark.EPOCH_ABOVE_A_PROMISE_SEEN);
         }
@@ -146,14 +146,14 @@ final class Discovery {
     // ---- the history
 
     /** A promise; what its giver has seen of others may show that one of them, or this peer itself, does not count. */
-    Next acknowledged(FollowerProgress session, Message.AckEpoch ack) {
+    Transition onAckEpoch(FollowerProgress session, Message.AckEpoch ack) {
         FollowerProgress unpromised = offered.get(session.storage);
         Acked promise = new Acked(session, ack, unpromised == null ? session : unpromised);
         if (acked.put(session.peer, promise) == null) {
             progressAt = context.now;
         }
         if (session != sessions.own()) {
-            context.witnessed.shown(
+            context.rollbackTracker.recordState(
                     session.peer, session.storage, ack.epoch(), ack.range().last());
         }
         if (isEstablished()) {
@@ -164,7 +164,7 @@ final class Discovery {
             refuseIfBegunTwice(promise);
         }
         learnCommits();
-        return judgeRollBacks();
+        return checkRollbacks();
     }
 
     /** Rule B10. */
@@ -187,7 +187,7 @@ final class Discovery {
             refused.remove(each.peer());
             return;
         }
-        String why = sessions.whyContradicting(each.session, impossible);
+        String why = sessions.contradictionReason(each.session, impossible);
         refused.put(each.peer(), why);
         if (sessions.has(each.session)) {
             sessions.end(each.session, Message.Rejection.FOREIGN_HISTORY, why);
@@ -212,14 +212,14 @@ final class Discovery {
     }
 
     /** Whose word is taken depends on who counts: a learner may have told something before its directory was bound (rule B7). */
-    Next judgeRollBacksIfOthersCount() {
-        return context.history.membershipVersion() == judgedVersion ? Next.STAY : judgeRollBacks();
+    Transition checkRollbacksIfVotersChanged() {
+        return context.history.membershipVersion() == judgedVersion ? Transition.STAY : checkRollbacks();
     }
 
-    private Next judgeRollBacks() {
+    private Transition checkRollbacks() {
         judgedVersion = context.history.membershipVersion();
-        Next next = rollBacks.judge(notRefused(), epoch);
-        return next.stays() ? judgeAdoption() : next;
+        Transition next = rollbackCheck.checkReports(notRefused(), epoch);
+        return next.stays() ? checkAdoption() : next;
     }
 
     /** Whoever has promised, but for the refused: of two histories that cannot be one each goes its own way (rule B10). */
@@ -231,7 +231,7 @@ final class Discovery {
 
     private boolean counts(Acked ack) {
         return sessions.countsInDiscovery(ack.session)
-                && !rollBacks.isForgetful(ack.session)
+                && !rollbackCheck.isRolledBack(ack.session)
                 && !refused.containsKey(ack.peer());
     }
 
@@ -242,7 +242,7 @@ final class Discovery {
     private void learnCommits() {
         for (Acked each : notRefused()) {
             for (Place known : each.ack.commits()) {
-                context.witnessed.hearCommit(each.session.formation, known);
+                context.rollbackTracker.recordCommit(each.session.formation, known);
                 if (adoption == null && context.history.holds(known) && context.history.learnCommit(known.zxid())) {
                     context.effects.mark(Mark.COMMIT_LEARNED_IN_DISCOVERY);
                 }
@@ -251,60 +251,61 @@ final class Discovery {
     }
 
     /** Goes as far as it can. Once nothing is missing ({@link #isComplete()}), this peer's log is the initial history. */
-    Next advance() {
+    Transition advance() {
         if (adoption != null && adoption.isDone()) {
             // The configuration may be another one now: all conditions are asked anew (rule B5).
             adoption = null;
             acked.values().forEach(this::refuseIfBegunTwice);
             learnCommits();
-            Next next = judgeRollBacks();
+            Transition next = checkRollbacks();
             if (!next.stays()) {
                 return next;
             }
         }
         if (adoption != null) {
-            return judgeAdopted(adoption);
+            return checkAdopted(adoption);
         }
         if (!isPromised()) {
-            return Next.STAY;
+            return Transition.STAY;
         }
         Acked better = better();
         if (better == null) {
-            Next next = missingCommit.judge(context.formation(), context.history.range(), acked);
-            if (next.stays() && !missingCommit.isMissing(context.formation(), context.history.range())) {
+            Transition next = commitCheck.check(context.formation(), context.history.range(), acked);
+            if (next.stays() && !commitCheck.isMissing(context.formation(), context.history.range())) {
                 refuseWhoCannotFollow();
             }
             return next;
         }
         FollowerProgress source = sessions.of(better.peer());
         if (source == null) {
-            return Next.look(
+            return Transition.look(
                     context, Reason.FOLLOWER_AHEAD, "peer " + better.peer() + " has a better history and left");
         }
-        if (missingCommit.forbidsAdoption(source.formation, better.ack.range())) {
-            return missingCommit.judge(source.formation, better.ack.range(), acked);
+        if (commitCheck.forbidsAdoption(source.formation, better.ack.range())) {
+            return commitCheck.check(source.formation, better.ack.range(), acked);
         }
         adoption = new Adoption(context, source, better.ack.range(), epoch);
-        return Next.STAY;
+        return Transition.STAY;
     }
 
     /** Perhaps the word of a commit has come only now, and what it speaks of is about to be cut off: no time to await anybody. */
-    private Next judgeAdopted(Adoption current) {
-        if (!missingCommit.forbidsAdoption(current.source.formation, current.range)) {
-            return Next.STAY;
+    private Transition checkAdopted(Adoption current) {
+        if (!commitCheck.forbidsAdoption(current.source.formation, current.range)) {
+            return Transition.STAY;
         }
         Acked best = better();
         if (best != null && best.last().isAfter(current.range.last())) {
-            return Next.look(context, Reason.FOLLOWER_AHEAD, "peer " + best.peer() + " has come with a better history");
+            return Transition.look(
+                    context, Reason.FOLLOWER_AHEAD, "peer " + best.peer() + " has come with a better history");
         }
-        return missingCommit.giveUp(current.source.formation, current.range, acked);
+        return commitCheck.giveUp(current.source.formation, current.range, acked);
     }
 
     boolean isComplete() {
         return adoption == null
                 && isPromised()
                 && better() == null
-                && !missingCommit.isMissing(context.formation(), context.history.range());
+                && !commitCheck.isMissing(context.formation(), context.history.range());
     }
 
     /** Whether a quorum, this peer included, has promised the epoch, and this peer's log is still. */
@@ -339,46 +340,46 @@ final class Discovery {
     }
 
     /** A part of the history that is being adopted. */
-    Next onAdopted(Message message) {
+    Transition onAdopted(Message message) {
         Adoption current = adoption;
         String violation = current == null ? "what nobody asked for" : current.on(message);
         progressAt = context.now;
         return violation == null
-                ? Next.STAY
-                : Next.look(context, Reason.PROTOCOL_VIOLATION, "in an adoption a peer sent " + violation);
+                ? Transition.STAY
+                : Transition.look(context, Reason.PROTOCOL_VIOLATION, "in an adoption a peer sent " + violation);
     }
 
     // ---- whether it can still succeed
 
     /** An adoption fails with its session. */
-    Next judgeAdoption() {
+    Transition checkAdoption() {
         if (adoption == null || sessions.has(adoption.source)) {
-            return Next.STAY;
+            return Transition.STAY;
         }
         context.effects.mark(Mark.ADOPTION_SOURCE_LEFT);
-        return Next.look(
+        return Transition.look(
                 context,
                 Reason.FOLLOWER_AHEAD,
                 "peer " + adoption.source.peer + ", whose history was being adopted, left");
     }
 
-    Next judgeTime() {
+    Transition checkTimeout() {
         if (context.now - progressAt
-                <= context.memory.patient(context.settings.timings().discoveryTimeout())) {
-            return Next.STAY;
+                <= context.election.scaledNanos(context.settings.timings().discoveryTimeout())) {
+            return Transition.STAY;
         }
-        context.memory.tookTooLong();
+        context.election.recordTimeout();
         if (!refused.isEmpty() && !isPromised()) {
-            context.memory.gaveUp(refused.firstEntry().getValue(), missingCommit.heardOut(acked));
+            context.election.suspend(refused.firstEntry().getValue(), commitCheck.heardOut(acked));
         }
         Acked better = better();
         FormationId formation = better == null ? context.formation() : better.session.formation;
         HistoryRange best = better == null ? context.history.range() : better.ack.range();
-        if (adoption == null && isPromised() && missingCommit.isMissing(formation, best)) {
-            return missingCommit.giveUp(formation, best, acked); // Whoever was awaited has not come.
+        if (adoption == null && isPromised() && commitCheck.isMissing(formation, best)) {
+            return commitCheck.giveUp(formation, best, acked); // Whoever was awaited has not come.
         }
         context.effects.mark(Mark.DISCOVERY_TIMED_OUT);
-        return Next.look(context, Reason.DISCOVERY_TIMEOUT, awaited());
+        return Transition.look(context, Reason.DISCOVERY_TIMEOUT, awaited());
     }
 
     String missing() {

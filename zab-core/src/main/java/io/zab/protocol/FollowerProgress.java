@@ -32,7 +32,7 @@ final class FollowerProgress {
 
     /** What somebody has seen of its directory and it did not show (rule B9): its promise does not count, even when the session has ended. Null if it showed all. */
     @Nullable
-    Sighting foundOutBy;
+    Sighting rollbackEvidence;
 
     Message.@Nullable AckEpoch ackEpoch;
 
@@ -92,14 +92,14 @@ final class FollowerProgress {
         return sender == null ? Zxid.NONE : commit;
     }
 
-    void acknowledged(Zxid zxid) {
+    void recordAck(Zxid zxid) {
         match = Zxid.max(match, zxid);
         if (sender != null) {
-            sender.acknowledged(zxid);
+            sender.onAcknowledged(zxid);
         }
     }
 
-    void heartbeatSent(long sequence) {
+    void recordHeartbeat(long sequence) {
         heartbeatFirst = heartbeatFirst == 0 ? sequence : heartbeatFirst;
     }
 

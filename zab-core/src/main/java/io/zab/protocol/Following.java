@@ -105,7 +105,7 @@ final class Following extends PeerRole {
     }
 
     @Override
-    Next on(PeerId from, Message message) {
+    Transition on(PeerId from, Message message) {
         if (message instanceof Message.Notify notify) {
             return onNotify(from, notify);
         }
@@ -128,7 +128,7 @@ final class Following extends PeerRole {
         return current ? onCurrent(message) : drop(from, message, Dropped.STALE_SESSION);
     }
 
-    private Next onCurrent(Message message) {
+    private Transition onCurrent(Message message) {
         if (message instanceof Message.Records records) {
             return onRecords(records);
         }
@@ -151,27 +151,29 @@ final class Following extends PeerRole {
             return onHandOver(handOver);
         }
         if (message instanceof Message.Ack ack && lender != null) {
-            lender.acknowledged(ack.durable());
-            return Next.STAY;
+            lender.onAcknowledged(ack.durable());
+            return Transition.STAY;
         }
         if (message instanceof Message.ReadIndexReply reply) {
             return onReadIndexReply(reply);
         }
         if (message instanceof Message.ChunkReceived taken && lender != null) {
-            lender.taken(taken.offset());
-            return Next.STAY;
+            lender.onChunkAcknowledged(taken.offset());
+            return Transition.STAY;
         }
         return drop(leader, message, Dropped.NOT_IN_THIS_ROLE);
     }
 
-    private Next onNotify(PeerId from, Message.Notify notify) {
+    private Transition onNotify(PeerId from, Message.Notify notify) {
         if (!from.equals(leader)) {
-            return Next.STAY;
+            return Transition.STAY;
         }
         boolean leads =
                 notify.state() == PeerState.LEADING_PROSPECTIVE || notify.state() == PeerState.LEADING_ESTABLISHED;
         boolean inAnotherEpoch = leads && epoch != 0 && notify.epoch() != 0 && notify.epoch() != epoch;
-        return leads && !inAnotherEpoch ? Next.STAY : Next.look(context, Reason.LEADER_LEFT, "it is " + notify.state());
+        return leads && !inAnotherEpoch
+                ? Transition.STAY
+                : Transition.look(context, Reason.LEADER_LEFT, "it is " + notify.state());
     }
 
     /** Under which epoch the leader will show again if it has not changed. */
@@ -181,7 +183,7 @@ final class Following extends PeerRole {
 
     // ---- discovery
 
-    private Next onNewEpoch(Message.NewEpoch offer) {
+    private Transition onNewEpoch(Message.NewEpoch offer) {
         if (phase != Phase.DISCOVERY) {
             return drop(leader, offer, Dropped.NOT_IN_THIS_PHASE);
         }
@@ -190,13 +192,13 @@ final class Following extends PeerRole {
         // One that never promised anything cannot tell what is absurd: it may join late in a cluster's life.
         boolean promisedBefore = !promise.equals(Promise.NONE);
         if (promisedBefore && offer.epoch() > promise.epoch() + PeerContext.PROMISE_GAP_MAX) {
-            context.memory.skip(leader, skippedEpoch());
-            return Next.look(
+            context.election.skip(leader, skippedEpoch());
+            return Transition.look(
                     context, Reason.PROTOCOL_VIOLATION, "epoch " + offer.epoch() + " is absurdly far above " + promise);
         }
         if (offer.epoch() < promise.epoch() || offer.epoch() == promise.epoch() && !renewed) {
             context.effects.mark(Mark.OFFER_REFUSED);
-            context.memory.skip(leader, offer.epoch());
+            context.election.skip(leader, offer.epoch());
             context.send(
                     leader,
                     new Message.Reject(
@@ -204,7 +206,7 @@ final class Following extends PeerRole {
                             Message.Rejection.EPOCH_TOO_OLD,
                             "peer " + context.self + " has promised " + promise,
                             promise));
-            return Next.look(context, Reason.EPOCH_TOO_OLD, "epoch " + offer.epoch() + ", promised " + promise);
+            return Transition.look(context, Reason.EPOCH_TOO_OLD, "epoch " + offer.epoch() + ", promised " + promise);
         }
         epoch = offer.epoch();
         sessionHeard = context.now;
@@ -224,17 +226,17 @@ final class Following extends PeerRole {
                         epoch,
                         context.history.range(),
                         context.history.committedPlace(),
-                        context.witnessed.heardCommit(context.formation()),
-                        context.witnessed.all()));
+                        context.rollbackTracker.reportedCommit(context.formation()),
+                        context.rollbackTracker.all()));
         // Only now: of its own offer the leader need not be told (rule B9).
         Links.Link link = context.links.to(leader);
         if (link != null) {
-            context.witnessed.promised(leader, link.storage, epoch);
+            context.rollbackTracker.recordAcceptedEpoch(leader, link.storage, epoch);
         }
-        return Next.STAY;
+        return Transition.STAY;
     }
 
-    private Next onPull(Message.Pull pull) {
+    private Transition onPull(Message.Pull pull) {
         if (lender != null) {
             return drop(leader, pull, Dropped.NOT_IN_THIS_PHASE);
         }
@@ -245,9 +247,10 @@ final class Following extends PeerRole {
             context.send(
                     leader,
                     new Message.Reject(session, Message.Rejection.FOREIGN_HISTORY, impossible, context.promise()));
-            return Next.look(context, Reason.PROTOCOL_VIOLATION, "the leader cannot adopt this history: " + impossible);
+            return Transition.look(
+                    context, Reason.PROTOCOL_VIOLATION, "the leader cannot adopt this history: " + impossible);
         }
-        return Next.STAY;
+        return Transition.STAY;
     }
 
     @Override
@@ -257,15 +260,15 @@ final class Following extends PeerRole {
 
     // ---- synchronisation and broadcast
 
-    private Next onSync(Message.Sync sync) {
+    private Transition onSync(Message.Sync sync) {
         if (lender != null) {
             lender.end();
             lender = null;
         }
-        return receiver == null ? Next.STAY : violatedIf(receiver.onSync(sync));
+        return receiver == null ? Transition.STAY : violatedIf(receiver.onSync(sync));
     }
 
-    private Next onRecords(Message.Records records) {
+    private Transition onRecords(Message.Records records) {
         if (records.batch() != null && receiver != null) {
             String violation = receiver.onBatch(records.batch());
             if (violation != null) {
@@ -273,22 +276,22 @@ final class Following extends PeerRole {
             }
         }
         learn(records.commit(), records.credit());
-        return Next.STAY;
+        return Transition.STAY;
     }
 
-    private Next violatedIf(@Nullable String violation) {
+    private Transition violatedIf(@Nullable String violation) {
         if (violation == null) {
-            return Next.STAY;
+            return Transition.STAY;
         }
-        context.memory.skip(leader, skippedEpoch());
-        return Next.look(context, Reason.PROTOCOL_VIOLATION, "peer " + leader + " sent " + violation);
+        context.election.skip(leader, skippedEpoch());
+        return Transition.look(context, Reason.PROTOCOL_VIOLATION, "peer " + leader + " sent " + violation);
     }
 
     /** A commit point is worth something only to a log that holds the epoch record: any other may yet be cut (etcd #16220). */
     private void learn(Zxid commit, long credit) {
         // Before the leader's plan is carried out, this zxid may name another record here (rule B10).
         boolean inStep = receiver != null && receiver.isInStep();
-        context.witnessed.hearCommit(
+        context.rollbackTracker.recordCommit(
                 context.formation(), inStep ? context.history.placeOf(commit) : new Place(commit, 0));
         boolean holdsEpochRecord = inStep && context.history.last().epoch() == epoch;
         if (holdsEpochRecord) {
@@ -301,20 +304,20 @@ final class Following extends PeerRole {
         }
     }
 
-    private Next onUpToDate(Message.UpToDate upToDate) {
+    private Transition onUpToDate(Message.UpToDate upToDate) {
         if (phase == Phase.BROADCAST || context.history.last().epoch() != epoch) {
             return drop(leader, upToDate, Dropped.NOT_IN_THIS_PHASE);
         }
         phase = Phase.BROADCAST;
-        context.memory.hasLeader();
+        context.election.resetFailures();
         context.submissions.openSession(upToDate.gate(), upToDate.credit());
         learn(upToDate.commit(), upToDate.credit());
         context.step(FailoverStep.Kind.UP_TO_DATE, leader, epoch, upToDate.gate(), "");
-        context.submissions.applied(context.feed.applied(), context.ownEntry);
-        return Next.STAY;
+        context.submissions.onApplied(context.feed.applied(), context.ownEntry);
+        return Transition.STAY;
     }
 
-    private Next onHeartbeat(Message.Heartbeat heartbeat) {
+    private Transition onHeartbeat(Message.Heartbeat heartbeat) {
         learn(heartbeat.commit(), heartbeat.credit());
         leaderDiskWaitNanos = heartbeat.diskWaitNanos();
         Promise promise = context.promise();
@@ -322,75 +325,76 @@ final class Following extends PeerRole {
             context.send(
                     leader, new Message.HeartbeatAck(session, epoch, heartbeat.sequence(), context.diskWaitNanos()));
         }
-        return Next.STAY;
+        return Transition.STAY;
     }
 
-    private Next onHandOver(Message.HandOver handOver) {
+    private Transition onHandOver(Message.HandOver handOver) {
         learn(handOver.commit(), 0);
         Links.Link link = context.links.to(leader);
         if (link != null) {
             link.latest = null; // It said that it leads, which is over: or this peer would follow it once more.
         }
-        return Next.follow(
+        return Transition.follow(
                 context, handOver.target(), Reason.HANDED_OVER, "by peer " + leader + " to peer " + handOver.target());
     }
 
-    private Next onReadIndexReply(Message.ReadIndexReply reply) {
+    private Transition onReadIndexReply(Message.ReadIndexReply reply) {
         if (phase != Phase.BROADCAST) {
             return drop(leader, reply, Dropped.NOT_IN_THIS_PHASE);
         }
         learn(reply.point(), 0); // It may have overtaken the records that tell so.
-        context.barriers.answered(reply.id(), reply.point());
-        return Next.STAY;
+        context.barriers.onAnswered(reply.id(), reply.point());
+        return Transition.STAY;
     }
 
-    private Next onReject(Message.Reject reject) {
-        context.memory.sawPromise(reject.promise().epoch());
+    private Transition onReject(Message.Reject reject) {
+        context.election.recordAcceptedEpoch(reject.promise().epoch());
         if (reject.reason() == Message.Rejection.ROLLED_BACK) {
             // Of this very session, so this directory has not changed since it was shown.
-            return Next.condemned(context, reject.why());
+            return Transition.rolledBack(context, reject.why());
         }
         switch (reject.reason()) {
             case NOT_LEADING -> {} // Its next notification says what it is.
-            case RETRY -> context.memory.skipBriefly(leader, skippedEpoch());
+            case RETRY -> context.election.skipBriefly(leader, skippedEpoch());
             case FOREIGN_HISTORY -> {
-                context.memory.refused(reject.why());
-                context.memory.skip(leader, skippedEpoch());
+                context.election.recordRejection(reject.why());
+                context.election.skip(leader, skippedEpoch());
             }
-            default -> context.memory.skip(leader, skippedEpoch());
+            default -> context.election.skip(leader, skippedEpoch());
         }
-        return Next.look(context, Reason.REFUSED_BY_LEADER, reject.why());
+        return Transition.look(context, Reason.REFUSED_BY_LEADER, reject.why());
     }
 
     // ---- the leader's life
 
     @Override
-    Next linkDown(PeerId peer, String detail) {
-        return peer.equals(leader) ? Next.look(context, Reason.LEADER_LINK_LOST, detail) : Next.STAY;
+    Transition linkDown(PeerId peer, String detail) {
+        return peer.equals(leader) ? Transition.look(context, Reason.LEADER_LINK_LOST, detail) : Transition.STAY;
     }
 
     @Override
-    Next endOfInput() {
+    Transition endOfInput() {
         Links.Link link = context.links.to(leader);
         if (link == null) {
-            return Next.look(context, Reason.LEADER_LINK_LOST, "");
+            return Transition.look(context, Reason.LEADER_LINK_LOST, "");
         }
         PeerSettings.Timings timings = context.settings.timings();
         long silent = context.now - (phase == Phase.DISCOVERY ? link.lastHeard : sessionHeard);
         if (silent > timings.followerTimeout().toNanos()) {
             context.effects.mark(Mark.LEADER_SILENT);
-            context.memory.skip(leader, skippedEpoch());
-            return Next.look(context, Reason.LEADER_TIMEOUT, "silent for " + silent / 1_000_000 + " ms");
+            context.election.skip(leader, skippedEpoch());
+            return Transition.look(context, Reason.LEADER_TIMEOUT, "silent for " + silent / 1_000_000 + " ms");
         }
-        if (phase == Phase.DISCOVERY && context.now - since > context.memory.patient(timings.discoveryTimeout())) {
-            context.memory.tookTooLong();
-            context.memory.skip(leader, skippedEpoch());
-            return Next.look(context, Reason.HANDSHAKE_TIMEOUT, "no epoch was offered");
+        if (phase == Phase.DISCOVERY
+                && context.now - since > context.election.scaledNanos(timings.discoveryTimeout())) {
+            context.election.recordTimeout();
+            context.election.skip(leader, skippedEpoch());
+            return Transition.look(context, Reason.HANDSHAKE_TIMEOUT, "no epoch was offered");
         }
         if (lender != null) {
             lender.pump();
             if (lender.failure() != null) {
-                return Next.look(context, Reason.PROTOCOL_VIOLATION, lender.failure());
+                return Transition.look(context, Reason.PROTOCOL_VIOLATION, lender.failure());
             }
         }
         if (phase == Phase.BROADCAST) {
@@ -400,7 +404,7 @@ final class Following extends PeerRole {
                 context.send(leader, new Message.ReadIndex(session, epoch, question));
             }
         }
-        return Next.STAY;
+        return Transition.STAY;
     }
 
     private void forward() {

@@ -303,7 +303,7 @@ final class History {
         effects.store(lastOperation, operation);
     }
 
-    void stored(long operation, long now) {
+    void onStored(long operation, long now) {
         lastStoredNanos = now;
         Invariant.check(
                 operation <= lastOperation,

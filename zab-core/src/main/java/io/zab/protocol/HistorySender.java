@@ -100,7 +100,7 @@ final class HistorySender {
         tell(plan, receiver.last());
         if (plan instanceof SyncPlan.Snap) {
             mode = Mode.OPENING_SNAPSHOT;
-            context.reads.ask(new ReadOp.OpenSnapshot(), this::opened);
+            context.logReads.submit(new ReadOp.OpenSnapshot(), this::onSnapshotOpened);
         } else {
             context.send(to, new Message.Sync(session, epoch, plan, null));
         }
@@ -149,7 +149,7 @@ final class HistorySender {
     }
 
     /** The receiver holds everything up to {@code zxid}. */
-    void acknowledged(Zxid zxid) {
+    void onAcknowledged(Zxid zxid) {
         held = Zxid.max(held, zxid);
         toldSinceAck = 0;
         while (!underWay.isEmpty() && !underWay.getFirst().end.isAfter(zxid)) {
@@ -192,7 +192,7 @@ final class HistorySender {
      * Tells a commit point or credit that no batch has carried: otherwise it would wait for the next heartbeat. One to whom much was told since it last
      * acknowledged anything does wait: on a slow link these would pile up without bound.
      */
-    void tellCommit() {
+    void sendCommit() {
         long credit = creditNow.getAsLong();
         if (mode == Mode.STREAMING
                 && toldSinceAck < TOLD_MAX
@@ -211,7 +211,7 @@ final class HistorySender {
         int bytes = (int) Math.min(
                 context.settings.limits().followerWindowBytes(),
                 context.settings.limits().batchBytesMax());
-        context.reads.ask(new ReadOp.ReadLog(cursor, bytes), this::read);
+        context.logReads.submit(new ReadOp.ReadLog(cursor, bytes), this::read);
     }
 
     private void read(ReadResult result) {
@@ -235,11 +235,12 @@ final class HistorySender {
 
     // ---- snapshot
 
-    private void opened(ReadResult result) {
+    private void onSnapshotOpened(ReadResult result) {
         if (mode != Mode.OPENING_SNAPSHOT) {
             context.effects.mark(Mark.SNAPSHOT_OPENED_TOO_LATE);
             if (result instanceof ReadResult.SnapshotOpened late) {
-                context.reads.tell(new ReadOp.CloseSnapshot(late.header().zxid()));
+                context.logReads.submitIgnoringResult(
+                        new ReadOp.CloseSnapshot(late.header().zxid()));
             }
             return;
         }
@@ -261,7 +262,7 @@ final class HistorySender {
         while (snapshot != null
                 && snapshotAsked < snapshotLength
                 && snapshotAsked - snapshotTaken < SNAPSHOT_WINDOW_CHUNKS * chunk) {
-            context.reads.ask(new ReadOp.ReadSnapshot(snapshot.zxid(), snapshotAsked, chunk), this::readSnapshot);
+            context.logReads.submit(new ReadOp.ReadSnapshot(snapshot.zxid(), snapshotAsked, chunk), this::readSnapshot);
             snapshotAsked += chunk;
         }
     }
@@ -287,13 +288,13 @@ final class HistorySender {
     }
 
     /** The receiver has taken the snapshot up to {@code offset}. */
-    void taken(long offset) {
+    void onChunkAcknowledged(long offset) {
         snapshotTaken = Math.max(snapshotTaken, offset);
     }
 
     private void closeSnapshot() {
         if (snapshot != null) {
-            context.reads.tell(new ReadOp.CloseSnapshot(snapshot.zxid()));
+            context.logReads.submitIgnoringResult(new ReadOp.CloseSnapshot(snapshot.zxid()));
             snapshot = null;
         }
     }

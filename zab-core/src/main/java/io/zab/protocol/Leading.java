@@ -12,14 +12,14 @@ import org.jspecify.annotations.Nullable;
  * Leads: prospective through discovery and synchronisation, established once a quorum holds the epoch record {@code (e,0)} durably, and from then
  * on proposes. Its own disk is one voter among the others: its own promise and acknowledgements reach it as messages, once durable.
  *
- * <p>Here are the phases and what leads from one to the next; {@link Sessions} knows who is here, {@link Admission} who may come, {@link Discovery} finds
- * epoch and history, {@link Synchronisation} brings a quorum to it, {@link Serving} sends, and {@link Broadcast} is what an established leader does.
+ * <p>Here are the phases and what leads from one to the next; {@link LeaderSessions} knows who is here, {@link LeaderAdmission} who may come, {@link Discovery} finds
+ * epoch and history, {@link Synchronisation} brings a quorum to it, {@link LeaderReplication} sends, and {@link Broadcast} is what an established leader does.
  */
 final class Leading extends PeerRole {
-    private final Sessions sessions;
-    private final Admission admission;
+    private final LeaderSessions sessions;
+    private final LeaderAdmission admission;
     private final Discovery discovery;
-    private final Serving serving;
+    private final LeaderReplication replication;
     private final Synchronisation synchronisation;
     private final boolean succeeds;
 
@@ -42,12 +42,12 @@ final class Leading extends PeerRole {
     Leading(PeerContext context, boolean succeeds) {
         super(context);
         this.succeeds = succeeds;
-        sessions = new Sessions(context);
-        RollBacks rollBacks = new RollBacks(context, sessions);
-        admission = new Admission(context, sessions, rollBacks);
-        discovery = new Discovery(context, sessions, rollBacks);
-        serving = new Serving(context, sessions);
-        synchronisation = new Synchronisation(context, sessions, serving);
+        sessions = new LeaderSessions(context);
+        LeaderRollbackCheck rollbackCheck = new LeaderRollbackCheck(context, sessions);
+        admission = new LeaderAdmission(context, sessions, rollbackCheck);
+        discovery = new Discovery(context, sessions, rollbackCheck);
+        replication = new LeaderReplication(context, sessions);
+        synchronisation = new Synchronisation(context, sessions, replication);
     }
 
     @Override
@@ -81,7 +81,7 @@ final class Leading extends PeerRole {
 
     @Override
     void enter() {
-        context.memory.tries();
+        context.election.clearSuspension();
         discovery.begin();
     }
 
@@ -95,7 +95,7 @@ final class Leading extends PeerRole {
             if (synchronisation.formsCluster()) {
                 context.effects.mark(Mark.FORMING_INTERRUPTED);
             }
-            context.memory.leadershipFailed();
+            context.election.recordLeadershipFailure();
         }
         if (broadcast != null) {
             broadcast.end();
@@ -106,7 +106,7 @@ final class Leading extends PeerRole {
     }
 
     @Override
-    Next on(PeerId from, Message message) {
+    Transition on(PeerId from, Message message) {
         if (message instanceof Message.Notify notify) {
             return onNotify(from, notify);
         }
@@ -131,7 +131,7 @@ final class Leading extends PeerRole {
         return onCurrent(session, message);
     }
 
-    private Next onCurrent(FollowerProgress session, Message message) {
+    private Transition onCurrent(FollowerProgress session, Message message) {
         if (message instanceof Message.Ack ack) {
             return onAck(session, ack);
         }
@@ -142,17 +142,17 @@ final class Leading extends PeerRole {
             return onAckEpoch(session, ack);
         }
         if (message instanceof Message.ChunkReceived taken) {
-            synchronisation.moves();
+            synchronisation.recordProgress();
             if (session.sender != null) {
-                session.sender.taken(taken.offset());
+                session.sender.onChunkAcknowledged(taken.offset());
             }
-            return Next.STAY;
+            return Transition.STAY;
         }
         boolean history = message instanceof Message.Sync
                 || message instanceof Message.SnapshotChunk
                 || message instanceof Message.Records;
         if (history && discovery.adoptsFrom(session)) {
-            Next next = discovery.onAdopted(message);
+            Transition next = discovery.onAdopted(message);
             return next.stays() ? maybeFixHistory() : next;
         }
         if (broadcast != null && session.upToDate && message instanceof Message.Forward forward) {
@@ -167,16 +167,16 @@ final class Leading extends PeerRole {
 
     // ---- who comes and goes
 
-    private Next onNotify(PeerId from, Message.Notify notify) {
+    private Transition onNotify(PeerId from, Message.Notify notify) {
         if (notify.state() == PeerState.LOOKING) {
             sessions.end(from);
             return remainingVoters("peer " + from + " looks again");
         }
         if (notify.state() != PeerState.LEADING_ESTABLISHED || !isLater(notify.epoch())) {
-            return Next.STAY;
+            return Transition.STAY;
         }
         context.effects.mark(Mark.DEPOSED);
-        return Next.look(
+        return Transition.look(
                 context,
                 Reason.HIGHER_EPOCH_PROMISED,
                 "peer " + from + " has been established in epoch " + notify.epoch());
@@ -190,52 +190,52 @@ final class Leading extends PeerRole {
         return discovery.epoch() == 0 ? epoch >= context.promise().epoch() : epoch > discovery.epoch();
     }
 
-    private Next onFollowerInfo(PeerId from, Message.FollowerInfo info) {
+    private Transition onFollowerInfo(PeerId from, Message.FollowerInfo info) {
         Links.Link link = context.links.to(from);
         if (link == null) {
-            return Next.STAY;
+            return Transition.STAY;
         }
-        Next next = admission.admit(link, info, discovery.epoch(), discovery.hasOffered(link.storage));
+        Transition next = admission.admit(link, info, discovery.epoch(), discovery.hasOffered(link.storage));
         if (!next.stays() && broadcast != null) {
-            return broadcast.handOver().toItself(next.reason(), next.detail());
+            return broadcast.leaderTransfer().completeToSelf(next.reason(), next.detail());
         }
         FollowerProgress session = sessions.of(from);
         if (next.stays() && session != null) {
-            discovery.introduced(session);
+            discovery.onIntroduced(session);
         }
-        return next.stays() ? discovery.judgeAdoption() : next;
+        return next.stays() ? discovery.checkAdoption() : next;
     }
 
-    private Next onReject(FollowerProgress session, Message.Reject reject) {
+    private Transition onReject(FollowerProgress session, Message.Reject reject) {
         if (sessions.countsInDiscovery(session)) {
-            context.memory.sawPromise(reject.promise().epoch());
+            context.election.recordAcceptedEpoch(reject.promise().epoch());
         }
         sessions.end(session.peer);
         if (!established() && reject.promise().epoch() >= discovery.epoch() && !sessions.areQuorumInDiscovery()) {
-            return Next.look(context, Reason.HIGHER_EPOCH_PROMISED, reject.why());
+            return Transition.look(context, Reason.HIGHER_EPOCH_PROMISED, reject.why());
         }
         return remainingVoters(reject.why());
     }
 
     /** A prospective leader gives up at once when those who are left are no quorum, instead of waiting (ZOOKEEPER-3109). */
-    private Next remainingVoters(String why) {
+    private Transition remainingVoters(String why) {
         if (established()) {
-            return Next.STAY;
+            return Transition.STAY;
         }
-        Next next = discovery.judgeAdoption();
+        Transition next = discovery.checkAdoption();
         if (!next.stays()) {
             return next;
         }
         if (context.quorumIsLinked()) {
             // Perhaps whoever has left was awaited.
-            return synchronisation.hasBegun() ? Next.STAY : maybeFixHistory();
+            return synchronisation.hasBegun() ? Transition.STAY : maybeFixHistory();
         }
         context.effects.mark(Mark.VOTERS_LEFT);
-        return Next.look(context, Reason.VOTERS_LEFT, why);
+        return Transition.look(context, Reason.VOTERS_LEFT, why);
     }
 
     @Override
-    Next linkDown(PeerId peer, String detail) {
+    Transition linkDown(PeerId peer, String detail) {
         sessions.end(peer);
         return remainingVoters("link to peer " + peer + " lost: " + detail);
     }
@@ -251,12 +251,12 @@ final class Leading extends PeerRole {
 
     // ---- discovery
 
-    private Next onAckEpoch(FollowerProgress session, Message.AckEpoch ack) {
+    private Transition onAckEpoch(FollowerProgress session, Message.AckEpoch ack) {
         if (session.ackEpoch != null) {
             return drop(session.peer, ack, Dropped.NOT_IN_THIS_PHASE);
         }
         session.ackEpoch = ack;
-        Next next = discovery.acknowledged(session, ack);
+        Transition next = discovery.onAckEpoch(session, ack);
         if (!next.stays()) {
             return next;
         }
@@ -267,38 +267,38 @@ final class Leading extends PeerRole {
         if (sessions.has(session)) {
             synchronisation.bring(session);
         }
-        return Next.STAY;
+        return Transition.STAY;
     }
 
-    private Next maybeFixHistory() {
-        Next next = discovery.advance();
+    private Transition maybeFixHistory() {
+        Transition next = discovery.advance();
         return next.stays() && discovery.isComplete() ? synchronisation.begin(discovery.epoch()) : next;
     }
 
     // ---- synchronisation
 
-    private Next onAck(FollowerProgress session, Message.Ack ack) {
+    private Transition onAck(FollowerProgress session, Message.Ack ack) {
         if (ack.durable().isAfter(context.history.last())) {
             sessions.end(session, Message.Rejection.PROTOCOL_VIOLATION, "an ack of " + ack.durable());
             return remainingVoters("peer " + session.peer + " acknowledged what was never sent");
         }
-        synchronisation.moves();
-        session.acknowledged(ack.durable());
+        synchronisation.recordProgress();
+        session.recordAck(ack.durable());
         if (session != sessions.own()) {
-            context.witnessed.holds(session.peer, session.storage, ack.epoch(), ack.durable());
+            context.rollbackTracker.recordAcknowledged(session.peer, session.storage, ack.epoch(), ack.durable());
         }
         if (broadcast != null) {
-            broadcast.acknowledged(session);
+            broadcast.onAcknowledged(session);
         } else if (synchronisation.hasBegun() && synchronisation.isHeldByQuorum()) {
             establish();
         }
-        return Next.STAY;
+        return Transition.STAY;
     }
 
     private void establish() {
         // Not less than what it took to come so far, or each write would cost a leader.
-        diskPatience = Math.max(diskPatience, context.memory.patience());
-        broadcast = new Broadcast(context, sessions, serving, discovery.epoch());
+        diskPatience = Math.max(diskPatience, context.election.timeoutMultiplier());
+        broadcast = new Broadcast(context, sessions, replication, discovery.epoch());
         synchronisation.end();
         if (succeeds) {
             context.effects.mark(Mark.SUCCESSOR_ESTABLISHED);
@@ -312,36 +312,36 @@ final class Leading extends PeerRole {
     /** The application wants another leader; this one is established. */
     void transfer(Transfer wish) {
         if (broadcast != null) {
-            broadcast.handOver().ask(wish);
+            broadcast.leaderTransfer().request(wish);
         }
     }
 
     /** This peer is about to leave: whoever is fittest shall lead. */
     void makeWay() {
         if (broadcast != null) {
-            broadcast.handOver().beginToFittest(Reason.HANDED_OVER, "this node is being closed");
+            broadcast.leaderTransfer().beginToBestTarget(Reason.HANDED_OVER, "this node is being closed");
         }
     }
 
     // ---- broadcast
 
-    private Next onHeartbeatAck(FollowerProgress session, Message.HeartbeatAck ack) {
+    private Transition onHeartbeatAck(FollowerProgress session, Message.HeartbeatAck ack) {
         session.diskWaitNanos = ack.diskWaitNanos();
         session.heartbeatAnswered = Math.max(session.heartbeatAnswered, ack.sequence());
         if (broadcast != null) {
-            broadcast.heartbeatAnswered();
+            broadcast.onHeartbeatReply();
         }
-        return Next.STAY;
+        return Transition.STAY;
     }
 
     @Override
-    Next stored() {
-        return synchronisation.hasBegun() ? Next.STAY : maybeFixHistory();
+    Transition stored() {
+        return synchronisation.hasBegun() ? Transition.STAY : maybeFixHistory();
     }
 
     @Override
-    Next endOfInput() {
-        Next end = judge();
+    Transition endOfInput() {
+        Transition end = checkLeadership();
         if (!end.stays()) {
             return end;
         }
@@ -349,31 +349,31 @@ final class Leading extends PeerRole {
             broadcast.endOfInput();
         }
         if (discovery.epoch() != 0) {
-            serving.serve(discovery.epoch(), established());
+            replication.replicate(discovery.epoch(), established());
         }
-        return Next.STAY;
+        return Transition.STAY;
     }
 
     /** Whether this leader can still lead. */
-    private Next judge() {
+    private Transition checkLeadership() {
         PeerSettings.Timings timings = context.settings.timings();
         long stalled = context.diskStalledNanos();
         // Whoever is established hands over first; this is for one that finds nobody fit to lead.
-        int patience = established() ? diskPatience : context.memory.patience();
+        int patience = established() ? diskPatience : context.election.timeoutMultiplier();
         if (stalled > patience * timings.diskStall().toNanos()) {
-            context.memory.tookTooLong();
+            context.election.recordTimeout();
             context.effects.mark(Mark.STEPPED_DOWN_FOR_ITS_DISK);
-            return Next.look(
+            return Transition.look(
                     context,
                     Reason.DISK_STALLED,
                     "the disk has brought nothing to its end for " + stalled / 1_000_000
                             + " ms, although something waits");
         }
         if (broadcast != null) {
-            Next next = discovery.judgeRollBacksIfOthersCount();
-            return next.stays() ? broadcast.judge() : next;
+            Transition next = discovery.checkRollbacksIfVotersChanged();
+            return next.stays() ? broadcast.checkLeadership() : next;
         }
-        return synchronisation.hasBegun() ? synchronisation.judgeTime() : discovery.judgeTime();
+        return synchronisation.hasBegun() ? synchronisation.checkTimeout() : discovery.checkTimeout();
     }
 
     @Override

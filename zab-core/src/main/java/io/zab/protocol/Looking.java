@@ -110,10 +110,10 @@ final class Looking extends PeerRole {
     }
 
     @Override
-    Next on(PeerId from, Message message) {
+    Transition on(PeerId from, Message message) {
         if (message instanceof Message.Notify notify) {
             learnCommit(notify);
-            Next next = followed(from, notify);
+            Transition next = followed(from, notify);
             if (next.stays()) {
                 revote();
             }
@@ -134,42 +134,42 @@ final class Looking extends PeerRole {
     }
 
     @Override
-    Next linkUp(PeerId peer) {
+    Transition linkUp(PeerId peer) {
         repeatEvery = REPEAT_FIRST_NANOS;
         revote();
-        return Next.STAY;
+        return Transition.STAY;
     }
 
     @Override
-    Next linkDown(PeerId peer, String detail) {
+    Transition linkDown(PeerId peer, String detail) {
         revote();
-        return Next.STAY;
+        return Transition.STAY;
     }
 
     @Override
-    Next endOfInput() {
+    Transition endOfInput() {
         if (!settled) {
             // A role's end waits for the log (rule G6): what this peer says of its history in the election must be all
             // of it, and durable.
             if (!context.history.settled()) {
-                return Next.STAY;
+                return Transition.STAY;
             }
             settled = true;
             context.step(FailoverStep.Kind.LOG_SETTLED, null, 0, context.history.last(), "");
         }
         if (declaredLeader != null) {
             return declaredLeader.equals(context.self)
-                    ? new Next(new Leading(context), Reason.DECLARED_BY_TEST, "")
-                    : new Next(new Following(context, declaredLeader), Reason.DECLARED_BY_TEST, "");
+                    ? new Transition(new Leading(context), Reason.DECLARED_BY_TEST, "")
+                    : new Transition(new Following(context, declaredLeader), Reason.DECLARED_BY_TEST, "");
         }
         judgeSuccessor();
         if (context.self.equals(successor) && mayLead()) {
-            return new Next(new Leading(context, true), Reason.HANDED_OVER, "");
+            return new Transition(new Leading(context, true), Reason.HANDED_OVER, "");
         }
         for (Links.Link link : context.links.all()) {
             if (link.latest != null) {
                 learnCommit(link.latest);
-                Next next = followed(link.peer, link.latest);
+                Transition next = followed(link.peer, link.latest);
                 if (!next.stays()) {
                     return next;
                 }
@@ -202,7 +202,7 @@ final class Looking extends PeerRole {
      *
      * <p>Whether an established leader's directory counts is for its own log to say, which may hold a configuration that this one does not have yet.
      */
-    private Next followed(PeerId from, Message.Notify notify) {
+    private Transition followed(PeerId from, Message.Notify notify) {
         Links.Link link = context.links.to(from);
         boolean prospective = notify.state() == PeerState.LEADING_PROSPECTIVE;
         boolean elected = votedFor.contains(from) || hasAQuorumsWord(from, notify.epoch());
@@ -211,13 +211,13 @@ final class Looking extends PeerRole {
                 || !leads
                 || link == null
                 || !context.links.twoWay(link, context.now)
-                || context.memory.skips(from, notify.epoch())) {
-            return Next.STAY;
+                || context.election.isSkipped(from, notify.epoch())) {
+            return Transition.STAY;
         }
         if (prospective && !from.equals(vote)) {
             context.effects.mark(votedFor.contains(from) ? Mark.FOLLOWED_A_FORMER_VOTE : Mark.FOLLOWED_WITHOUT_A_VOTE);
         }
-        return new Next(new Following(context, from), Reason.FOUND_LEADER, "");
+        return new Transition(new Following(context, from), Reason.FOUND_LEADER, "");
     }
 
     /** An epoch is chosen once a quorum has introduced itself. One that this peer has promised to somebody else, or a later one, would shut it out again. */
@@ -275,7 +275,7 @@ final class Looking extends PeerRole {
 
     /** Q-guard. While forming the quorum is all voters (rule B3); one that does not count by its own log never stands (rule B5). */
     private boolean isCandidate() {
-        return !context.memory.backsOff() && !context.memory.wouldBeInVain() && mayLead();
+        return !context.election.isBackingOff() && !context.election.isSuspended() && mayLead();
     }
 
     private boolean mayLead() {
@@ -319,10 +319,10 @@ final class Looking extends PeerRole {
         return candidate.own().last().isAfter(context.history.durable());
     }
 
-    private Next tally() {
+    private Transition tally() {
         if (!candidate || !context.self.equals(vote)) {
             finalAt = Long.MAX_VALUE;
-            return Next.STAY;
+            return Transition.STAY;
         }
         TreeSet<PeerId> supporters = new TreeSet<>();
         supporters.add(context.self);
@@ -342,19 +342,19 @@ final class Looking extends PeerRole {
         }
         if (!context.membership().isQuorum(supporters)) {
             finalAt = Long.MAX_VALUE;
-            return Next.STAY;
+            return Transition.STAY;
         }
         if (finalAt == Long.MAX_VALUE) {
             finalAt = context.now + context.settings.timings().finalizeWait().toNanos();
         }
         if (!unanimous && context.now - finalAt < 0) {
-            return Next.STAY; // A better vote may still come.
+            return Transition.STAY; // A better vote may still come.
         }
         if (!unanimous) {
             context.effects.mark(Mark.ELECTED_WITH_DISSENT);
         }
         context.step(FailoverStep.Kind.ELECTED, null, 0, context.history.last(), "by " + supporters);
-        return new Next(new Leading(context), Reason.ELECTED, "by " + supporters);
+        return new Transition(new Leading(context), Reason.ELECTED, "by " + supporters);
     }
 
     private void announce() {
@@ -367,7 +367,7 @@ final class Looking extends PeerRole {
     @Override
     String missing() {
         return context.history.settled()
-                ? Shortage.describe(context)
+                ? ElectionDiagnostics.describe(context)
                 : "the log is still writing what the last role left";
     }
 }

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Peer {
     private final PeerContext context;
-    private final Departure departure;
-    private final SnapshotShelf snapshots;
+    private final GracefulShutdown shutdown;
+    private final SnapshotPublisher snapshots;
     /** What this process found in its directory when it began. */
     private final Opening found;
 
@@ -51,10 +51,10 @@ public final class Peer {
      */
     public Peer(PeerSettings settings, Recovered recovered, Effects effects, RandomGenerator random) {
         context = new PeerContext(settings, recovered, effects, random);
-        this.departure = new Departure(context);
+        this.shutdown = new GracefulShutdown(context);
         role = new Stopped(context);
         found = Opening.of(recovered, settings.boot());
-        snapshots = new SnapshotShelf(
+        snapshots = new SnapshotPublisher(
                 context,
                 recovered.snapshot() == null ? null : recovered.snapshot().zxid(),
                 () -> role.lentFrom());
@@ -66,7 +66,7 @@ public final class Peer {
         started = true;
         context.clock = nowNanos;
         context.feed.begin();
-        become(Next.look(context, Reason.STARTUP, ""));
+        become(Transition.look(context, Reason.STARTUP, ""));
     }
 
     /**
@@ -89,11 +89,11 @@ public final class Peer {
 
     /** All input that waited has been given: judge timeouts, pack and send what waits. */
     public void endOfInput() {
-        context.submissions.judgeDeadlines();
-        left = departure.isOver(role);
-        context.barriers.judgeDeadlines();
+        context.submissions.expireDeadlines();
+        left = shutdown.advance(role);
+        context.barriers.expireDeadlines();
         step(role.endOfInput());
-        context.transfers.judge(role);
+        context.transferWaiters.completeFinished(role);
         if (role.role() != Role.STOPPED) {
             snapshots.publishDurable();
         }
@@ -152,11 +152,12 @@ public final class Peer {
         if (former != null) {
             linkDown(peer, former.number, "replaced by another link");
         }
-        context.witnessed.meets(peer, theirs);
+        context.rollbackTracker.checkOnConnect(peer, theirs);
         context.links.up(new Links.Link(peer, link, theirs.storage(), context.now));
-        Sighting forgotten = context.witnessed.forgottenBy(peer, theirs);
+        Sighting forgotten = context.rollbackTracker.lostBy(peer, theirs);
         if (forgotten != null) {
-            String why = RollBacks.inWords(forgotten, theirs.promise().epoch(), theirs.last());
+            String why =
+                    LeaderRollbackCheck.describe(forgotten, theirs.promise().epoch(), theirs.last());
             context.send(peer, new Message.Forgotten(forgotten, why));
         }
         context.notify(peer, role);
@@ -211,17 +212,17 @@ public final class Peer {
 
     /**
      * This directory is older than it was (rule B9). Who hears that before it has served stops: nobody was answered yet without what it has forgotten. Later others
-     * rely on what was done with it since, and a link alone does not end that: it does not show whether its peer could follow ({@link Discovery#acknowledged}).
+     * rely on what was done with it since, and a link alone does not end that: it does not show whether its peer could follow ({@link Discovery#onAckEpoch}).
      */
-    private Next onForgotten(Message.Forgotten forgotten) {
+    private Transition onForgotten(Message.Forgotten forgotten) {
         Sighting seen = forgotten.seen();
         boolean older = seen.isOf(context.self, found.storage())
                 && seen.exceeds(found.promise().epoch(), found.last());
         if (!older || hasServed || role.role() == Role.STOPPED) {
-            return Next.STAY;
+            return Transition.STAY;
         }
         context.effects.mark(Mark.OWN_ROLL_BACK_TOLD);
-        return Next.condemned(context, forgotten.why());
+        return Transition.rolledBack(context, forgotten.why());
     }
 
     /** The application's next request; those of one peer are applied in the order of these calls. */
@@ -247,7 +248,7 @@ public final class Peer {
      * tells when {@link #close} may be called; within a second.
      */
     public void leave() {
-        departure.begin();
+        shutdown.begin();
     }
 
     /** Whether this peer was told to leave, and may be closed now. */
@@ -270,20 +271,20 @@ public final class Peer {
 
     /** The application is done with these reads: it has run them, or passed over those that had failed. */
     public void barriersDone(Collection<? extends Barrier> barriers) {
-        context.barriers.done(barriers);
+        context.barriers.onDone(barriers);
     }
 
     /** All stored operations up to {@code number} are durable. */
     public void stored(long number) {
-        context.history.stored(number, context.now);
-        context.feed.stored(number);
+        context.history.onStored(number, context.now);
+        context.feed.onStored(number);
         context.gate.durableThrough(number);
         step(role.stored());
     }
 
     /** The answer to a read. */
     public void read(long id, ReadResult result) {
-        context.reads.answer(id, result);
+        context.logReads.complete(id, result);
     }
 
     /**
@@ -294,16 +295,16 @@ public final class Peer {
     public void applied(Zxid zxid, @Nullable PeerEntry own) {
         if (context.feed.applied(zxid)) {
             context.ownEntry = own;
-            context.submissions.applied(zxid, own);
+            context.submissions.onApplied(zxid, own);
         }
     }
 
     /** The application's state has been replaced by the snapshot at {@code zxid}. */
     public void restored(Zxid zxid, @Nullable PeerEntry own) {
-        if (context.feed.restored(zxid)) {
-            snapshots.installed(zxid);
+        if (context.feed.onRestored(zxid)) {
+            snapshots.onInstalled(zxid);
             context.ownEntry = own;
-            context.submissions.restored(zxid, own);
+            context.submissions.onRestored(zxid, own);
             context.notifyAll(role); // It may lead like any other now.
         }
     }
@@ -311,7 +312,7 @@ public final class Peer {
     /** A snapshot of the application at {@code zxid} is written and durable under its temporary name; the peer decides when it is published. */
     public void snapshotWritten(Zxid zxid) {
         if (role.role() != Role.STOPPED) {
-            snapshots.written(zxid);
+            snapshots.onWritten(zxid);
         }
     }
 
@@ -323,19 +324,19 @@ public final class Peer {
     private void close(Reason reason, String detail) {
         ready = false;
         if (role.role() != Role.STOPPED) {
-            become(new Next(new Stopped(context), reason, detail));
+            become(new Transition(new Stopped(context), reason, detail));
         }
         context.settleAll(); // Also if it was never started, or something has come since it stopped.
     }
 
     /** Test only: this peer makes itself a candidate at once, whatever anybody votes (elections must not matter for safety). */
     public void declareCandidate() {
-        become(new Next(Looking.declaring(context, context.self), Reason.DECLARED_BY_TEST, ""));
+        become(new Transition(Looking.declaring(context, context.self), Reason.DECLARED_BY_TEST, ""));
     }
 
     /** Test only: this peer follows {@code leader} at once, whatever it says of itself. */
     public void declareFollower(PeerId leader) {
-        become(new Next(Looking.declaring(context, leader), Reason.DECLARED_BY_TEST, ""));
+        become(new Transition(Looking.declaring(context, leader), Reason.DECLARED_BY_TEST, ""));
     }
 
     /** Test only: the configurations that this peer goes by, oldest first. */
@@ -343,7 +344,7 @@ public final class Peer {
         return List.copyOf(context.history.configurations());
     }
 
-    private void step(Next next) {
+    private void step(Transition next) {
         become(next);
         // What this peer has to say to itself has passed the gate like what it says to others.
         while (!context.toSelf.isEmpty()) {
@@ -351,7 +352,7 @@ public final class Peer {
         }
     }
 
-    private void become(Next next) {
+    private void become(Transition next) {
         PeerRole successor = next.role();
         if (successor == null) {
             return;
@@ -359,7 +360,7 @@ public final class Peer {
         PeerRole former = role;
         PeerId leader = successor.leader() == null ? former.leader() : successor.leader();
         long epoch = Math.max(former.epoch(), successor.epoch());
-        departure.roleEnds(former);
+        shutdown.onRoleEnd(former);
         // The sessions of the former role end before anything else: nothing of it may leave any more (rules G1, G6).
         former.leave();
         context.gate.clear();

@@ -34,14 +34,15 @@ final class PeerContext {
     final RandomGenerator random;
     final History history;
     final Links links;
-    final Reads reads;
+    final PendingLogReads logReads;
     final DurableGate gate;
     final ApplyFeed feed;
     final Submissions submissions;
     final ReadBarriers barriers;
-    final ElectionMemory memory;
-    final Witnessed witnessed = new Witnessed((peer, directory) -> membership().binds(peer, directory));
-    final Transfers transfers;
+    final ElectionState election;
+    final RollbackTracker rollbackTracker =
+            new RollbackTracker((peer, directory) -> membership().binds(peer, directory));
+    final TransferWaiters transferWaiters;
 
     /** Messages of this peer to itself: its own acknowledgements, which have passed the gate like everybody's. */
     final ArrayDeque<Message> toSelf = new ArrayDeque<>();
@@ -74,13 +75,13 @@ final class PeerContext {
         this.promise = recovered.promise();
         history = new History(recovered, effects, settings.limits().historyCacheBytes());
         links = new Links(self, settings.timings().linkTimeout().toNanos());
-        reads = new Reads(effects, () -> now);
+        logReads = new PendingLogReads(effects, () -> now);
         gate = new DurableGate(this::release);
         feed = new ApplyFeed(this, recovered.snapshot(), recovered.range().base());
         submissions = new Submissions(this);
         barriers = new ReadBarriers(this);
-        memory = new ElectionMemory(this);
-        transfers = new Transfers(this);
+        election = new ElectionState(this);
+        transferWaiters = new TransferWaiters(this);
     }
 
     // ---- what this peer is by its log
@@ -129,7 +130,7 @@ final class PeerContext {
      * serves from its log, though nothing of its own waits to be written.
      */
     long diskStalledNanos() {
-        return Math.max(history.stalledNanos(now), reads.stalledNanos(history.lastStoredNanos()));
+        return Math.max(history.stalledNanos(now), logReads.stalledNanos(history.lastStoredNanos()));
     }
 
     /** How long this peer's disk makes others wait, for them to judge. */
@@ -161,7 +162,7 @@ final class PeerContext {
     /** This peer takes no part any more: whoever waits for something is told. */
     void settleAll() {
         submissions.close();
-        transfers.close();
+        transferWaiters.close();
         barriers.close();
     }
 
@@ -193,7 +194,10 @@ final class PeerContext {
         }
         Links.Link link = links.to(to);
         if (link != null && link.number == linkNumber) {
-            effects.send(to, linkNumber, message instanceof Message.AckEpoch ack ? witnessed.upToDate(ack) : message);
+            effects.send(
+                    to,
+                    linkNumber,
+                    message instanceof Message.AckEpoch ack ? rollbackTracker.withLateDetections(ack) : message);
         }
     }
 

@@ -37,13 +37,13 @@ abstract class PeerRole {
     /** The role ends: its sessions are over before the next one begins. */
     void leave() {}
 
-    abstract Next on(PeerId from, Message message);
+    abstract Transition on(PeerId from, Message message);
 
-    Next linkUp(PeerId peer) {
-        return Next.STAY;
+    Transition linkUp(PeerId peer) {
+        return Transition.STAY;
     }
 
-    abstract Next linkDown(PeerId peer, String detail);
+    abstract Transition linkDown(PeerId peer, String detail);
 
     /** From where on this log is still to be read for others; its end if nobody needs it. */
     Zxid lentFrom() {
@@ -51,18 +51,18 @@ abstract class PeerRole {
     }
 
     /** The log has moved: more is durable. */
-    Next stored() {
-        return Next.STAY;
+    Transition stored() {
+        return Transition.STAY;
     }
 
     /** All input that waited has been given. */
-    abstract Next endOfInput();
+    abstract Transition endOfInput();
 
     /** Why it does not serve yet. */
     abstract String missing();
 
-    final Next drop(PeerId from, Message message, Dropped why) {
+    final Transition drop(PeerId from, Message message, Dropped why) {
         context.effects.dropped(from, message, why);
-        return Next.STAY;
+        return Transition.STAY;
     }
 }

@@ -141,7 +141,7 @@ public record PeerStatus(
 
         /** One that has forgotten something counts no more, whatever the log binds (rule B9). */
         private static boolean counts(PeerId peer, StorageId storage, PeerContext context) {
-            return context.membership().counts(peer, storage) && !context.witnessed.isForgetful(peer, storage);
+            return context.membership().counts(peer, storage) && !context.rollbackTracker.isRolledBack(peer, storage);
         }
     }
 }

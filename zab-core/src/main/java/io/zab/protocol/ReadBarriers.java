@@ -87,7 +87,7 @@ final class ReadBarriers {
     }
 
     /** The leader of this session has answered all questions up to {@code id}. */
-    void answered(long id, Zxid point) {
+    void onAnswered(long id, Zxid point) {
         Asked question = asked;
         if (question != null && question.id <= id) {
             asked = null;
@@ -114,13 +114,13 @@ final class ReadBarriers {
     }
 
     /** The application has run these, or passed them over because they had failed. */
-    void done(Collection<? extends Barrier> barriers) {
+    void onDone(Collection<? extends Barrier> barriers) {
         barriers.forEach(pointed::remove);
     }
 
     // ---- deadlines and the end
 
-    void judgeDeadlines() {
+    void expireDeadlines() {
         if (deadlinesCheckedAt != Long.MIN_VALUE && context.clock - deadlinesCheckedAt < DEADLINE_CHECK_NANOS) {
             return;
         }

@@ -23,15 +23,15 @@ final class ReadRounds {
     private record Round(Zxid point, long heartbeat) {}
 
     private final PeerContext context;
-    private final Sessions sessions;
-    private final Serving serving;
+    private final LeaderSessions sessions;
+    private final LeaderReplication replication;
     private final Promise mine;
     private @Nullable Round round;
 
-    ReadRounds(PeerContext context, Sessions sessions, Serving serving, long epoch) {
+    ReadRounds(PeerContext context, LeaderSessions sessions, LeaderReplication replication, long epoch) {
         this.context = context;
         this.sessions = sessions;
-        this.serving = serving;
+        this.replication = replication;
         this.mine = new Promise(epoch, context.self);
     }
 
@@ -58,7 +58,7 @@ final class ReadRounds {
         if (askers > 1) {
             context.effects.mark(Mark.READS_SHARED_A_ROUND);
         }
-        round = new Round(context.history.committed(), serving.beatNow());
+        round = new Round(context.history.committed(), replication.heartbeatNow());
         confirm(); // A cluster of one has nobody else to ask.
     }
 
@@ -95,7 +95,7 @@ final class ReadRounds {
 
     private void answer(FollowerProgress session, Zxid point) {
         if (session == sessions.own()) {
-            context.barriers.answered(session.readAnswered, point);
+            context.barriers.onAnswered(session.readAnswered, point);
         } else {
             context.send(
                     session.peer,

@@ -39,18 +39,18 @@ final class Stopped extends PeerRole {
     }
 
     @Override
-    Next on(PeerId from, Message message) {
+    Transition on(PeerId from, Message message) {
         return drop(from, message, Dropped.STOPPED);
     }
 
     @Override
-    Next linkDown(PeerId peer, String detail) {
-        return Next.STAY;
+    Transition linkDown(PeerId peer, String detail) {
+        return Transition.STAY;
     }
 
     @Override
-    Next endOfInput() {
-        return Next.STAY;
+    Transition endOfInput() {
+        return Transition.STAY;
     }
 
     @Override

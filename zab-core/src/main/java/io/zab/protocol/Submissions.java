@@ -121,7 +121,7 @@ final class Submissions {
 
     // ---- what the application has applied
 
-    void applied(Zxid zxid, @Nullable PeerEntry own) {
+    void onApplied(Zxid zxid, @Nullable PeerEntry own) {
         learn(own);
         while (!numbered.isEmpty() && own != null && numbered.getFirst().sequence <= settledThrough(own)) {
             numbered.removeFirst();
@@ -130,7 +130,7 @@ final class Submissions {
     }
 
     /** A snapshot has taken the place of applying: what it shows as applied is so, but nobody here has seen the result. */
-    void restored(Zxid zxid, @Nullable PeerEntry own) {
+    void onRestored(Zxid zxid, @Nullable PeerEntry own) {
         learn(own);
         while (!numbered.isEmpty() && own != null && numbered.getFirst().sequence <= settledThrough(own)) {
             Numbered lost = numbered.removeFirst();
@@ -259,7 +259,7 @@ final class Submissions {
 
     // ---- deadlines and the end
 
-    void judgeDeadlines() {
+    void expireDeadlines() {
         if (deadlinesCheckedAt != Long.MIN_VALUE && context.clock - deadlinesCheckedAt < DEADLINE_CHECK_NANOS) {
             return;
         }

@@ -15,9 +15,9 @@ import java.nio.ByteBuffer;
  */
 final class Synchronisation {
     private final PeerContext context;
-    private final Sessions sessions;
-    private final Serving serving;
-    private final Forming forming;
+    private final LeaderSessions sessions;
+    private final LeaderReplication replication;
+    private final LeaderBootstrap bootstrap;
 
     /** 0 until the history is fixed. */
     private long epoch;
@@ -26,11 +26,11 @@ final class Synchronisation {
 
     private long progressAt;
 
-    Synchronisation(PeerContext context, Sessions sessions, Serving serving) {
+    Synchronisation(PeerContext context, LeaderSessions sessions, LeaderReplication replication) {
         this.context = context;
         this.sessions = sessions;
-        this.serving = serving;
-        forming = new Forming(context, sessions);
+        this.replication = replication;
+        bootstrap = new LeaderBootstrap(context, sessions);
     }
 
     /** Whether the history is fixed: discovery is over. */
@@ -43,28 +43,28 @@ final class Synchronisation {
     }
 
     /** Somebody has come closer to this history. */
-    void moves() {
+    void recordProgress() {
         progressAt = context.now;
     }
 
     /** This log is the initial history of the epoch: the epoch record closes it, and all who have promised get it. */
-    Next begin(long ofEpoch) {
+    Transition begin(long ofEpoch) {
         sessions.endForeign();
         if (!context.counts()) {
             context.effects.mark(Mark.FOUND_THAT_IT_DOES_NOT_COUNT);
-            return Next.look(
+            return Transition.look(
                     context,
                     Reason.DOES_NOT_COUNT,
                     "the history says that this peer's directory is not " + context.storage);
         }
         ByteBuffer payload = ByteBuffer.allocate(0);
         if (!context.membership().formed()) {
-            Next refused = forming.judge();
+            Transition refused = bootstrap.check();
             if (!refused.stays()) {
                 return refused;
             }
             formsCluster = true;
-            payload = forming.configuration().encode();
+            payload = bootstrap.configuration().encode();
         }
         epoch = ofEpoch;
         Zxid last = context.history.last();
@@ -74,15 +74,15 @@ final class Synchronisation {
                 new BatchBuilder(last, epochRecord(), context.wallMillis, context.leadership)
                         .add(RecordKind.EPOCH, payload)
                         .build());
-        moves();
+        recordProgress();
         context.step(FailoverStep.Kind.HISTORY_FIXED, null, epoch, last, "");
         sessions.copy().forEach(this::bring);
-        return Next.STAY;
+        return Transition.STAY;
     }
 
     /** A follower that has promised is brought to this history. */
     void bring(FollowerProgress session) {
-        serving.synchronise(session, epoch);
+        replication.synchronise(session, epoch);
     }
 
     private Zxid epochRecord() {
@@ -95,7 +95,7 @@ final class Synchronisation {
 
     /** A quorum holds the epoch record: with it everything before is committed. */
     void end() {
-        context.memory.hasLeader();
+        context.election.resetFailures();
         context.effects.mark(formsCluster ? Mark.ELECTION : Mark.RE_ELECTION);
         context.history.learnCommit(epochRecord());
         context.step(FailoverStep.Kind.ESTABLISHED, null, epoch, epochRecord(), "");
@@ -106,12 +106,13 @@ final class Synchronisation {
         }
     }
 
-    Next judgeTime() {
+    Transition checkTimeout() {
         if (context.now - progressAt
-                <= context.memory.patient(context.settings.timings().syncTimeout())) {
-            return Next.STAY;
+                <= context.election.scaledNanos(context.settings.timings().syncTimeout())) {
+            return Transition.STAY;
         }
-        context.memory.tookTooLong();
-        return Next.look(context, Reason.SYNC_TIMEOUT, "no quorum of " + sessions.peers() + " acknowledged the epoch");
+        context.election.recordTimeout();
+        return Transition.look(
+                context, Reason.SYNC_TIMEOUT, "no quorum of " + sessions.peers() + " acknowledged the epoch");
     }
 }

@@ -8,11 +8,11 @@
  *                        └──────────────── io.zab.runtime, or a simulator ◀────┘
  *
  *   Looking ──▶ Following: HistoryReceiver                       what outlives a role (PeerContext):
- *           └─▶ Leading:   Sessions, Admission, RollBacks,         History, Membership, Links, DurableGate,
- *                          Discovery: Adoption, MissingCommit,     Submissions, ReadBarriers, Transfers,
- *                          Synchronisation, Forming, Serving,      ApplyFeed, ElectionMemory, Witnessed
- *                          Broadcast: Proposing, ReadRounds,
- *                                     HandOver, Rebinding
+ *           └─▶ Leading:   LeaderSessions, LeaderAdmission, LeaderRollbackCheck,         History, Membership, Links, DurableGate,
+ *                          Discovery: Adoption, LeaderCommitCheck,     Submissions, ReadBarriers, TransferWaiters,
+ *                          Synchronisation, LeaderBootstrap, LeaderReplication,      ApplyFeed, ElectionState, RollbackTracker
+ *                          Broadcast: LeaderBatcher, ReadRounds,
+ *                                     LeaderTransfer, LearnerPromotion
  * </pre>
  *
  * Start at {@link io.zab.protocol.Peer} and {@link io.zab.protocol.Effects}, then {@code PeerContext}, {@code History}, {@code Looking}, {@code Following},

@@ -31,14 +31,14 @@ final class ApplyThread implements Runnable {
     }
 
     private final Applier applier;
-    private final Application application;
+    private final StateMachineRunner runner;
     private final Completions completions;
     private final ReadRunner reads;
     private final SnapshotWriter snapshots;
     private final StatusBoard board;
     private final Mailbox<List<ApplyWork>> work = new Mailbox<>();
     private final Mailbox<Input> protocol;
-    private final Failure failure;
+    private final FatalErrorHandler fatalErrors;
     private final Applier.Sink sink;
     private volatile boolean closed;
 
@@ -51,21 +51,21 @@ final class ApplyThread implements Runnable {
 
     ApplyThread(
             Applier applier,
-            Application application,
+            StateMachineRunner runner,
             Completions completions,
             ReadRunner reads,
             SnapshotWriter snapshots,
             StatusBoard board,
             Mailbox<Input> protocol,
-            Failure failure) {
+            FatalErrorHandler fatalErrors) {
         this.applier = applier;
-        this.application = application;
+        this.runner = runner;
         this.completions = completions;
         this.reads = reads;
         this.snapshots = snapshots;
         this.board = board;
         this.protocol = protocol;
-        this.failure = failure;
+        this.fatalErrors = fatalErrors;
         this.sink = new OwnSink();
     }
 
@@ -99,11 +99,11 @@ final class ApplyThread implements Runnable {
             RuntimeMark.CLOSED_WITHIN_A_BATCH.hit();
         } catch (StateMachineFailure e) {
             RuntimeMark.STATE_MACHINE_FAILED.hit();
-            failure.stop(Reason.STATE_MACHINE_FAILED, String.valueOf(e.getMessage()), cause(e));
+            fatalErrors.stop(Reason.STATE_MACHINE_FAILED, String.valueOf(e.getMessage()), cause(e));
         } catch (StoreFailure e) {
-            failure.stop(Reason.STORAGE_FAILED, String.valueOf(e.getMessage()), cause(e));
+            fatalErrors.stop(Reason.STORAGE_FAILED, String.valueOf(e.getMessage()), cause(e));
         } catch (Throwable t) {
-            failure.stop(Reason.INVARIANT_BROKEN, "the apply thread failed: " + t, t);
+            fatalErrors.stop(Reason.INVARIANT_BROKEN, "the apply thread failed: " + t, t);
         } finally {
             // What was applied was applied: whoever waits for it is told, even if the next one could not be.
             completions.flush();
@@ -163,7 +163,7 @@ final class ApplyThread implements Runnable {
     private void restore(SnapshotHeader header) {
         report();
         try {
-            application.restore(header.zxid());
+            runner.restore(header.zxid());
             unopened = null;
         } catch (SnapshotUnopened e) {
             // It may have waited behind slow transactions for so long that the next leader's snapshot has replaced it.
@@ -205,7 +205,7 @@ final class ApplyThread implements Runnable {
             }
             startedNanos = System.nanoTime();
             completions.flushOverdue(startedNanos);
-            return application.apply(mount, transaction);
+            return runner.apply(mount, transaction);
         }
 
         @Override

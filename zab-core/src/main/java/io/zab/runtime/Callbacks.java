@@ -73,7 +73,7 @@ final class Callbacks {
     }
 
     /** Delivers these outcomes, in order. Any thread; the list is not to be changed afterwards. */
-    void deliver(List<? extends Awaited<?>> decided) {
+    void deliver(List<? extends PendingOperation<?>> decided) {
         post(() -> {
             // The room first: a stage that proposes the next one shall find it.
             giveBack(decided, true);
@@ -82,15 +82,15 @@ final class Callbacks {
     }
 
     /** The node is done with these: no queue holds them. Any thread. */
-    void done(List<? extends Awaited<?>> requests) {
+    void done(List<? extends PendingOperation<?>> requests) {
         giveBack(requests, false);
     }
 
-    private void giveBack(List<? extends Awaited<?>> requests, boolean delivering) {
+    private void giveBack(List<? extends PendingOperation<?>> requests, boolean delivering) {
         int count = 0;
         int local = 0;
         long bytes = 0;
-        for (Awaited<?> request : requests) {
+        for (PendingOperation<?> request : requests) {
             if (delivering ? request.delivering() : request.done()) {
                 if (request.isLocal()) {
                     local++;

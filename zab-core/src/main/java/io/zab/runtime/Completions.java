@@ -19,16 +19,16 @@ final class Completions {
     static final long TOGETHER_NANOS = 500_000;
 
     private final BootId boot;
-    private final Outstanding outstanding;
+    private final InflightProposals inflight;
     private final Callbacks callbacks;
     private final StatusBoard board;
-    private List<Pending> decided = new ArrayList<>();
+    private List<PendingProposal> decided = new ArrayList<>();
     private long decidedThrough;
     private long decidedNanos;
 
-    Completions(BootId boot, Outstanding outstanding, Callbacks callbacks, StatusBoard board) {
+    Completions(BootId boot, InflightProposals inflight, Callbacks callbacks, StatusBoard board) {
         this.boot = boot;
-        this.outstanding = outstanding;
+        this.inflight = inflight;
         this.callbacks = callbacks;
         this.board = board;
     }
@@ -44,7 +44,7 @@ final class Completions {
     void completed(long sequence, Zxid zxid, byte[] result, long sinceNanos) {
         // Whoever is told that a request is applied finds it so in the status.
         board.applied(zxid);
-        Pending request = outstanding.applied(sequence);
+        PendingProposal request = inflight.applied(sequence);
         if (request != null && request.decide(new Applied(zxid, result))) {
             if (decided.isEmpty()) {
                 decidedNanos = sinceNanos;
@@ -67,8 +67,8 @@ final class Completions {
     }
 
     private void doneThrough(long sequence) {
-        List<Pending> done = new ArrayList<>();
-        outstanding.done(sequence, done);
+        List<PendingProposal> done = new ArrayList<>();
+        inflight.releaseThrough(sequence, done);
         if (!done.isEmpty()) {
             callbacks.done(done);
         }

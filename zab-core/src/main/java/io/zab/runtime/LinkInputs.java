@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
 /** Turns what the network tells into inputs of the protocol. On the transport's threads: puts it into the mailbox and returns. */
 final class LinkInputs implements LinkListener {
     private final Mailbox<Input> mailbox;
-    private final PeerTroubles troubles;
+    private final PeerErrors peerErrors;
     private final NodeLog log;
 
-    LinkInputs(Mailbox<Input> mailbox, PeerTroubles troubles, NodeLog log) {
+    LinkInputs(Mailbox<Input> mailbox, PeerErrors peerErrors, NodeLog log) {
         this.mailbox = mailbox;
-        this.troubles = troubles;
+        this.peerErrors = peerErrors;
         this.log = log;
     }
 
@@ -23,7 +23,7 @@ final class LinkInputs implements LinkListener {
 
     @Override
     public void linkUp(long link, Hello hello) {
-        troubles.linkUp(hello.peer());
+        peerErrors.recordLinkUp(hello.peer());
         log.debug("link {} to peer {} is up", link, hello.peer());
         mailbox.put(peer -> peer.linkUp(hello.peer(), link, hello.opening()));
     }
@@ -40,14 +40,14 @@ final class LinkInputs implements LinkListener {
 
     @Override
     public void linkDown(PeerId from, long link, LinkLoss loss, String detail) {
-        troubles.linkDown(from, "the link broke: " + detail);
+        peerErrors.recordLinkDown(from, "the link broke: " + detail);
         log.debug("link {} to peer {} is down, {}: {}", link, from, loss, detail);
         mailbox.put(peer -> peer.linkDown(from, link, loss + ": " + detail));
     }
 
     @Override
     public void unreachable(@Nullable PeerId peer, String why) {
-        troubles.unreachable(peer, why);
+        peerErrors.recordUnreachable(peer, why);
         // The transport has its own lines; this one is for those that do not log.
         log.debug("peer {} cannot be reached: {}", peer == null ? "(unknown)" : peer, why);
     }

@@ -21,7 +21,7 @@ final class LogThread implements Runnable {
     private final Store store;
     private final Mailbox<List<LogWork>> work = new Mailbox<>();
     private final Mailbox<Input> protocol;
-    private final Failure failure;
+    private final FatalErrorHandler fatalErrors;
     private final NodeLog log;
     private final StoreUsers users;
     private final DiskSpace space;
@@ -30,12 +30,18 @@ final class LogThread implements Runnable {
     private boolean condemned;
     private volatile @Nullable Throwable failed;
 
-    LogThread(Store store, StoreUsers users, DiskSpace space, Mailbox<Input> protocol, Failure failure, NodeLog log) {
+    LogThread(
+            Store store,
+            StoreUsers users,
+            DiskSpace space,
+            Mailbox<Input> protocol,
+            FatalErrorHandler fatalErrors,
+            NodeLog log) {
         this.store = store;
         this.space = space;
         this.users = users;
         this.protocol = protocol;
-        this.failure = failure;
+        this.fatalErrors = fatalErrors;
         this.log = log;
     }
 
@@ -65,7 +71,7 @@ final class LogThread implements Runnable {
             failed = t;
             work.close();
             RuntimeMark.LOG_FAILED.hit();
-            failure.stop(
+            fatalErrors.stop(
                     Reason.STORAGE_FAILED,
                     "the data directory failed: " + t
                             + ". Nothing more is written to it. Look at disk and file system, then start again: if files are damaged, they are"
@@ -88,7 +94,7 @@ final class LogThread implements Runnable {
 
     /**
      * The protocol has found that this directory is older than it was (rule B9) and had that written into it, as its last word; among what was not carried out, the
-     * next start would not know. That the node stops was told before, for that very reason: so this is not what {@link Failure} tells.
+     * next start would not know. That the node stops was told before, for that very reason: so this is not what {@link FatalErrorHandler} tells.
      */
     private void tellIfNotCondemned(List<List<LogWork>> rounds) {
         for (List<LogWork> round : rounds) {

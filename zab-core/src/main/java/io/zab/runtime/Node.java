@@ -22,12 +22,12 @@ final class Node implements ZabNode {
 
     private final AtomicInteger wishes = new AtomicInteger();
     private final Mailbox<Input> mailbox;
-    private final Entrance entrance;
+    private final RequestAdmission admission;
     private final Permits permits;
     private final StatusBoard board;
     private final DiskSpace space;
     private final StopSignal stop;
-    private final OutcomeTexts texts;
+    private final RequestExceptions exceptions;
     private final NodeThreads threads;
     private final Store store;
     private final Duration timeout;
@@ -36,21 +36,21 @@ final class Node implements ZabNode {
     Node(
             NodeConfig config,
             Mailbox<Input> mailbox,
-            Entrance entrance,
+            RequestAdmission admission,
             Permits permits,
             StatusBoard board,
             DiskSpace space,
             StopSignal stop,
-            OutcomeTexts texts,
+            RequestExceptions exceptions,
             NodeThreads threads,
             Store store) {
         this.mailbox = mailbox;
-        this.entrance = entrance;
+        this.admission = admission;
         this.permits = permits;
         this.board = board;
         this.space = space;
         this.stop = stop;
-        this.texts = texts;
+        this.exceptions = exceptions;
         this.threads = threads;
         this.store = store;
         this.timeout = config.proposeTimeout();
@@ -69,14 +69,14 @@ final class Node implements ZabNode {
         Objects.requireNonNull(payload, "payload");
         long until = until(deadline);
         if (payload.length > payloadBytesMax) {
-            return CompletableFuture.failedFuture(texts.tooLarge(payload.length));
+            return CompletableFuture.failedFuture(exceptions.tooLarge(payload.length));
         }
         DiskSpace.Room room = space.room();
         if (room.low()) {
             return CompletableFuture.failedFuture(
-                    texts.storageLow(room.usableBytes(), space.reserveBytes(), space.enoughAgainBytes()));
+                    exceptions.storageLow(room.usableBytes(), space.reserveBytes(), space.enoughAgainBytes()));
         }
-        return entrance.enter(new Pending(payload, deadline, until), OutcomeTexts.NOT_APPLIED);
+        return admission.admit(new PendingProposal(payload, deadline, until), RequestExceptions.NOT_APPLIED);
     }
 
     // ---- Reads
@@ -88,8 +88,8 @@ final class Node implements ZabNode {
 
     @Override
     public CompletableFuture<Zxid> readBarrier(Duration deadline) {
-        return entrance.enter(
-                new PendingRead<>(null, point -> point, deadline, until(deadline)), OutcomeTexts.NOT_READ);
+        return admission.admit(
+                new PendingRead<>(null, point -> point, deadline, until(deadline)), RequestExceptions.NOT_READ);
     }
 
     @Override
@@ -127,8 +127,9 @@ final class Node implements ZabNode {
     private <T extends @Nullable Object> CompletableFuture<T> read(
             @Nullable Zxid point, Supplier<? extends T> function, Duration deadline) {
         Objects.requireNonNull(function, "function");
-        return entrance.enter(
-                new PendingRead<T>(point, reached -> function.get(), deadline, until(deadline)), OutcomeTexts.NOT_READ);
+        return admission.admit(
+                new PendingRead<T>(point, reached -> function.get(), deadline, until(deadline)),
+                RequestExceptions.NOT_READ);
     }
 
     private static long until(Duration deadline) {
@@ -161,13 +162,14 @@ final class Node implements ZabNode {
         // No permit of a request: it has no payload, and a node that is full may be handed over all the same.
         if (wishes.incrementAndGet() > WISHES_MAX) {
             wishes.decrementAndGet();
-            return CompletableFuture.failedFuture(
-                    texts.notHandedOver(target, WISHES_MAX + " such wishes are waiting for their answer already"));
+            return CompletableFuture.failedFuture(exceptions.transferFailed(
+                    target, WISHES_MAX + " such wishes are waiting for their answer already"));
         }
         PendingTransfer wish = new PendingTransfer(target, wishes::decrementAndGet);
         if (!mailbox.put(wish)) {
             wishes.decrementAndGet();
-            return CompletableFuture.failedFuture(texts.notHandedOver(target, OutcomeTexts.ended(stop.what())));
+            return CompletableFuture.failedFuture(
+                    exceptions.transferFailed(target, RequestExceptions.ended(stop.what())));
         }
         return wish.future();
     }
@@ -175,7 +177,7 @@ final class Node implements ZabNode {
     @Override
     public void close() {
         long now = System.nanoTime();
-        entrance.close();
+        admission.close();
         permits.close();
         // The state machine cannot wait until it has applied what is under way. Whoever comes second, a shutdown hook
         // beside a try-with-resources for instance, waits for the first, and does not cut it short.

@@ -37,43 +37,43 @@ final class NodeEffects implements Effects {
     private final Endpoint endpoint;
     private final LogThread logThread;
     private final ApplyThread applyThread;
-    private final Outstanding outstanding;
+    private final InflightProposals inflight;
     private final OpenReads reads;
     private final Callbacks callbacks;
     private final StatusBoard board;
-    private final OutcomeTexts texts;
+    private final RequestExceptions exceptions;
     private final StopSignal stop;
     private final NodeLog log;
 
     private List<LogWork> forLog = new ArrayList<>();
     private List<ApplyWork> forApply = new ArrayList<>();
-    private List<Awaited<?>> settled = new ArrayList<>();
-    private List<Awaited<?>> done = new ArrayList<>();
+    private List<PendingOperation<?>> settled = new ArrayList<>();
+    private List<PendingOperation<?>> done = new ArrayList<>();
     private final Set<Transfer> wishes = new LinkedHashSet<>();
     private final List<Consumer<NodeListener>> news = new ArrayList<>();
     private boolean readsExpired;
     private long roleSinceNanos = System.nanoTime();
-    private final LeaderLosses leaderLosses = new LeaderLosses();
+    private final LeaderFlapDetector flapDetector = new LeaderFlapDetector();
 
     NodeEffects(
             Endpoint endpoint,
             LogThread logThread,
             ApplyThread applyThread,
-            Outstanding outstanding,
+            InflightProposals inflight,
             OpenReads reads,
             Callbacks callbacks,
             StatusBoard board,
-            OutcomeTexts texts,
+            RequestExceptions exceptions,
             StopSignal stop,
             NodeLog log) {
         this.endpoint = endpoint;
         this.logThread = logThread;
         this.applyThread = applyThread;
-        this.outstanding = outstanding;
+        this.inflight = inflight;
         this.reads = reads;
         this.callbacks = callbacks;
         this.board = board;
-        this.texts = texts;
+        this.exceptions = exceptions;
         this.stop = stop;
         this.log = log;
     }
@@ -127,7 +127,7 @@ final class NodeEffects implements Effects {
 
     /** Most of them are part of finding one's way; for these somebody has to see to a directory. */
     private void tellRefusal(PeerId peer, Message.Rejection reason, String why) {
-        board.troubles().refused(peer, reason, why);
+        board.peerErrors().recordRejection(peer, reason, why);
         String refused = "peer " + peer + " is refused: " + why;
         switch (reason) {
             case ROLLED_BACK ->
@@ -173,26 +173,26 @@ final class NodeEffects implements Effects {
 
     @Override
     public void numbered(Request request, Zxid incarnation, long sequence) {
-        outstanding.numbered((Pending) request, sequence);
+        inflight.assignSequence((PendingProposal) request, sequence);
     }
 
     @Override
     public void settle(Request request, Outcome outcome) {
-        Pending pending = (Pending) request;
+        PendingProposal pending = (PendingProposal) request;
         long sequence = pending.sequence;
-        if (outstanding.settled(pending)) {
+        if (inflight.settle(pending)) {
             done.add(pending);
         }
         PeerStatus then = board.peer();
         String stoppedBy = stop.what();
         // If it is decided already it was applied, and the word of that is perhaps held back by the next transaction,
         // which hangs.
-        pending.fail(() -> texts.settled(outcome, pending.deadline(), sequence, then, stoppedBy));
+        pending.fail(() -> exceptions.settled(outcome, pending.deadline(), sequence, then, stoppedBy));
         settled.add(pending);
     }
 
     /** The node ends: the protocol will use up no more sequences, the application run no more reads. */
-    void done(List<? extends Awaited<?>> rest) {
+    void done(List<? extends PendingOperation<?>> rest) {
         done.addAll(rest);
     }
 
@@ -207,12 +207,12 @@ final class NodeEffects implements Effects {
     public void transferred(Transfer wish, @Nullable String why) {
         // The protocol knows that its part has ended, and not what has ended the node.
         boolean ends = why != null && stop.get() != null;
-        answer(wish, ends ? why + "; " + OutcomeTexts.ended(stop.what()) : why);
+        answer(wish, ends ? why + "; " + RequestExceptions.ended(stop.what()) : why);
     }
 
     /** The node ends: nobody else answers. */
     void endWishes() {
-        String why = OutcomeTexts.ended(stop.what());
+        String why = RequestExceptions.ended(stop.what());
         List.copyOf(wishes).forEach(wish -> answer(wish, why));
     }
 
@@ -220,7 +220,7 @@ final class NodeEffects implements Effects {
         if (wishes.remove(wish)) {
             PendingTransfer pending = (PendingTransfer) wish;
             pending.answered();
-            callbacks.deliver(pending, why == null ? null : texts.notHandedOver(pending.target(), why));
+            callbacks.deliver(pending, why == null ? null : exceptions.transferFailed(pending.target(), why));
         }
     }
 
@@ -245,7 +245,7 @@ final class NodeEffects implements Effects {
         }
         PeerStatus then = board.peer();
         String stoppedBy = stop.what();
-        read.fail(() -> texts.unread(cause, phase, read.deadline(), then, stoppedBy));
+        read.fail(() -> exceptions.unread(cause, phase, read.deadline(), then, stoppedBy));
         settled.add(read); // as in settle: the next read may hang
     }
 
@@ -258,7 +258,7 @@ final class NodeEffects implements Effects {
         RoleChange change = new RoleChange(Instant.now(), from, to, reason, leader, epoch, last, detail);
         log.role(change, board.peer().committed(), (now - roleSinceNanos) / 1_000_000);
         roleSinceNanos = now;
-        String often = to == Role.LOOKING ? leaderLosses.lost(reason, now) : null;
+        String often = to == Role.LOOKING ? flapDetector.recordLoss(reason, now) : null;
         if (often != null) {
             log.limited("leader losses", often);
         }

@@ -41,7 +41,7 @@ public final class NodeStarter {
     private final StatusBoard board;
     private final Mailbox<Input> mailbox = new Mailbox<>();
     private final StopSignal stop;
-    private final Outstanding outstanding;
+    private final InflightProposals inflight;
     private final OpenReads reads = new OpenReads();
 
     private NodeStarter(NodeConfig config, Store store) {
@@ -53,7 +53,7 @@ public final class NodeStarter {
         this.board = new StatusBoard(
                 config.cluster(), config.self(), permits, recovered.quarantineFolder(), beforeStart(recovered));
         this.stop = new StopSignal(mailbox, board.named(), log);
-        this.outstanding = new Outstanding(config.outstandingRequestsMax());
+        this.inflight = new InflightProposals(config.outstandingRequestsMax());
     }
 
     /**
@@ -79,11 +79,11 @@ public final class NodeStarter {
             throw new StartException("Cannot start peer " + config.self() + " of cluster \"" + config.cluster() + "\": "
                     + contradiction);
         }
-        if (!Rehearsal.play(config.peerSettings(boot))) {
+        if (!JvmWarmup.run(config.peerSettings(boot))) {
             log.debug("the rehearsal had no second leader; the first leadership of this process takes longer");
         }
         Endpoint endpoint =
-                config.transport().open(hello(), config.addresses(), new LinkInputs(mailbox, board.troubles(), log));
+                config.transport().open(hello(), config.addresses(), new LinkInputs(mailbox, board.peerErrors(), log));
         try {
             return assemble(endpoint);
         } catch (Throwable t) {
@@ -97,26 +97,19 @@ public final class NodeStarter {
         CallbackThread own = given == null ? new CallbackThread() : null;
         Callbacks callbacks =
                 new Callbacks(own != null ? own : Objects.requireNonNull(given), config.listener(), permits, log);
-        OutcomeTexts texts = new OutcomeTexts(board, permits, config.payloadBytesMax());
+        RequestExceptions exceptions = new RequestExceptions(board, permits, config.payloadBytesMax());
 
         StoreUsers users = new StoreUsers();
         DiskSpace space = new DiskSpace(store, config.diskReserveBytes(), board, mailbox, log);
         LogThread logThread = new LogThread(store, users, space, mailbox, stop, log);
         FirstWrites firstWrites = new FirstWrites(mailbox);
-        Application application = new Application(config.stateMachine(), store, users, firstWrites::applied);
+        StateMachineRunner runner = new StateMachineRunner(config.stateMachine(), store, users, firstWrites::applied);
         SnapshotWriter snapshots = new SnapshotWriter(
-                application,
-                store,
-                users,
-                mailbox,
-                space,
-                log,
-                config.snapshotTransactions(),
-                config.snapshotLogBytes());
+                runner, store, users, mailbox, space, log, config.snapshotTransactions(), config.snapshotLogBytes());
         ApplyThread applyThread = new ApplyThread(
                 new Applier(config.self(), boot, recovered.snapshot()),
-                application,
-                new Completions(boot, outstanding, callbacks, board),
+                runner,
+                new Completions(boot, inflight, callbacks, board),
                 new ReadRunner(reads, callbacks, mailbox),
                 snapshots,
                 board,
@@ -124,7 +117,7 @@ public final class NodeStarter {
                 stop);
 
         NodeEffects effects = new NodeEffects(
-                endpoint, logThread, applyThread, outstanding, reads, callbacks, board, texts, stop, log);
+                endpoint, logThread, applyThread, inflight, reads, callbacks, board, exceptions, stop, log);
         firstWrites.effects(effects);
         Peer peer = new Peer(
                 config.peerSettings(boot), recovered, effects, new SplittableRandom(new SecureRandom().nextLong()));
@@ -138,7 +131,7 @@ public final class NodeStarter {
                 peer,
                 mailbox,
                 effects,
-                outstanding,
+                inflight,
                 reads,
                 board,
                 callbacks,
@@ -146,7 +139,7 @@ public final class NodeStarter {
                 closeOthers,
                 stop,
                 log,
-                new DiskWatch(
+                new DiskStallMonitor(
                         config.peerSettings(boot).timings().diskStall(),
                         config.timeouts().heartbeat()),
                 config.timeouts().heartbeat().toNanos());
@@ -164,8 +157,9 @@ public final class NodeStarter {
             threads.awaitEnd(System.nanoTime());
             throw new StartException("Cannot start the threads of " + board.named() + ": " + t, t);
         }
-        Entrance entrance = new Entrance(mailbox, permits, stop, texts, threads, config.waitForRoom());
-        return new Node(config, mailbox, entrance, permits, board, space, stop, texts, threads, store);
+        RequestAdmission admission =
+                new RequestAdmission(mailbox, permits, stop, exceptions, threads, config.waitForRoom());
+        return new Node(config, mailbox, admission, permits, board, space, stop, exceptions, threads, store);
     }
 
     /** Asked anew at each handshake: the formation becomes known while the node runs. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * A read on its way: the protocol's {@link Barrier}, the application's function and its future in one. The node is done with it when the apply thread has taken it
  * out of its queue, or when it failed before it came there.
  */
-final class PendingRead<T extends @Nullable Object> extends Awaited<T> implements Barrier, Input {
+final class PendingRead<T extends @Nullable Object> extends PendingOperation<T> implements Barrier, Input {
     private final @Nullable Zxid point;
     private final Function<Zxid, ? extends T> function;
 

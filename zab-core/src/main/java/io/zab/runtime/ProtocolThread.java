@@ -27,7 +27,7 @@ final class ProtocolThread implements Runnable {
     private final Peer peer;
     private final Mailbox<Input> mailbox;
     private final NodeEffects effects;
-    private final Outstanding outstanding;
+    private final InflightProposals inflight;
     private final OpenReads reads;
     private final StatusBoard board;
     private final Callbacks callbacks;
@@ -36,7 +36,7 @@ final class ProtocolThread implements Runnable {
     private final NodeLog log;
     private final long roundNanos;
     private final StopSignal stop;
-    private final DiskWatch disk;
+    private final DiskStallMonitor disk;
 
     private long statusNanos;
     private long missingNanos;
@@ -48,7 +48,7 @@ final class ProtocolThread implements Runnable {
             Peer peer,
             Mailbox<Input> mailbox,
             NodeEffects effects,
-            Outstanding outstanding,
+            InflightProposals inflight,
             OpenReads reads,
             StatusBoard board,
             Callbacks callbacks,
@@ -56,12 +56,12 @@ final class ProtocolThread implements Runnable {
             Runnable closeOthers,
             StopSignal stop,
             NodeLog log,
-            DiskWatch disk,
+            DiskStallMonitor disk,
             long heartbeatNanos) {
         this.peer = peer;
         this.mailbox = mailbox;
         this.effects = effects;
-        this.outstanding = outstanding;
+        this.inflight = inflight;
         this.reads = reads;
         this.board = board;
         this.callbacks = callbacks;
@@ -96,8 +96,8 @@ final class ProtocolThread implements Runnable {
         peer.tick(now, System.currentTimeMillis());
         // All of them first: if the peer throws at one, those behind it are known and will be settled.
         for (Input input : inputs) {
-            if (input instanceof Pending request) {
-                outstanding.submitted(request);
+            if (input instanceof PendingProposal request) {
+                inflight.add(request);
             } else if (input instanceof PendingTransfer wish) {
                 effects.asked(wish);
             } else if (input instanceof PendingRead<?> read) {
@@ -116,7 +116,7 @@ final class ProtocolThread implements Runnable {
         // changed of role and failover shows at once.
         if (effects.hasNews() || inputs.isEmpty() || now - statusNanos >= STATUS_NANOS) {
             statusNanos = now;
-            publish(disk.judge(peer.status(), now), now);
+            publish(disk.check(peer.status(), now), now);
         }
     }
 
@@ -180,7 +180,7 @@ final class ProtocolThread implements Runnable {
             late.addAll(mailbox.poll());
         });
         attempt("end the role", () -> peer.close(reason));
-        attempt("settle requests", () -> Ending.settle(late, outstanding, reads, effects));
+        attempt("settle requests", () -> RequestShutdown.settle(late, inflight, reads, effects));
         attempt("answer wishes", effects::endWishes);
         attempt("publish the end", () -> show(peer.status(), System.nanoTime()));
         attempt("tell what has happened", effects::tellNews);

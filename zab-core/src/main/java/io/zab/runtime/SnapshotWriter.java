@@ -38,7 +38,7 @@ final class SnapshotWriter {
     /** So much is written between two looks at the room that is left. */
     private static final long LOOK_BYTES = 1 << 20;
 
-    private final Application application;
+    private final StateMachineRunner runner;
     private final Store store;
     private final StoreUsers users;
     private final Mailbox<Input> protocol;
@@ -60,7 +60,7 @@ final class SnapshotWriter {
     private long takenNanos;
 
     SnapshotWriter(
-            Application application,
+            StateMachineRunner runner,
             Store store,
             StoreUsers users,
             Mailbox<Input> protocol,
@@ -68,7 +68,7 @@ final class SnapshotWriter {
             NodeLog log,
             long everyTransactions,
             long everyBytes) {
-        this.application = application;
+        this.runner = runner;
         this.store = store;
         this.users = users;
         this.protocol = protocol;
@@ -128,7 +128,7 @@ final class SnapshotWriter {
     }
 
     private void take(SnapshotHeader header) {
-        Snapshot view = application.snapshot(header.zxid());
+        Snapshot view = runner.snapshot(header.zxid());
         transactions = 0;
         bytes = 0;
         takenNanos = System.nanoTime();

@@ -30,7 +30,7 @@ final class StatusBoard {
     private final PeerId self;
     private final Permits permits;
     private final @Nullable String quarantine;
-    private final PeerTroubles troubles = new PeerTroubles();
+    private final PeerErrors peerErrors = new PeerErrors();
 
     private record Published(PeerStatus peer, long atNanos) {}
 
@@ -64,7 +64,7 @@ final class StatusBoard {
     void publish(PeerStatus peer, long nowNanos) {
         PeerStatus before = published.peer;
         published = new Published(peer, nowNanos);
-        troubles.forgetRefusals(peer);
+        peerErrors.clearRejections(peer);
         if (before.ready() != peer.ready() || before.role() != peer.role()) {
             signal();
         }
@@ -122,8 +122,8 @@ final class StatusBoard {
     }
 
     /** With the other peers. */
-    PeerTroubles troubles() {
-        return troubles;
+    PeerErrors peerErrors() {
+        return peerErrors;
     }
 
     /** What is missing until this node serves, with what is the trouble with those who are missing. Null if it is ready. */
@@ -136,7 +136,7 @@ final class StatusBoard {
         if (peer.ready()) {
             return null;
         }
-        return (peer.missing() == null ? "it is not up to date yet" : peer.missing()) + troubles.told();
+        return (peer.missing() == null ? "it is not up to date yet" : peer.missing()) + peerErrors.describeAll();
     }
 
     void awaitReady(Duration timeout) throws TimeoutException, InterruptedException {
@@ -223,9 +223,9 @@ final class StatusBoard {
                     other.connected(),
                     linked ? Duration.ofNanos(other.silentNanos() + ageNanos) : null,
                     other.acknowledged(),
-                    other.counts() && !troubles.wasRolledBack(other.peer()),
+                    other.counts() && !peerErrors.wasRolledBack(other.peer()),
                     other.diskWaitNanos() < 0 ? null : Duration.ofNanos(other.diskWaitNanos()),
-                    troubles.of(other.peer())));
+                    peerErrors.of(other.peer())));
         }
         return others;
     }

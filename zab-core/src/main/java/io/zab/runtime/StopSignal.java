@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /** Why and that the node ends. Given by any thread, once; obeyed by the protocol thread. */
-final class StopSignal implements Failure {
+final class StopSignal implements FatalErrorHandler {
     /**
      * The end of a node.
      *

@@ -96,7 +96,7 @@ public final class DiskStore implements Store {
                 publish(publish.snapshot(), publish.keepFrom());
             } else if (op instanceof StoreOp.Condemn condemn) {
                 flush();
-                Condemned.write(disk, condemn.why());
+                RollbackMarker.write(disk, condemn.why());
             } else {
                 throw new IllegalArgumentException("Unknown operation " + op);
             }

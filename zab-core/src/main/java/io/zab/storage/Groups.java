@@ -32,7 +32,7 @@ final class Groups {
      * Reads the batches of the group at {@code position} up to {@code stop}, and checks each of them, and that they are what the header says.
      *
      * @param stop where what is data ends; at or behind the group's end for a whole group
-     * @throws Damage if one is not what it must be
+     * @throws Corruption if one is not what it must be
      */
     static List<Placed> read(String file, FileWindow window, long position, GroupHeader header, Zxid stop)
             throws IOException {
@@ -47,12 +47,12 @@ final class Groups {
             at += batch.lengthBytes();
         }
         if (previous.isAfter(stop)) {
-            throw new Damage(
+            throw new Corruption(
                     file, at, "the next segment starts at " + stop + ", within a batch that ends at " + previous);
         }
         if (!previous.isBefore(header.last())) {
             if (at != groupEnd || found.size() != header.batches() || !previous.equals(header.last())) {
-                throw new Damage(
+                throw new Corruption(
                         file,
                         position,
                         "a group of " + found.size() + " batches up to " + previous
@@ -70,16 +70,16 @@ final class Groups {
             throws IOException {
         int claimed = claimedLength(file, window, position, groupEnd);
         if (window.load(position, claimed) < claimed) {
-            throw new Damage(file, position, "the file ends within a batch of " + claimed + " bytes");
+            throw new Corruption(file, position, "the file ends within a batch of " + claimed + " bytes");
         }
         Batch batch;
         try {
             batch = Batch.read(window.array(), window.offsetOf(position), claimed);
         } catch (MalformedBatchException e) {
-            throw new Damage(file, position, String.valueOf(e.getMessage()));
+            throw new Corruption(file, position, String.valueOf(e.getMessage()));
         }
         if (!batch.previous().equals(previous)) {
-            throw new Damage(
+            throw new Corruption(
                     file,
                     position,
                     "a batch that follows " + batch.previous() + " where one that follows " + previous + " must be");
@@ -90,11 +90,11 @@ final class Groups {
     /** The length that a batch at {@code position} claims. */
     static int claimedLength(String file, FileWindow window, long position, long groupEnd) throws IOException {
         if (window.load(position, Integer.BYTES) < Integer.BYTES) {
-            throw new Damage(file, position, "the file ends where a batch must be");
+            throw new Corruption(file, position, "the file ends where a batch must be");
         }
         int claimed = ByteBuffer.wrap(window.array()).getInt(window.offsetOf(position));
         if (claimed < Batch.HEADER_BYTES || claimed > groupEnd - position) {
-            throw new Damage(
+            throw new Corruption(
                     file,
                     position,
                     "a batch claims " + claimed + " bytes where its group has " + (groupEnd - position) + " left");
@@ -109,7 +109,7 @@ final class Groups {
         }
         for (int i = 0; i < available; i++) {
             if (window.array()[window.offsetOf(from) + i] != 0) {
-                throw new Damage(file, from + i, "a byte that is not zero behind the end of a group");
+                throw new Corruption(file, from + i, "a byte that is not zero behind the end of a group");
             }
         }
     }

@@ -62,7 +62,7 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine) 
     /**
      * Reads it.
      *
-     * @throws Damage if it is not what {@link #write} wrote
+     * @throws Corruption if it is not what {@link #write} wrote
      * @throws NewerFormat if it was written by a newer version
      */
     static Identity read(Disk disk) throws IOException {
@@ -78,10 +78,10 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine) 
         }
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
-            throw new Damage(NAME, 0, "it is not the identity of a data directory");
+            throw new Corruption(NAME, 0, "it is not the identity of a data directory");
         }
         if (!matcher.group(6).equals(checksum(matcher.group(1)))) {
-            throw new Damage(
+            throw new Corruption(
                     NAME,
                     matcher.start(6),
                     "checksum " + matcher.group(6) + " stored and " + checksum(matcher.group(1)) + " computed");
@@ -93,7 +93,7 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine) 
                     new StorageId(UUID.fromString(matcher.group(4))),
                     matcher.group(5) == null ? 0 : Integer.parseInt(matcher.group(5)));
         } catch (IllegalArgumentException e) {
-            throw new Damage(NAME, 0, String.valueOf(e.getMessage()));
+            throw new Corruption(NAME, 0, String.valueOf(e.getMessage()));
         }
     }
 

@@ -4,6 +4,7 @@ import io.zab.DataDirectoryException;
 import io.zab.Zxid;
 import io.zab.message.Promise;
 import io.zab.message.StorageId;
+import io.zab.storage.disk.FileDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -80,13 +80,13 @@ final class Inspector {
         if (Quarantine.isUnfinished(disk)) {
             notes.add(Quarantine.WHY_UNFINISHED + ". The next start sets aside what is left");
         }
-        if (Condemned.isThere(disk)) {
+        if (RollbackMarker.exists(disk)) {
             damages.add(new Inspection.Found(
-                    Condemned.NAME, -1, Condemned.read(disk) + ". The next start sets the directory aside"));
+                    RollbackMarker.NAME, -1, RollbackMarker.read(disk) + ". The next start sets the directory aside"));
         }
     }
 
-    private void found(Damage damage) {
+    private void found(Corruption damage) {
         Inspection.Found found = new Inspection.Found(damage.file(), damage.offset(), damage.why());
         if (damages.stream()
                 .noneMatch(known -> known.file().equals(found.file()) && known.offset() == found.offset())) {
@@ -98,7 +98,7 @@ final class Inspector {
         try {
             requireFile(Identity.NAME);
             return Identity.read(disk);
-        } catch (Damage e) {
+        } catch (Corruption e) {
             found(e);
             return null;
         }
@@ -106,7 +106,7 @@ final class Inspector {
 
     private void requireFile(String name) throws IOException {
         if (!disk.exists(name)) {
-            throw new Damage(name, 0, "the file is missing");
+            throw new Corruption(name, 0, "the file is missing");
         }
     }
 
@@ -118,7 +118,7 @@ final class Inspector {
                 notes.addAll(found.notes());
                 return found.meta();
             }
-        } catch (Damage e) {
+        } catch (Corruption e) {
             found(e);
             return null;
         }
@@ -137,7 +137,7 @@ final class Inspector {
             readSnapshot(zxid, meta != null && zxid.equals(meta.base()));
         }
         if (meta != null && !meta.base().equals(Zxid.NONE) && !snapshots.contains(meta.base())) {
-            found(new Damage(Snapshots.path(meta.base()), 0, "the file is missing"));
+            found(new Corruption(Snapshots.path(meta.base()), 0, "the file is missing"));
         }
     }
 
@@ -148,7 +148,7 @@ final class Inspector {
             if (isBase) {
                 base = header;
             }
-        } catch (Damage e) {
+        } catch (Corruption e) {
             found(e);
         }
     }
@@ -158,13 +158,13 @@ final class Inspector {
         bound = meta.bound();
         LogScan.Torn torn = null;
         try {
-            LogScan scan = LogScan.read(disk, meta, new HistoryFacts(base));
+            LogScan scan = LogScan.read(disk, meta, new LogSummary(base));
             torn = scan.torn();
             last = scan.last();
             bound = scan.bound();
             describe(scan);
             scan.close();
-        } catch (Damage e) {
+        } catch (Corruption e) {
             found(e);
         }
         walk(meta, torn);
@@ -186,7 +186,7 @@ final class Inspector {
         List<SegmentName> names;
         try {
             names = SegmentChain.of(disk, meta).segments();
-        } catch (Damage e) {
+        } catch (Corruption e) {
             found(e);
             return;
         }
@@ -214,14 +214,14 @@ final class Inspector {
                 }
                 try {
                     if (header == null) {
-                        throw new Damage(name.path(), position, "no group header with a right checksum");
+                        throw new Corruption(name.path(), position, "no group header with a right checksum");
                     }
                     for (Groups.Placed placed :
                             Groups.read(name.path(), window, position, header, stop == null ? header.last() : stop)) {
                         take(placed);
                         at = placed.batch().last();
                     }
-                } catch (Damage e) {
+                } catch (Corruption e) {
                     if (endsTorn) {
                         return;
                     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * A bad place is a torn tail only if all of this holds: it lies in the newest segment, at or above the durable bound, and no group that was written later
- * stands in that place or behind it. What should have been there was never reported durable then. Anything else that does not fit is {@link Damage}: to cut
+ * stands in that place or behind it. What should have been there was never reported durable then. Anything else that does not fit is {@link Corruption}: to cut
  * there would forget what was acknowledged.
  */
 final class LogScan {
@@ -29,7 +29,7 @@ final class LogScan {
     private final List<Segment> segments = new ArrayList<>();
     private final List<String> leftovers;
     private final List<Batch> unproven = new ArrayList<>();
-    private final HistoryFacts facts;
+    private final LogSummary summary;
     private boolean baseSeen;
     private Zxid at = Zxid.NONE;
     private Zxid bound;
@@ -40,11 +40,11 @@ final class LogScan {
     /** Where the bytes begin that were not written to their end. */
     record Torn(String file, long offset, String why) {}
 
-    private LogScan(Disk disk, Meta meta, HistoryFacts facts) throws IOException {
+    private LogScan(Disk disk, Meta meta, LogSummary summary) throws IOException {
         this.disk = disk;
         this.meta = meta;
         this.bound = meta.bound();
-        this.facts = facts;
+        this.summary = summary;
         SegmentChain chain = SegmentChain.of(disk, meta);
         this.names = chain.segments();
         this.leftovers = chain.leftovers();
@@ -53,10 +53,10 @@ final class LogScan {
     /**
      * Reads the log that {@code meta} speaks of. The caller closes the segments.
      *
-     * @throws Damage if it is not what only crashes could have left
+     * @throws Corruption if it is not what only crashes could have left
      */
-    static LogScan read(Disk disk, Meta meta, HistoryFacts facts) throws IOException {
-        LogScan scan = new LogScan(disk, meta, facts);
+    static LogScan read(Disk disk, Meta meta, LogSummary summary) throws IOException {
+        LogScan scan = new LogScan(disk, meta, summary);
         try {
             scan.readSegments();
             scan.check();
@@ -95,7 +95,7 @@ final class LogScan {
     private void startAt(Zxid start) {
         at = start;
         baseSeen = start.equals(meta.base());
-        facts.startAt(start);
+        summary.startAt(start);
     }
 
     private void readGroups(Segment segment, int index, @Nullable Zxid stop) throws IOException {
@@ -120,7 +120,7 @@ final class LogScan {
             List<Groups.Placed> batches;
             try {
                 batches = Groups.read(segment.path(), window, position, header, stop == null ? header.last() : stop);
-            } catch (Damage e) {
+            } catch (Corruption e) {
                 bad(index, position, e.offset(), e.why());
                 return;
             }
@@ -148,7 +148,8 @@ final class LogScan {
         return null;
     }
 
-    private void take(Segment segment, GroupHeader header, long position, List<Groups.Placed> batches) throws Damage {
+    private void take(Segment segment, GroupHeader header, long position, List<Groups.Placed> batches)
+            throws Corruption {
         boolean current = isCurrent(segment.name());
         if (current) {
             bound = Zxid.max(bound, header.bound());
@@ -168,11 +169,11 @@ final class LogScan {
         groupNumber = header.number();
     }
 
-    private void learn(String file, Groups.Placed placed) throws Damage {
+    private void learn(String file, Groups.Placed placed) throws Corruption {
         try {
-            facts.add(placed.batch());
+            summary.add(placed.batch());
         } catch (MalformedBatchException | BufferUnderflowException e) {
-            throw new Damage(file, placed.position(), "the configuration or seal in it cannot be read: " + e);
+            throw new Corruption(file, placed.position(), "the configuration or seal in it cannot be read: " + e);
         }
     }
 
@@ -191,14 +192,14 @@ final class LogScan {
     private void bad(int index, long group, long offset, String why) throws IOException {
         String file = names.get(index).path();
         if (at.isBefore(bound)) {
-            throw new Damage(file, offset, why + ", behind " + at + "; everything up to " + bound + " was durable");
+            throw new Corruption(file, offset, why + ", behind " + at + "; everything up to " + bound + " was durable");
         }
         if (index < names.size() - 1) {
-            throw new Damage(
+            throw new Corruption(
                     file, offset, why + ", behind " + at + "; but a later segment was begun once this one was durable");
         }
         if (isFollowedByGroup(group)) {
-            throw new Damage(
+            throw new Corruption(
                     file,
                     offset,
                     why + ", behind " + at + "; but a group that was written later stands there, or behind it");
@@ -228,10 +229,11 @@ final class LogScan {
     private void check() throws IOException {
         Segment newest = segments.get(segments.size() - 1);
         if (at.isBefore(bound)) {
-            throw new Damage(newest.path(), newest.end(), "the log ends at " + at + ", but was durable up to " + bound);
+            throw new Corruption(
+                    newest.path(), newest.end(), "the log ends at " + at + ", but was durable up to " + bound);
         }
         if (at.epoch() > meta.promise().epoch()) {
-            throw new Damage(
+            throw new Corruption(
                     newest.path(),
                     newest.end(),
                     "the log ends at " + at + ", but no epoch above "
@@ -239,7 +241,7 @@ final class LogScan {
         }
         SegmentName first = segments.get(0).name();
         if (first.start().isAfter(meta.base())) {
-            throw new Damage(
+            throw new Corruption(
                     first.path(),
                     0,
                     "the oldest segment starts at " + first.start()
@@ -248,7 +250,7 @@ final class LogScan {
                                     : ", behind the snapshot at " + meta.base()));
         }
         if (!baseSeen) {
-            throw new Damage(
+            throw new Corruption(
                     newest.path(), newest.end(), "the log holds no batch that ends at the snapshot at " + meta.base());
         }
     }
@@ -289,7 +291,7 @@ final class LogScan {
         return generation == meta.generation() ? groupNumber : 0;
     }
 
-    HistoryFacts facts() {
-        return facts;
+    LogSummary facts() {
+        return summary;
     }
 }

@@ -73,14 +73,14 @@ final class MetaFile {
     /**
      * Reads the newest slot.
      *
-     * @throws Damage if there is none
+     * @throws Corruption if there is none
      * @throws NewerFormat if a newer version wrote one of them
      */
     static Found read(DiskFile file) throws IOException {
         List<String> notes = new ArrayList<>();
         Meta newest = find(file, notes);
         if (newest == null) {
-            throw new Damage(NAME, 0, "neither slot has a copy with a right checksum");
+            throw new Corruption(NAME, 0, "neither slot has a copy with a right checksum");
         }
         return new Found(newest, notes);
     }

@@ -23,7 +23,8 @@ final class Quarantine {
             + " is missing: setting files aside was interrupted, or somebody has deleted it";
 
     /** What is moved out of the directory itself, in this order. What is not ours stays. */
-    private static final List<String> FILES = List.of(Identity.NAME, Identity.TEMPORARY, MetaFile.NAME, Condemned.NAME);
+    private static final List<String> FILES =
+            List.of(Identity.NAME, Identity.TEMPORARY, MetaFile.NAME, RollbackMarker.NAME);
 
     private static final List<String> FOLDERS = List.of(SegmentName.FOLDER, Snapshots.FOLDER);
 

@@ -59,20 +59,20 @@ final class Recovery {
                     requireNeverFormed();
                     format(new Identity(cluster, peer, newStorageId.get(), Quarantine.newest(disk)));
                 }
-                if (!Condemned.isThere(disk)) {
+                if (!RollbackMarker.exists(disk)) {
                     return read(cluster, peer);
                 }
                 Identity.read(disk).check(cluster, peer, disk.describe());
-                int number = setAside(Condemned.read(disk));
+                int number = setAside(RollbackMarker.read(disk));
                 format(new Identity(cluster, peer, newStorageId.get(), number));
-            } catch (Damage damage) {
+            } catch (Corruption damage) {
                 int number = setAside(damage.getMessage() + LOOK_AT_THE_DISK);
                 format(new Identity(cluster, peer, newStorageId.get(), number));
             }
             return read(cluster, peer);
         } catch (NewerFormat e) {
             throw new DataDirectoryException("In " + disk.describe() + ", " + e.getMessage() + ".", e);
-        } catch (Damage e) {
+        } catch (Corruption e) {
             throw new DataDirectoryException(
                     "In " + disk.describe() + ", which has just been made, " + e.getMessage()
                             + ". This disk does not keep what is written to it: give the peer another one, with an empty directory.",
@@ -89,7 +89,7 @@ final class Recovery {
             metaFile = disk.open(MetaFile.NAME, false);
             MetaFile.Found found = MetaFile.read(metaFile);
             SnapshotHeader snapshot = readBase(found.meta());
-            LogScan scan = LogScan.read(disk, found.meta(), new HistoryFacts(snapshot));
+            LogScan scan = LogScan.read(disk, found.meta(), new LogSummary(snapshot));
             found.notes().forEach(note -> LOG.warn("{}: {}", disk.describe(), note));
             try {
                 return putInOrder(identity, metaFile, found.meta(), snapshot, scan);
@@ -160,7 +160,7 @@ final class Recovery {
 
     private void requireFile(String name) throws IOException {
         if (!disk.exists(name)) {
-            throw new Damage(name, 0, "the file is missing");
+            throw new Corruption(name, 0, "the file is missing");
         }
     }
 
@@ -189,13 +189,13 @@ final class Recovery {
     private void requireNeverFormed() throws IOException {
         String why = whyNotNew();
         if (why != null) {
-            throw new Damage(Identity.NAME, 0, "the file is missing, but " + why);
+            throw new Corruption(Identity.NAME, 0, "the file is missing, but " + why);
         }
     }
 
     /** Without an identity there is nothing but what an interrupted {@link #format} leaves: else somebody has deleted it. Null if that is so. */
     private @Nullable String whyNotNew() throws IOException {
-        if (Condemned.isThere(disk)) {
+        if (RollbackMarker.exists(disk)) {
             return "the directory is condemned";
         }
         if (disk.exists(MetaFile.NAME)) {

@@ -16,7 +16,7 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
     /**
      * Looks at the names.
      *
-     * @throws Damage if they cannot be what crashes leave
+     * @throws Corruption if they cannot be what crashes leave
      */
     static SegmentChain of(Disk disk, Meta meta) throws IOException {
         List<SegmentName> segments = new ArrayList<>();
@@ -33,7 +33,7 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
                 leftovers.add(segment.path());
             } else if (segment.generation() == meta.generation()
                     && segment.start().isBefore(meta.start())) {
-                throw new Damage(
+                throw new Corruption(
                         segment.path(), 0, "generation " + meta.generation() + " starts at " + meta.start() + " only");
             } else {
                 segments.add(segment);
@@ -42,7 +42,7 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
         segments.sort(Comparator.comparing(SegmentName::start).thenComparing(SegmentName::generation));
         SegmentName newest = new SegmentName(meta.segment(), meta.generation());
         if (!segments.contains(newest)) {
-            throw new Damage(newest.path(), 0, "the file is missing");
+            throw new Corruption(newest.path(), 0, "the file is missing");
         }
         return new SegmentChain(segments, leftovers);
     }
@@ -64,9 +64,9 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
     }
 
     /** A group proves that the slot that it names was durable: if only older ones can be read, a promise may be lost. */
-    static void checkSlot(GroupHeader header, Meta meta) throws Damage {
+    static void checkSlot(GroupHeader header, Meta meta) throws Corruption {
         if (header.metaNumber() > meta.number()) {
-            throw new Damage(
+            throw new Corruption(
                     MetaFile.NAME,
                     0,
                     "slot number " + header.metaNumber() + " was durable once, but the newest that can be read is "

@@ -59,7 +59,7 @@ final class SegmentCursor {
         position = GroupHeader.align(position);
         GroupHeader header = Groups.headerAt(window, position);
         if (header == null || header.generation() != segment.name().generation()) {
-            throw new Damage(
+            throw new Corruption(
                     segment.path(), position, "no group header where the group that follows " + at + " must be");
         }
         position += GroupHeader.BYTES;

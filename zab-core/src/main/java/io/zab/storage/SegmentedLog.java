@@ -253,7 +253,7 @@ final class SegmentedLog implements AutoCloseable {
     /**
      * Batches behind {@code after}, which is a batch end at or above the base and before the end: at least one, and more while they fit.
      *
-     * @throws Damage if one is not what was written
+     * @throws Corruption if one is not what was written
      */
     List<Batch> read(Zxid after, int maxBytes) throws IOException {
         List<Batch> found = new ArrayList<>();

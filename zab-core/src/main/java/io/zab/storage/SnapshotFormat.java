@@ -83,11 +83,11 @@ final class SnapshotFormat {
     }
 
     /** The length of the head whose first {@value #HEAD_PREFIX_BYTES} bytes these are. */
-    static int headLength(String file, ByteBuffer prefix) throws Damage {
+    static int headLength(String file, ByteBuffer prefix) throws Corruption {
         int magic = prefix.getInt(0);
         int length = prefix.getInt(8);
         if ((magic & 0xFFFFFF00) != FAMILY || length < HEAD_PREFIX_BYTES || length > MAX_HEAD_BYTES) {
-            throw new Damage(file, 0, "it does not begin as a snapshot does");
+            throw new Corruption(file, 0, "it does not begin as a snapshot does");
         }
         return length;
     }
@@ -95,16 +95,16 @@ final class SnapshotFormat {
     /**
      * The header in a head.
      *
-     * @throws Damage if it is not what {@link #encodeHead} made
+     * @throws Corruption if it is not what {@link #encodeHead} made
      * @throws NewerFormat if a newer version made it
      */
-    static SnapshotHeader decodeHead(String file, ByteBuffer head) throws Damage, NewerFormat {
+    static SnapshotHeader decodeHead(String file, ByteBuffer head) throws Corruption, NewerFormat {
         NewerFormat.check(file, head, 0, head.limit(), FAMILY | FORMAT);
         if (head.getInt(0) != (FAMILY | FORMAT)) {
-            throw new Damage(file, 0, "it does not begin as a snapshot does");
+            throw new Corruption(file, 0, "it does not begin as a snapshot does");
         }
         if (head.getInt(4) != headChecksum(head)) {
-            throw new Damage(
+            throw new Corruption(
                     file,
                     0,
                     String.format(
@@ -143,7 +143,7 @@ final class SnapshotFormat {
                 | IndexOutOfBoundsException
                 | IllegalArgumentException
                 | MalformedBatchException e) {
-            throw new Damage(file, HEAD_PREFIX_BYTES, "the head cannot be read: " + e);
+            throw new Corruption(file, HEAD_PREFIX_BYTES, "the head cannot be read: " + e);
         }
     }
 

@@ -40,7 +40,7 @@ final class SnapshotInput extends InputStream {
         ByteBuffer head = exactly(0, ByteBuffer.allocate(boundedBySize(SnapshotFormat.headLength(name, prefix))));
         header = SnapshotFormat.decodeHead(name, head);
         if (!header.zxid().equals(zxid)) {
-            throw new Damage(name, 0, "it is the snapshot at " + header.zxid());
+            throw new Corruption(name, 0, "it is the snapshot at " + header.zxid());
         }
         headBytes = head.limit();
         position = headBytes;
@@ -48,7 +48,7 @@ final class SnapshotInput extends InputStream {
 
     private int boundedBySize(int headLength) throws IOException {
         if (headLength > file.size()) {
-            throw new Damage(name, file.size(), "the file ends within the head of " + headLength + " bytes");
+            throw new Corruption(name, file.size(), "the file ends within the head of " + headLength + " bytes");
         }
         return headLength;
     }
@@ -109,7 +109,7 @@ final class SnapshotInput extends InputStream {
         int length = small.getInt(0);
         int stored = small.getInt(4);
         if (length < 0 || length > SnapshotFormat.CHUNK_BYTES) {
-            throw new Damage(name, position, "chunk " + chunks + " claims " + length + " bytes");
+            throw new Corruption(name, position, "chunk " + chunks + " claims " + length + " bytes");
         }
         int data = length == 0 ? Long.BYTES : length;
         if (chunk.length < data) {
@@ -118,7 +118,7 @@ final class SnapshotInput extends InputStream {
         exactly(position + SnapshotFormat.CHUNK_HEAD_BYTES, ByteBuffer.wrap(chunk, 0, data));
         int computed = SnapshotFormat.chunkChecksum(header.zxid(), chunks, length, chunk, 0);
         if (stored != computed) {
-            throw new Damage(
+            throw new Corruption(
                     name,
                     position,
                     String.format(
@@ -141,11 +141,12 @@ final class SnapshotInput extends InputStream {
 
     private void end(long storedTotal) throws IOException {
         if (storedTotal != total) {
-            throw new Damage(name, position, "it holds " + total + " bytes of state, and its end says " + storedTotal);
+            throw new Corruption(
+                    name, position, "it holds " + total + " bytes of state, and its end says " + storedTotal);
         }
         long size = file.size();
         if (size != position + SnapshotFormat.END_BYTES) {
-            throw new Damage(
+            throw new Corruption(
                     name, position, "it has " + (size - position - SnapshotFormat.END_BYTES) + " bytes behind its end");
         }
         ended = true;
@@ -155,7 +156,7 @@ final class SnapshotInput extends InputStream {
         int wanted = into.remaining();
         int count = file.read(from, into);
         if (count < wanted) {
-            throw new Damage(name, from + count, "it ends there, and must not");
+            throw new Corruption(name, from + count, "it ends there, and must not");
         }
         return into;
     }

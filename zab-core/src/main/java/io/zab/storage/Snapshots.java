@@ -35,7 +35,7 @@ final class Snapshots implements AutoCloseable {
         int readers;
         /** For those to whom it is sent; null before anybody was. */
         @Nullable
-        SnapshotPieces pieces;
+        SnapshotChunkReader chunks;
 
         Opened(DiskFile file) {
             this.file = file;
@@ -96,7 +96,7 @@ final class Snapshots implements AutoCloseable {
     /**
      * Makes the received snapshot durable under its own name, after it was read again as a whole.
      *
-     * @throws Damage if it is not the snapshot with this header
+     * @throws Corruption if it is not the snapshot with this header
      */
     synchronized void keepReceived(SnapshotHeader header) throws IOException {
         Receiving current = receiving;
@@ -109,7 +109,7 @@ final class Snapshots implements AutoCloseable {
             file.sync();
             SnapshotHeader found = SnapshotInput.verify(file, receivedPath(zxid), zxid);
             if (!found.equals(header)) {
-                throw new Damage(
+                throw new Corruption(
                         receivedPath(zxid), 0, "it holds the header " + found + ", but " + header + " was announced");
             }
         }
@@ -173,20 +173,20 @@ final class Snapshots implements AutoCloseable {
     /**
      * Reads a piece of a snapshot that is open; null if it is not.
      *
-     * @throws Damage if it is not as it was written
+     * @throws Corruption if it is not as it was written
      */
     synchronized @Nullable ByteBuffer read(Zxid zxid, long offset, int maxBytes) throws IOException {
         Opened entry = opened.get(zxid);
         return entry == null ? null : pieces(zxid, entry).read(offset, maxBytes);
     }
 
-    private static SnapshotPieces pieces(Zxid zxid, Opened entry) throws IOException {
-        SnapshotPieces pieces = entry.pieces;
-        if (pieces == null) {
-            pieces = new SnapshotPieces(entry.file, path(zxid), zxid);
-            entry.pieces = pieces;
+    private static SnapshotChunkReader pieces(Zxid zxid, Opened entry) throws IOException {
+        SnapshotChunkReader chunks = entry.chunks;
+        if (chunks == null) {
+            chunks = new SnapshotChunkReader(entry.file, path(zxid), zxid);
+            entry.chunks = chunks;
         }
-        return pieces;
+        return chunks;
     }
 
     synchronized void release(Zxid zxid) throws IOException {

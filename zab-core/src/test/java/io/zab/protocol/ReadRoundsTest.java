@@ -273,8 +273,8 @@ class ReadRoundsTest {
                 formed(1, 1, promise(2, 1), "1:5", "2:0"),
                 peer,
                 new SplittableRandom(1));
-        Sessions sessions = new Sessions(context);
-        ReadRounds rounds = new ReadRounds(context, sessions, new Serving(context, sessions), 2);
+        LeaderSessions sessions = new LeaderSessions(context);
+        ReadRounds rounds = new ReadRounds(context, sessions, new LeaderReplication(context, sessions), 2);
         context.barriers.add(new OnePeer.Named("first", Long.MAX_VALUE));
         rounds.ask(sessions.own(), context.barriers.ask());
         rounds.begin();

@@ -76,18 +76,18 @@ class ApplyThreadTest {
     private final NodeLog log = new NodeLog("test", SELF);
     private final Permits permits = new Permits(1000, 1000);
     private final Callbacks callbacks = new Callbacks(Runnable::run, new NodeListener() {}, permits, log);
-    private final Outstanding outstanding = new Outstanding(1000);
+    private final InflightProposals inflight = new InflightProposals(1000);
     private final OpenReads reads = new OpenReads();
     private final StatusBoard board = new StatusBoard("test", SELF, permits, null, status());
     private final List<Reason> failures = new CopyOnWriteArrayList<>();
-    private final Application application = new Application(stateMachine, store, users, zxid -> {});
+    private final StateMachineRunner runner = new StateMachineRunner(stateMachine, store, users, zxid -> {});
     private final ApplyThread apply = new ApplyThread(
             new Applier(SELF, BOOT, null),
-            application,
-            new Completions(BOOT, outstanding, callbacks, board),
+            runner,
+            new Completions(BOOT, inflight, callbacks, board),
             new ReadRunner(reads, callbacks, protocol),
             new SnapshotWriter(
-                    application,
+                    runner,
                     store,
                     users,
                     protocol,
@@ -133,11 +133,11 @@ class ApplyThreadTest {
         return new SnapshotHeader(zxid, EpochEnds.of(zxid, 0), List.of(), List.of(new PeerEntry(SELF, BORN, BOOT, 9)));
     }
 
-    private Pending numbered(long sequence) {
-        Pending request = new Pending(new byte[1], Duration.ofSeconds(1), 0);
+    private PendingProposal numbered(long sequence) {
+        PendingProposal request = new PendingProposal(new byte[1], Duration.ofSeconds(1), 0);
         assertThat(permits.tryTake(1, false)).isTrue();
-        outstanding.submitted(request);
-        outstanding.numbered(request, sequence);
+        inflight.add(request);
+        inflight.assignSequence(request, sequence);
         return request;
     }
 
@@ -164,8 +164,8 @@ class ApplyThreadTest {
 
     @Test
     void ownRequestsCompleteWithTheirResultsAndGiveTheirRoomBack() throws Exception {
-        Pending first = numbered(1);
-        Pending second = numbered(2);
+        PendingProposal first = numbered(1);
+        PendingProposal second = numbered(2);
         applyAll(born());
         hand(new ApplyWork.Apply(own(BORN, 1, 2)));
 
@@ -180,7 +180,7 @@ class ApplyThreadTest {
     @Test
     @Takes(RuntimeMark.APPLIED_AFTER_ITS_OUTCOME)
     void oneThatWasGivenUpKeepsItsOutcomeAndItsRoomUntilItIsApplied() throws Exception {
-        Pending late = numbered(1);
+        PendingProposal late = numbered(1);
         late.fail(() -> new IOException("unknown"));
         callbacks.deliver(List.of(late));
         assertThat(permits.requests()).isOne();
@@ -196,7 +196,7 @@ class ApplyThreadTest {
     @Test
     @Takes(RuntimeMark.CLOSED_WITHIN_A_BATCH)
     void closingDoesNotWaitForTheEndOfABatchAndWhoWasAppliedIsTold() {
-        Pending first = numbered(1);
+        PendingProposal first = numbered(1);
         meanwhile = transaction -> apply.close();
         applyAll(born());
         hand(new ApplyWork.Apply(own(BORN, 1, 2)));
@@ -213,7 +213,7 @@ class ApplyThreadTest {
     void whoeverIsToldFindsRoomForTheNextThoughTheBatchHasNotEnded() throws Exception {
         int count = 2 * Completions.TOGETHER_MAX;
         long[] sequences = LongStream.rangeClosed(1, count).toArray();
-        List<Pending> requests =
+        List<PendingProposal> requests =
                 LongStream.of(sequences).mapToObj(this::numbered).toList();
         List<Integer> taken = new CopyOnWriteArrayList<>();
         var unused = requests.get(0).future().thenRun(() -> taken.add(permits.requests()));
@@ -227,7 +227,7 @@ class ApplyThreadTest {
 
     @Test
     void anOutcomeDoesNotWaitForTheTransactionsBehindIt() throws Exception {
-        Pending first = numbered(1);
+        PendingProposal first = numbered(1);
         numbered(2);
         numbered(3);
         applyAll(born());
@@ -322,8 +322,8 @@ class ApplyThreadTest {
 
     @Test
     void oneThatWasSentTwiceIsAppliedOnce() throws Exception {
-        Pending first = numbered(1);
-        Pending second = numbered(2);
+        PendingProposal first = numbered(1);
+        PendingProposal second = numbered(2);
         applyAll(born());
         hand(new ApplyWork.Apply(own(BORN, 1)), new ApplyWork.Apply(own(Zxid.of(1, 2), 1, 2)));
 
@@ -335,10 +335,10 @@ class ApplyThreadTest {
 
     @Test
     void aLeadersSnapshotReplacesTheStateAndEndsWhatItShowsAsApplied() throws Exception {
-        Pending lost = numbered(1);
+        PendingProposal lost = numbered(1);
         hand(new ApplyWork.Restore(header(Zxid.of(5, 5))));
 
-        runUntil(() -> outstanding.applied(1) == null && !protocol.poll().isEmpty());
+        runUntil(() -> inflight.applied(1) == null && !protocol.poll().isEmpty());
 
         assertThat(calls).containsExactly("restore 5:5");
         assertThat(lost.future()).as("the protocol says what became of it").isNotDone();

@@ -27,8 +27,8 @@ class CallbacksTest {
     private final Permits permits = new Permits(100, 1000);
     private final List<String> seen = new ArrayList<>();
 
-    private static Pending request() {
-        return new Pending(new byte[1], Duration.ofSeconds(1), 0);
+    private static PendingProposal request() {
+        return new PendingProposal(new byte[1], Duration.ofSeconds(1), 0);
     }
 
     private Callbacks callbacks(Executor executor, Executor spare) {
@@ -50,10 +50,10 @@ class CallbacksTest {
     @Test
     void anErrorInOneOutcomeLeavesThoseBehindItTheirs() throws Exception {
         Error noMemory = new OutOfMemoryError("thrown by a test");
-        Pending before = request();
-        Pending broken = request();
-        Pending failed = request();
-        Pending applied = request();
+        PendingProposal before = request();
+        PendingProposal broken = request();
+        PendingProposal failed = request();
+        PendingProposal applied = request();
         Exception own = new Exception("its own");
         before.fail(() -> own);
         broken.fail(() -> {
@@ -83,8 +83,8 @@ class CallbacksTest {
     @Test
     @Takes(RuntimeMark.CALLBACK_THREW)
     void anExceptionThatCannotBeToldLeavesThoseBehindItTheirOutcomes() {
-        Pending first = request();
-        Pending next = request();
+        PendingProposal first = request();
+        PendingProposal next = request();
         first.decide(new Applied(Zxid.of(1, 1), new byte[0]));
         next.decide(new Applied(Zxid.of(1, 2), new byte[0]));
         CompletableFuture<Object> stage = first.future().thenApply(applied -> {

@@ -1,7 +1,7 @@
 package io.zab.runtime;
 
 import static io.zab.runtime.Journal.bytes;
-import static io.zab.runtime.PutBackClusterTest.copy;
+import static io.zab.runtime.RolledBackClusterTest.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Applied;

@@ -11,7 +11,7 @@ import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.protocol.PeerStatus;
 import io.zab.storage.Disk;
-import io.zab.storage.InMemoryDisk;
+import io.zab.storage.disk.InMemoryDisk;
 import io.zab.transport.InMemoryNetwork;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

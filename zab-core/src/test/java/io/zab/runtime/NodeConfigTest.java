@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.message.BootId;
 import io.zab.protocol.PeerSettings;
-import io.zab.storage.InMemoryDisk;
+import io.zab.storage.disk.InMemoryDisk;
 import io.zab.transport.InMemoryNetwork;
 import java.time.Duration;
 import java.util.UUID;

@@ -82,7 +82,7 @@ class SnapshotWriterTest {
 
     private SnapshotWriter writer(long everyTransactions) {
         return new SnapshotWriter(
-                new Application(stateMachine, store, users, zxid -> {}),
+                new StateMachineRunner(stateMachine, store, users, zxid -> {}),
                 store,
                 users,
                 protocol,

@@ -9,7 +9,7 @@ import io.zab.Role;
 import io.zab.ZabNode;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskFile;
-import io.zab.storage.InMemoryDisk;
+import io.zab.storage.disk.InMemoryDisk;
 import io.zab.transport.InMemoryNetwork;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

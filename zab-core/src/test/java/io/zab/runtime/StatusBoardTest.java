@@ -40,7 +40,7 @@ class StatusBoardTest {
     }
 
     private void refuse(Message.Rejection reason) {
-        board.troubles().refused(OTHER, reason, "of this and that");
+        board.peerErrors().recordRejection(OTHER, reason, "of this and that");
     }
 
     private void publish(Role role, @Nullable Zxid acknowledged) {
@@ -70,22 +70,22 @@ class StatusBoardTest {
     @Test
     void ofOneThatStopsAfterwardsBothIsSaid() {
         refuse(Message.Rejection.FOREIGN_HISTORY);
-        board.troubles().linkDown(OTHER, "the link broke");
+        board.peerErrors().recordLinkDown(OTHER, "the link broke");
         assertThat(other().trouble()).isEqualTo("refused: of this and that; the link broke");
 
-        board.troubles().linkUp(OTHER);
+        board.peerErrors().recordLinkUp(OTHER);
         assertThat(other().trouble()).as("that it is linked is no session").isEqualTo("refused: of this and that");
     }
 
     /** A process of another cluster, for instance, that has the addresses of this one. */
     @Test
     void whatIsRefusedUnderTheNameOfALinkedPeerIsNoTroubleOfThat() {
-        board.troubles().linkUp(OTHER);
-        board.troubles().unreachable(OTHER, "another cluster");
+        board.peerErrors().recordLinkUp(OTHER);
+        board.peerErrors().recordUnreachable(OTHER, "another cluster");
         assertThat(other().trouble()).isNull();
 
-        board.troubles().linkDown(OTHER, "the link broke");
-        board.troubles().unreachable(OTHER, "connection refused");
+        board.peerErrors().recordLinkDown(OTHER, "the link broke");
+        board.peerErrors().recordUnreachable(OTHER, "connection refused");
         assertThat(other().trouble()).isEqualTo("connection refused");
     }
 

@@ -132,7 +132,7 @@ class StoppedByItselfTest {
             int id = cluster.follower();
             cluster.close(id);
             Path copy = root.resolve("copy");
-            PutBackClusterTest.copy(directory(id), copy);
+            RolledBackClusterTest.copy(directory(id), copy);
             Applied since = start(cluster, id, directory(id))
                     .propose(bytes("since then"))
                     .get(20, TimeUnit.SECONDS);

@@ -3,7 +3,7 @@ package io.zab.runtime;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.storage.Disk;
-import io.zab.storage.FileDisk;
+import io.zab.storage.disk.FileDisk;
 import io.zab.transport.InMemoryNetwork;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

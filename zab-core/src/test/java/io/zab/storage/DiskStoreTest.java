@@ -18,6 +18,7 @@ import io.zab.message.ReadOp;
 import io.zab.message.ReadResult;
 import io.zab.message.Recovered;
 import io.zab.message.StoreOp;
+import io.zab.storage.disk.InMemoryDisk;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

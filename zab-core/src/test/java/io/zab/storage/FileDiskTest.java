@@ -16,6 +16,7 @@ import io.zab.message.Batch;
 import io.zab.message.EpochEnds;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
+import io.zab.storage.disk.FileDisk;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

@@ -16,6 +16,7 @@ import io.zab.message.Promise;
 import io.zab.message.RecordKind;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StorageId;
+import io.zab.storage.disk.InMemoryDisk;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;

@@ -77,7 +77,7 @@ class QuarantineTest {
         harms.put("a byte of the log", disk -> disk.flip("log/0000000000000000-1.log", 100, 1));
         harms.put("a byte of the snapshot", disk -> disk.flip(Snapshots.path(z(1, 2)), 150, 1));
         harms.put("all of meta", QuarantineTest::rotMeta);
-        harms.put("condemned", disk -> Condemned.write(disk, "it is older than it was"));
+        harms.put("condemned", disk -> RollbackMarker.write(disk, "it is older than it was"));
         harms.put("no identity", disk -> disk.lose("identity"));
         harms.put("no meta", disk -> disk.lose("meta"));
         harms.put("no snapshot", disk -> disk.lose(Snapshots.path(z(1, 2))));
@@ -105,7 +105,7 @@ class QuarantineTest {
     void aCondemnedDirectoryThatHoldsNothingElseComesToTheSameEnd() throws IOException {
         CrashingDisk disk = new CrashingDisk();
         open(disk, SEGMENT_BYTES).close();
-        Condemned.write(disk, "it is older than it was");
+        RollbackMarker.write(disk, "it is older than it was");
         crashEverywhere(disk.afterPowerLoss(new Random(1)), "condemned, and empty");
     }
 

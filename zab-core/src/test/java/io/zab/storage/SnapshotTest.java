@@ -25,6 +25,7 @@ import io.zab.message.RecordKind;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
+import io.zab.storage.disk.InMemoryDisk;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -264,7 +265,7 @@ class SnapshotTest {
             append(receiver, epoch(Zxid.NONE, 1));
             receiver.perform(new StoreOp.ReceiveChunk(z(1, 6), 0, ByteBuffer.wrap(bytes)));
             assertThatThrownBy(() -> receiver.perform(new StoreOp.InstallSnapshot(opened.header())))
-                    .isInstanceOf(Damage.class)
+                    .isInstanceOf(Corruption.class)
                     .hasMessageContaining("chunk 1");
         }
         try (DiskStore receiver = open(other)) {
@@ -285,12 +286,12 @@ class SnapshotTest {
             rotten.put(0, (byte) ~rotten.get(0));
             file.write(150_000, rotten.rewind());
             int sent = 0;
-            Damage found = null;
+            Corruption found = null;
             while (found == null) {
                 try {
                     ReadResult piece = store.read(new ReadOp.ReadSnapshot(z(1, 6), sent, 10_000));
                     sent += ((ReadResult.SnapshotBytes) piece).bytes().remaining();
-                } catch (Damage e) {
+                } catch (Corruption e) {
                     found = e;
                 }
             }
@@ -330,7 +331,7 @@ class SnapshotTest {
             assertThat(store.read(new ReadOp.ReadSnapshot(z(1, 6), 0, end)))
                     .isInstanceOf(ReadResult.SnapshotBytes.class);
             assertThatThrownBy(() -> store.read(new ReadOp.ReadSnapshot(z(1, 6), end, SnapshotFormat.END_BYTES)))
-                    .isInstanceOf(Damage.class)
+                    .isInstanceOf(Corruption.class)
                     .hasMessageContaining("chunk 4 claims 8 bytes");
         }
     }
@@ -348,7 +349,7 @@ class SnapshotTest {
             earlier.read(earlier.size() - last.limit(), last);
             disk.open(Snapshots.path(z(1, 6)), false).write(earlier.size() - last.limit(), last.rewind());
             assertThatThrownBy(() -> store.openSnapshot(z(1, 6)).readAllBytes())
-                    .isInstanceOf(Damage.class)
+                    .isInstanceOf(Corruption.class)
                     .hasMessageContaining("chunk 3 has checksum");
         }
     }
@@ -364,10 +365,10 @@ class SnapshotTest {
             disk.open(Snapshots.path(z(1, 6)), false).write(0, sector.rewind());
 
             assertThatThrownBy(() -> store.read(new ReadOp.OpenSnapshot()))
-                    .isInstanceOf(Damage.class)
+                    .isInstanceOf(Corruption.class)
                     .hasMessageContaining("it is the snapshot at 1:3");
             assertThatThrownBy(() -> store.openSnapshot(z(1, 6)).close())
-                    .isInstanceOf(Damage.class)
+                    .isInstanceOf(Corruption.class)
                     .hasMessageContaining("it is the snapshot at 1:3");
         }
         try (DiskStore repaired = Histories.reopen(disk, 1000)) {
@@ -387,7 +388,7 @@ class SnapshotTest {
             SnapshotHeader announced =
                     new SnapshotHeader(z(1, 6), opened.header().ends(), List.of(), List.of());
             assertThatThrownBy(() -> receiver.perform(new StoreOp.InstallSnapshot(announced)))
-                    .isInstanceOf(Damage.class)
+                    .isInstanceOf(Corruption.class)
                     .hasMessageContaining("was announced");
         }
     }

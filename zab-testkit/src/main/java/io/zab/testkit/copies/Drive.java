@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** The disk of one machine, and what people do to the directory on it. */
 final class Drive {
     private static final int SEGMENT_BYTES = 600;
-    /** One process in so many has a {@link HastyTwin}. */
+    /** One process in so many has a {@link WriteOrderCheck}. */
     private static final int HASTY_LIVES = 32;
 
     private final PeerId owner;
@@ -102,9 +102,9 @@ final class Drive {
 
     /** Now and then one, of the directory that has just been opened. Not on a drive that lies: what was opened there is not durable, so a twin could go back behind it. */
     @Nullable
-    HastyTwin drawTwin() throws IOException {
+    WriteOrderCheck drawTwin() throws IOException {
         return random.nextInt(HASTY_LIVES) == 0 && !disk.lies()
-                ? new HastyTwin(disk, this::open, random.split())
+                ? new WriteOrderCheck(disk, this::open, random.split())
                 : null;
     }
 }

@@ -165,7 +165,8 @@ public final class Mishandled {
             case COUP -> coup(victim);
             case LONG_DISCOVERY -> new LongDiscovery(rounds, voters(), victim, random).play();
             case SCHISM ->
-                new LongDiscovery(rounds, voters(), new Schism(rounds, voters(), random).play(), random).play();
+                new LongDiscovery(rounds, voters(), new SplitBrainFault(rounds, voters(), random).play(), random)
+                        .play();
             case CLOSE -> {
                 if (victim.isAlive()) {
                     victim.leave();

@@ -72,7 +72,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
     private final SplittableRandom random;
 
     private @Nullable Store store;
-    private @Nullable HastyTwin hasty;
+    private @Nullable WriteOrderCheck writeOrder;
     private @Nullable WatchedPeer peer;
     private Role role = Role.STOPPED;
     private @Nullable Reason stopped;
@@ -164,7 +164,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
     /** A process that is told that these are the voters. */
     void start(long now, SortedSet<PeerId> listed) throws IOException {
         store = drive.open();
-        hasty = drive.drawTwin();
+        writeOrder = drive.drawTwin();
         var found = store.recovered();
         voters = listed;
 
@@ -296,8 +296,8 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         for (int i = dawdles ? Math.min(1, logWork.size()) : logWork.size(); i > 0; i--) {
             LogWork next = logWork.remove();
             if (next instanceof LogWork.Write write) {
-                if (hasty != null) {
-                    hasty.perform(write.op);
+                if (writeOrder != null) {
+                    writeOrder.perform(write.op);
                 }
                 directory.perform(write.op);
                 written = write.number;

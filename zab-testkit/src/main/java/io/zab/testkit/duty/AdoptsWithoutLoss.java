@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * An adoption is from the directory that promised, and lasts until all has come; and none goes on that would cut this log for a history that lacks what is known to be committed.
  * Nor does an epoch begin without that.
  */
-final class AdoptsWithoutLoss extends Duty {
+final class AdoptsWithoutLoss extends PeerInvariant {
 
     private final Supplier<Zxid> committed;
     private @Nullable Session source;

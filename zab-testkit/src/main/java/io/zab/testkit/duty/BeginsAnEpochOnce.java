@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A leader begins no epoch of which a follower shows that an earlier process has begun it, and none that a quorum could not follow.
  */
-final class BeginsAnEpochOnce extends Duty {
+final class BeginsAnEpochOnce extends PeerInvariant {
 
     /** The directories that have had a session with this leadership, and may have its epoch from there. */
     private final Set<StorageId> admitted = new LinkedHashSet<>();

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The word that a directory is older than it was is acted upon if it comes with the promise of one who counts.
  * Nobody stops for the word of a learner; nor, once it has served, for that of a mere link, or of one who could not follow (rule B10).
  */
-final class BelievesWhoCounts extends Duty {
+final class BelievesWhoCounts extends PeerInvariant {
 
     /** Those who came when it was established, and know of commits that its history lacks. */
     private final Set<Session> strangers = new LinkedHashSet<>();

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A learner that holds the epoch record is bound once those who count hold the last seal. One whose disk stands still holds up nobody.
  */
-final class BindsWhoHasLearnt extends Duty {
+final class BindsWhoHasLearnt extends PeerInvariant {
 
     private long judgedAt;
     private long version;

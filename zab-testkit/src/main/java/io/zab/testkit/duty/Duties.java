@@ -15,15 +15,15 @@ final class Duties {
     private static final Hook MARKS = new Hook("marks", Mark.class);
     private static final Hook STAYS = new Hook("stays");
 
-    final List<Duty> all;
-    final Duty[] takes;
-    final Duty[] took;
-    final Duty[] sends;
-    final Duty[] stores;
-    final Duty[] marks;
-    final Duty[] stays;
+    final List<PeerInvariant> all;
+    final PeerInvariant[] takes;
+    final PeerInvariant[] took;
+    final PeerInvariant[] sends;
+    final PeerInvariant[] stores;
+    final PeerInvariant[] marks;
+    final PeerInvariant[] stays;
 
-    Duties(Duty... duties) {
+    Duties(PeerInvariant... duties) {
         this.all = List.of(duties);
         this.takes = TAKES.among(duties);
         this.took = TOOK.among(duties);
@@ -33,7 +33,7 @@ final class Duties {
         this.stays = STAYS.among(duties);
     }
 
-    /** A method of {@link Duty}, and whether a class overrides it. */
+    /** A method of {@link PeerInvariant}, and whether a class overrides it. */
     private static final class Hook extends ClassValue<Boolean> {
         private final String name;
         private final Class<?>[] parameters;
@@ -41,26 +41,26 @@ final class Duties {
         Hook(String name, Class<?>... parameters) {
             this.name = name;
             this.parameters = parameters;
-            if (!isDeclaredBy(Duty.class)) {
+            if (!isDeclaredBy(PeerInvariant.class)) {
                 // Nobody would be told, and nobody would object to anything.
                 throw new IllegalArgumentException("A duty has no method " + name + List.of(parameters));
             }
         }
 
         /** Those that override it, in their order. */
-        Duty[] among(Duty[] duties) {
-            List<Duty> found = new ArrayList<>();
-            for (Duty duty : duties) {
+        PeerInvariant[] among(PeerInvariant[] duties) {
+            List<PeerInvariant> found = new ArrayList<>();
+            for (PeerInvariant duty : duties) {
                 if (get(duty.getClass())) {
                     found.add(duty);
                 }
             }
-            return found.toArray(new Duty[0]);
+            return found.toArray(new PeerInvariant[0]);
         }
 
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return type != Duty.class && (isDeclaredBy(type) || get(type.getSuperclass()));
+            return type != PeerInvariant.class && (isDeclaredBy(type) || get(type.getSuperclass()));
         }
 
         private boolean isDeclaredBy(Class<?> type) {

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A vote lasts only as long as its candidate stands and is in two-way touch, and nobody is followed on an old word (ZOOKEEPER-131).
  * A successor that was named has the vote without that, for the time of a hand-over.
  */
-final class ElectsWhomItReaches extends Duty {
+final class ElectsWhomItReaches extends PeerInvariant {
 
     private @Nullable PeerId vote;
     private @Nullable PeerId successor;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Nobody goes on looking who is in touch with the leader of an epoch above its promise, unless it has just left that one: the quorum may need it.
  */
-final class FollowsWhoLeads extends Duty {
+final class FollowsWhoLeads extends PeerInvariant {
 
     private final Map<PeerId, Long> leftAt = new LinkedHashMap<>();
 

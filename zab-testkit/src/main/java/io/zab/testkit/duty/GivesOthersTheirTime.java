@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The time of an attempt to have a leader begins anew with each promise or acknowledgement, and each attempt that took too long gives the next one more.
  * Else slow disks would prevent a leader, not delay one.
  */
-final class GivesOthersTheirTime extends Duty {
+final class GivesOthersTheirTime extends PeerInvariant {
     /** So many times its limit an attempt is given at most. */
     static final int PATIENCE_MAX = 4;
 

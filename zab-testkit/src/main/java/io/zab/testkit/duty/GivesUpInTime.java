@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Nobody waits past its limit for a silent leader or for a successor that does not catch up, nor at all for voters that have left (ZOOKEEPER-3109).
  */
-final class GivesUpInTime extends Duty {
+final class GivesUpInTime extends PeerInvariant {
 
     private long handsOverSince;
 

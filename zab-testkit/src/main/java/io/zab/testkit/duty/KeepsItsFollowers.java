@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A leader sends each follower its heartbeats, however far behind that one is, and keeps the log that a follower needs behind its snapshot.
  */
-final class KeepsItsFollowers extends Duty {
+final class KeepsItsFollowers extends PeerInvariant {
     /** So many windows may be appended meanwhile; whoever is slower than that must not fill the leader's disk. */
     private static final int KEPT_WINDOWS = 32;
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A leader admits and synchronises no directory of another formation, and goes on with a forming only if most of the directories that began it are there.
  */
-final class KeepsToItsFormation extends Duty {
+final class KeepsToItsFormation extends PeerInvariant {
 
     KeepsToItsFormation(Situation situation) {
         super(situation, "B2, B3");

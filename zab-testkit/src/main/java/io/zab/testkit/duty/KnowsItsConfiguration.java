@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 /**
  * A peer goes by the newest configuration and seal of its log, also after a cut; and what a seal has proven outlives it.
  */
-final class KnowsItsConfiguration extends Duty {
+final class KnowsItsConfiguration extends PeerInvariant {
 
     private final Supplier<List<ConfigurationEntry>> believed;
     private long version = -1;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What another one knows to be committed is learnt if this log holds that very record, and never if it is one of another history (rule B10).
  */
-final class LearnsWhatIsCommitted extends Duty {
+final class LearnsWhatIsCommitted extends PeerInvariant {
 
     private final Supplier<Zxid> committed;
     private boolean hasAdopted;

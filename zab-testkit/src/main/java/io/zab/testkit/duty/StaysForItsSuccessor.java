@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Who is closed stays for a heartbeat after it has last handed over, also if it had done so before: its successor may need its acknowledgements.
  * Whoever goes sooner says why, and that must be true.
  */
-final class StaysForItsSuccessor extends Duty {
+final class StaysForItsSuccessor extends PeerInvariant {
     /** What {@code ZabNode.close()} promises to wait. */
     private static final long WAITS_NANOS = 1_000_000_000;
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * That it has found less is told with every promise that leaves after that.
  * Asked until the log is cut, or has another configuration or seal.
  */
-final class TellsWhatItHasSeen extends Duty {
+final class TellsWhatItHasSeen extends PeerInvariant {
     private record Seen(PeerId peer, BootId process, long epoch) {}
 
     private final TreeMap<StorageId, Seen> seen = new TreeMap<>();

@@ -5,7 +5,7 @@ import io.zab.message.Message;
 /**
  * Whoever has a disk that hangs in a read neither stands nor leads on, and whoever is being restored ranks below its equals.
  */
-final class UnfitDoesNotLead extends Duty {
+final class UnfitDoesNotLead extends PeerInvariant {
 
     private boolean stands;
 

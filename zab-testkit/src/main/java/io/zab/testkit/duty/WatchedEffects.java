@@ -27,7 +27,7 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
         Link up = message instanceof Message.LinkPing ? null : it.link(to, link);
         if (up != null) {
             it.sends(up, message);
-            for (Duty duty : duties.sends) {
+            for (PeerInvariant duty : duties.sends) {
                 duty.sends(up, message);
             }
         }
@@ -42,7 +42,7 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
     @Override
     public void store(long number, StoreOp op) {
         outside.store(number, op);
-        for (Duty duty : duties.stores) {
+        for (PeerInvariant duty : duties.stores) {
             duty.stores(op);
         }
         it.log.perform(op);
@@ -115,7 +115,7 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
     @Override
     public void mark(Mark mark) {
         outside.mark(mark);
-        for (Duty duty : duties.marks) {
+        for (PeerInvariant duty : duties.marks) {
             duty.marks(mark);
         }
     }

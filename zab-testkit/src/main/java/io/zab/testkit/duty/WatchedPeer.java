@@ -74,7 +74,7 @@ public final class WatchedPeer {
         Term before = it.term;
         peer.endOfInput();
         if (it.term == before) {
-            for (Duty duty : duties.stays) {
+            for (PeerInvariant duty : duties.stays) {
                 duty.stays();
             }
         }
@@ -93,7 +93,7 @@ public final class WatchedPeer {
         boolean wasUp = it.links.remove(it.link(other, number));
         peer.linkDown(other, number, detail);
         if (wasUp) {
-            duties.all.forEach(Duty::unlinked);
+            duties.all.forEach(PeerInvariant::unlinked);
         }
     }
 
@@ -117,18 +117,18 @@ public final class WatchedPeer {
             peer.message(from, number, message);
             return;
         }
-        for (Duty duty : duties.takes) {
+        for (PeerInvariant duty : duties.takes) {
             duty.takes(link, message);
         }
         peer.message(from, number, message);
-        for (Duty duty : duties.took) {
+        for (PeerInvariant duty : duties.took) {
             duty.took(link, message);
         }
     }
 
     /** {@link Peer#leave}. */
     public void leave() {
-        duties.all.forEach(Duty::toldToLeave);
+        duties.all.forEach(PeerInvariant::toldToLeave);
         peer.leave();
     }
 

@@ -14,13 +14,13 @@ final class CoreState {
     private final Simulation simulation;
     private final Options options;
     private final Model model;
-    private final Core core;
+    private final HealthyQuorum healthyQuorum;
 
-    CoreState(Simulation simulation, Options options, Model model, Core core) {
+    CoreState(Simulation simulation, Options options, Model model, HealthyQuorum healthyQuorum) {
         this.simulation = simulation;
         this.options = options;
         this.model = model;
-        this.core = core;
+        this.healthyQuorum = healthyQuorum;
     }
 
     /** A leader that is established and that a quorum follows, up to date; null if there is none. It need not be of the core. */
@@ -62,8 +62,8 @@ final class CoreState {
     /** Those of the core whom this leader can serve: all, if it is one of them; else it may well be cut off from some, while a quorum keeps it. */
     List<Integer> servedBy(SimProcess leader) {
         List<Integer> served = new ArrayList<>();
-        for (int id : core.peers()) {
-            if (core.has(leader.id()) || simulation.network().isOpen(leader.id(), id)) {
+        for (int id : healthyQuorum.peers()) {
+            if (healthyQuorum.has(leader.id()) || simulation.network().isOpen(leader.id(), id)) {
                 served.add(id);
             }
         }
@@ -107,11 +107,11 @@ final class CoreState {
         SimProcess leader = leader();
         StringBuilder text = new StringBuilder(
                 "committed is " + model.committed().last() + (leader == null ? ", nobody leads a quorum" : ""));
-        List<Integer> concerned = leader == null ? core.peers() : servedBy(leader);
+        List<Integer> concerned = leader == null ? healthyQuorum.peers() : servedBy(leader);
         for (int id = 1; id <= options.peers; id++) {
             Goal unmet = leader == null || !concerned.contains(id) ? null : unmet(id, leader.status(), Goal.AT_REST);
             text.append("\n  ")
-                    .append(core.has(id) ? "" : "not of the core: ")
+                    .append(healthyQuorum.has(id) ? "" : "not of the core: ")
                     .append(tell(id))
                     .append(unmet == null ? "" : "; not so: " + unmet + " (" + unmet.rule() + ")");
         }

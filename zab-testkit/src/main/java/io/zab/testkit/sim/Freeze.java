@@ -9,15 +9,15 @@ final class Freeze {
 
     private final Simulation simulation;
     private final Options options;
-    private final Core core;
+    private final HealthyQuorum healthyQuorum;
     private final SplittableRandom random;
     private boolean outsideIsUp;
     private boolean outsideIsDown;
 
-    Freeze(Simulation simulation, Options options, Core core, SplittableRandom random) {
+    Freeze(Simulation simulation, Options options, HealthyQuorum healthyQuorum, SplittableRandom random) {
         this.simulation = simulation;
         this.options = options;
-        this.core = core;
+        this.healthyQuorum = healthyQuorum;
         this.random = random;
     }
 
@@ -28,13 +28,13 @@ final class Freeze {
             if (process != null) {
                 process.failApply(0);
             }
-            if (core.has(a)) {
+            if (healthyQuorum.has(a)) {
                 simulation.machines().heal(a);
             } else {
                 leave(a);
             }
             for (int b = 1; b < a; b++) {
-                if (core.has(a) && core.has(b)) {
+                if (healthyQuorum.has(a) && healthyQuorum.has(b)) {
                     simulation.network().heal(a, b);
                 } else {
                     // Over a slow link one from outside may lead, and take as long as it likes for each record: no

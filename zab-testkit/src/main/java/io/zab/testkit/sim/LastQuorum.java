@@ -38,11 +38,11 @@ final class LastQuorum {
 
     /** Who is left in the end; null if the run is not one of these, or ends before. */
     @Nullable
-    Core await(long until) {
+    HealthyQuorum await(long until) {
         if (peers.isEmpty()) {
             return null;
         }
-        new Freeze(simulation, options, Core.all(options.peers), Randoms.of(options.seed, "freeze")).begin();
+        new Freeze(simulation, options, HealthyQuorum.all(options.peers), Randoms.of(options.seed, "freeze")).begin();
         int away = peers.get(0);
         simulation.machines().killForEver(away, false);
         for (int i = 0; i < STEPS; i++) {
@@ -54,6 +54,6 @@ final class LastQuorum {
         for (int gone : peers.subList(left, peers.size())) {
             simulation.machines().killForEver(gone, false);
         }
-        return new Core(peers.subList(0, left).stream().sorted().toList(), options.peers);
+        return new HealthyQuorum(peers.subList(0, left).stream().sorted().toList(), options.peers);
     }
 }

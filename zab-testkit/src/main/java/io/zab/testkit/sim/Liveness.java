@@ -26,7 +26,7 @@ final class Liveness {
     private final Simulation simulation;
     private final Options options;
     private final Load load;
-    private final Core core;
+    private final HealthyQuorum healthyQuorum;
     private final CoreState state;
     private final long healed;
     private final long timeout;
@@ -34,12 +34,12 @@ final class Liveness {
     private long restedAfter = -1;
     private boolean wasLed;
 
-    Liveness(Simulation simulation, Options options, Model model, Load load, Core core) {
+    Liveness(Simulation simulation, Options options, Model model, Load load, HealthyQuorum healthyQuorum) {
         this.simulation = simulation;
         this.options = options;
         this.load = load;
-        this.core = core;
-        this.state = new CoreState(simulation, options, model, core);
+        this.healthyQuorum = healthyQuorum;
+        this.state = new CoreState(simulation, options, model, healthyQuorum);
         this.healed = simulation.now();
         this.timeout = options.timings.followerTimeout().toNanos();
     }
@@ -65,7 +65,7 @@ final class Liveness {
     /** Without a deadline that could end them: what gets stuck among what went wrong is found out. */
     private List<Asked> askAll() {
         List<Asked> asked = new ArrayList<>();
-        for (int id : core.peers()) {
+        for (int id : healthyQuorum.peers()) {
             SimProcess process = simulation.process(id);
             if (process != null && !process.leaving()) {
                 asked.add(new Asked(process, load.submit(process, 1L << 50), load.read(process, 1L << 50)));
@@ -91,7 +91,7 @@ final class Liveness {
     /** What has rotted under a process that runs must hinder nobody but itself; what its next start finds comes after that. */
     private boolean restartRotten() {
         boolean any = false;
-        for (int id : core.peers()) {
+        for (int id : healthyQuorum.peers()) {
             if (simulation.model().peer(id).rotten() && simulation.process(id) != null) {
                 simulation.machines().kill(id, false, false);
                 simulation.machines().heal(id);
@@ -131,7 +131,7 @@ final class Liveness {
     /** How long it took; null if the run ended before. */
     @Nullable
     HealTime time() {
-        return restedAfter < 0 ? null : new HealTime(options, core.isAll(), wasLed, ledAfter, restedAfter);
+        return restedAfter < 0 ? null : new HealTime(options, healthyQuorum.isAll(), wasLed, ledAfter, restedAfter);
     }
 
     /** False if the run ends before. */
@@ -193,15 +193,15 @@ final class Liveness {
         return new Violation(
                 goal.toString(),
                 goal.rule(),
-                millis + " ms or " + (simulation.now() - since) / timeout + " follower timeouts after " + core + ": "
-                        + state.told());
+                millis + " ms or " + (simulation.now() - since) / timeout + " follower timeouts after " + healthyQuorum
+                        + ": " + state.told());
     }
 
     /** A leader of the core stays. One from outside may lose its quorum once more; whoever is elected instead need not be of the core either, but some day it is. */
     private void staysSo(long until) {
         for (int i = 0; i < CHANGES; i++) {
-            NothingChanges changes = new NothingChanges(simulation, core, leader());
-            QuietIsQuiet quiet = new QuietIsQuiet(simulation, options, core);
+            NothingChanges changes = new NothingChanges(simulation, healthyQuorum, leader());
+            QuietIsQuiet quiet = new QuietIsQuiet(simulation, options, healthyQuorum);
             long end = simulation.now() + QUIET * timeout;
             while (simulation.now() < end) {
                 if (!simulation.stepOn(until)) {
@@ -209,7 +209,7 @@ final class Liveness {
                 }
             }
             // Those outside of the core may have load of their own.
-            if (!core.isAll() && !comesToRest(until)) {
+            if (!healthyQuorum.isAll() && !comesToRest(until)) {
                 return;
             }
             if (changes.check(state) && changes.nothing()) {
@@ -224,7 +224,7 @@ final class Liveness {
 
     private void answersAtOnce(long until) {
         Promptness promptness = new Promptness(simulation, options, state);
-        if (core.isAll() && promptness.isMeasurable()) {
+        if (healthyQuorum.isAll() && promptness.isMeasurable()) {
             promptness.check(load, until);
         }
     }

@@ -9,15 +9,15 @@ import io.zab.testkit.model.Violation;
  */
 final class NothingChanges {
     private final Simulation simulation;
-    private final Core core;
+    private final HealthyQuorum healthyQuorum;
     private final int leader;
     private final long epoch;
     private final long excuses;
 
     /** From now on. */
-    NothingChanges(Simulation simulation, Core core, SimProcess leader) {
+    NothingChanges(Simulation simulation, HealthyQuorum healthyQuorum, SimProcess leader) {
         this.simulation = simulation;
-        this.core = core;
+        this.healthyQuorum = healthyQuorum;
         this.leader = leader.id();
         this.epoch = leader.status().epoch();
         this.excuses = excuses();
@@ -32,14 +32,14 @@ final class NothingChanges {
     boolean check(CoreState state) {
         SimProcess now = state.leader();
         Goal unmet = state.unmet(Goal.LASTING);
-        boolean excused = !core.isAll() && excuses() > excuses;
+        boolean excused = !healthyQuorum.isAll() && excuses() > excuses;
         boolean same = now != null && now.id() == leader && (isSameEpoch(now) || excused);
         if (same && unmet == null) {
             return true;
         }
         // One that begins anew for others is elected again, unless somebody of the core still believes one from
         // outside.
-        if (core.has(leader) && !excused) {
+        if (healthyQuorum.has(leader) && !excused) {
             throw new Violation(
                     "NothingChanges",
                     "L4",

@@ -6,18 +6,18 @@ import io.zab.testkit.model.Violation;
 final class QuietIsQuiet {
     private final Simulation simulation;
     private final Options options;
-    private final Core core;
+    private final HealthyQuorum healthyQuorum;
     private final long begun;
     private final long messages;
     private final long committed;
 
     /** From now on. */
-    QuietIsQuiet(Simulation simulation, Options options, Core core) {
+    QuietIsQuiet(Simulation simulation, Options options, HealthyQuorum healthyQuorum) {
         this.simulation = simulation;
         this.options = options;
-        this.core = core;
+        this.healthyQuorum = healthyQuorum;
         this.begun = simulation.now();
-        this.messages = simulation.messagesAmong(core);
+        this.messages = simulation.messagesAmong(healthyQuorum);
         this.committed = committed();
     }
 
@@ -30,14 +30,15 @@ final class QuietIsQuiet {
      * tell, acknowledge and commit it, and once more for a link that was made anew meanwhile.
      */
     void check() {
-        long said = simulation.messagesAmong(core) - messages;
+        long said = simulation.messagesAmong(healthyQuorum) - messages;
         long beats = (simulation.now() - begun) / options.timings.heartbeat().toNanos() + 2;
-        long pairs = (long) core.peers().size() * (core.peers().size() - 1);
+        long pairs =
+                (long) healthyQuorum.peers().size() * (healthyQuorum.peers().size() - 1);
         if (said > (4 * beats + 20 + 4 * Math.max(0, committed() - committed)) * pairs) {
             throw new Violation(
                     "QuietIsQuiet",
                     "L7",
-                    said + " messages in " + beats + " heartbeats of a quiet cluster, of " + core);
+                    said + " messages in " + beats + " heartbeats of a quiet cluster, of " + healthyQuorum);
         }
     }
 }

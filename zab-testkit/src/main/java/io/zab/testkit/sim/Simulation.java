@@ -122,8 +122,8 @@ public final class Simulation implements Environment {
             step();
         }
         if (steps < until && !isBeyond() && (!beyondBudget || isBorne(until))) {
-            Core core = heal(until);
-            Liveness liveness = new Liveness(this, options, model, load, core);
+            HealthyQuorum healthyQuorum = heal(until);
+            Liveness liveness = new Liveness(this, options, model, load, healthyQuorum);
             liveness.check(until);
             healTime = liveness.time();
         }
@@ -153,7 +153,7 @@ public final class Simulation implements Environment {
         }
         faults.stop();
         network.calm();
-        Core all = Core.all(options.peers);
+        HealthyQuorum all = HealthyQuorum.all(options.peers);
         new Freeze(this, options, all, Randoms.of(options.seed, "freeze")).begin();
         for (ModelPeer peer : model.peers()) {
             if (peer.rotten()) {
@@ -161,13 +161,13 @@ public final class Simulation implements Environment {
                 machines.heal(peer.id());
             }
         }
-        Disaster disaster = new Disaster(this, options, model);
-        disaster.strike();
-        if (!disaster.isOver(until)) {
+        QuorumLossFault quorumLoss = new QuorumLossFault(this, options, model);
+        quorumLoss.strike();
+        if (!quorumLoss.isOver(until)) {
             return false;
         }
-        disaster.checkRefusal();
-        disaster.putBack();
+        quorumLoss.checkRefusal();
+        quorumLoss.putBack();
         return true;
     }
 
@@ -211,16 +211,18 @@ public final class Simulation implements Environment {
     }
 
     /** Ends the load and all new faults; what has gone wrong outside of the core stays as it is. */
-    private Core heal(long until) {
+    private HealthyQuorum heal(long until) {
         faults.stop();
         network.calm();
-        Core last = beyondBudget ? Core.all(options.peers) : new LastQuorum(this, options, model).await(until);
+        HealthyQuorum last =
+                beyondBudget ? HealthyQuorum.all(options.peers) : new LastQuorum(this, options, model).await(until);
         load.stop();
-        Core core = last != null ? last : Core.draw(options, model, Randoms.of(options.seed, "core"));
-        note(0, "HEAL", core, core.hashCode());
-        new Freeze(this, options, core, Randoms.of(options.seed, "freeze")).begin();
+        HealthyQuorum healthyQuorum =
+                last != null ? last : HealthyQuorum.draw(options, model, Randoms.of(options.seed, "core"));
+        note(0, "HEAL", healthyQuorum, healthyQuorum.hashCode());
+        new Freeze(this, options, healthyQuorum, Randoms.of(options.seed, "freeze")).begin();
         faults.lastWish();
-        return core;
+        return healthyQuorum;
     }
 
     // ---- Its parts
@@ -405,10 +407,10 @@ public final class Simulation implements Environment {
     }
 
     /** How many messages those of a core have sent to each other so far. */
-    long messagesAmong(Core core) {
+    long messagesAmong(HealthyQuorum healthyQuorum) {
         long sum = 0;
-        for (int from : core.peers()) {
-            for (int to : core.peers()) {
+        for (int from : healthyQuorum.peers()) {
+            for (int to : healthyQuorum.peers()) {
                 sum += messages[from][to];
             }
         }

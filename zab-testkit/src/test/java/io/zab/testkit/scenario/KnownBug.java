@@ -1,6 +1,6 @@
 package io.zab.testkit.scenario;
 
-import io.zab.testkit.mistakes.MistakenClasses;
+import io.zab.testkit.mutants.MutatedClasses;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
@@ -83,7 +83,7 @@ record KnownBug(
 
     /** Who notices, when it is played with that mistake: a rule, or what the story expects, or a check of the library's own, or nobody. */
     String noticedWith(String mistake, Path root, Path work) throws Exception {
-        try (MistakenClasses classes = MistakenClasses.with(root, mistake, work)) {
+        try (MutatedClasses classes = MutatedClasses.with(root, mistake, work)) {
             Class<?> scenario = classes.get(Scenario.class.getName());
             Object played = scenario.getMethod("play")
                     .invoke(scenario.getConstructor(String.class).newInstance(story()));

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** More is lost than a cluster bears. Then nobody goes on in silence, each says why, and what is put back is all there (see {@link Disaster}). */
+/** More is lost than a cluster bears. Then nobody goes on in silence, each says why, and what is put back is all there (see {@link QuorumLossFault}). */
 class BeyondBudgetTest {
     private static final int SEEDS = 200;
     private static final int STEPS = 1500;

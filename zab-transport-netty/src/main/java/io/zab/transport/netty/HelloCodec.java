@@ -34,11 +34,11 @@ final class HelloCodec {
         Opening opening = hello.opening();
         Wire.Hello.Builder out = Wire.Hello.newBuilder()
                 .setCluster(hello.cluster())
-                .addAllVoters(Values.numbers(hello.voters()))
+                .addAllVoters(ValueCodec.numbers(hello.voters()))
                 .setPeer(hello.peer().value())
-                .setStorage(Values.uuid(opening.storage().value()))
-                .setBoot(Values.uuid(opening.boot().value()))
-                .setPromise(Values.promise(opening.promise()))
+                .setStorage(ValueCodec.uuid(opening.storage().value()))
+                .setBoot(ValueCodec.uuid(opening.boot().value()))
+                .setPromise(ValueCodec.promise(opening.promise()))
                 .setLast(opening.last().value())
                 .setPayloadBytesMax(hello.payloadBytesMax())
                 .setHeartbeatMicros(hello.heartbeat().toNanos() / 1000)
@@ -46,7 +46,7 @@ final class HelloCodec {
                 .setNumber(number);
         FormationId formation = hello.formation();
         if (formation != null) {
-            out.setFormation(Values.uuid(formation.value()));
+            out.setFormation(ValueCodec.uuid(formation.value()));
         }
         return Wire.Frame.newBuilder().setHello(out).build();
     }
@@ -54,21 +54,22 @@ final class HelloCodec {
     static Hello decode(Wire.Hello in) throws MalformedFrameException {
         if (!CLUSTER.matcher(in.getCluster()).matches()) {
             throw new MalformedFrameException(
-                    "A hello names the cluster \"" + Values.text(in.getCluster()) + "\", which is no name");
+                    "A hello names the cluster \"" + ValueCodec.text(in.getCluster()) + "\", which is no name");
         }
         if (!in.hasStorage() || !in.hasBoot() || !in.hasPromise()) {
             throw new MalformedFrameException("A hello without storage id, boot id or promise");
         }
-        @Nullable FormationId formation = in.hasFormation() ? new FormationId(Values.uuid(in.getFormation())) : null;
+        @Nullable
+        FormationId formation = in.hasFormation() ? new FormationId(ValueCodec.uuid(in.getFormation())) : null;
         return new Hello(
                 in.getCluster(),
-                Values.peers(in.getVotersList()),
-                Values.peer(in.getPeer()),
+                ValueCodec.peers(in.getVotersList()),
+                ValueCodec.peer(in.getPeer()),
                 new Opening(
-                        new StorageId(Values.uuid(in.getStorage())),
-                        new BootId(Values.uuid(in.getBoot())),
-                        Values.promise(in.getPromise()),
-                        Values.zxid(in.getLast())),
+                        new StorageId(ValueCodec.uuid(in.getStorage())),
+                        new BootId(ValueCodec.uuid(in.getBoot())),
+                        ValueCodec.promise(in.getPromise()),
+                        ValueCodec.zxid(in.getLast())),
                 formation,
                 in.getPayloadBytesMax(),
                 duration(in.getHeartbeatMicros()),

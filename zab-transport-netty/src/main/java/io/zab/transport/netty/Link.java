@@ -40,7 +40,7 @@ final class Link implements Phase {
         void alive(boolean alive);
     }
 
-    final Neighbour neighbour;
+    final PeerConnector connector;
     final long number;
     final Hello theirs;
 
@@ -72,14 +72,14 @@ final class Link implements Phase {
     private long heardNanos = System.nanoTime();
 
     Link(
-            Neighbour neighbour,
+            PeerConnector connector,
             long number,
             Hello mine,
             Hello theirs,
             long helloNumber,
             Connection connection,
             long queueBytesMax) {
-        this.neighbour = neighbour;
+        this.connector = connector;
         this.number = number;
         this.theirs = theirs;
         this.helloNumber = helloNumber;
@@ -125,7 +125,7 @@ final class Link implements Phase {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
             // The transport was closed, and this link with it, while somebody was about to send.
-            LOG.trace("The event loop of the link to peer {} has ended", neighbour.peer, e);
+            LOG.trace("The event loop of the link to peer {} has ended", connector.peer, e);
         }
     }
 
@@ -161,7 +161,7 @@ final class Link implements Phase {
             // No memory for a buffer, perhaps: a message may have left its queue, and a link loses only by breaking.
             // Break it first: there may be no memory for the log line.
             breakHere("a message could not be written: " + e);
-            LOG.error("A message to peer {} cannot be written; the link is broken", neighbour.peer, e);
+            LOG.error("A message to peer {} cannot be written; the link is broken", connector.peer, e);
         } finally {
             draining = false;
         }
@@ -209,9 +209,9 @@ final class Link implements Phase {
             case PONG -> answer(true);
             case GOODBYE -> goodbye(frame.getGoodbye());
             default -> {
-                Message message = MessageDecoder.decode(neighbour.peer, frame, raw);
+                Message message = MessageDecoder.decode(connector.peer, frame, raw);
                 progress();
-                neighbour.message(this, message);
+                connector.message(this, message);
             }
         }
     }
@@ -221,13 +221,13 @@ final class Link implements Phase {
         long now = System.nanoTime();
         if (now - heardNanos >= heardEveryNanos) {
             heardNanos = now;
-            neighbour.heard(this);
+            connector.heard(this);
         }
     }
 
     private void goodbye(Wire.Goodbye goodbye) {
         connection.close();
-        goDown(LinkLoss.RESET, "peer " + neighbour.peer + " broke the link: " + Values.text(goodbye.getWhy()));
+        goDown(LinkLoss.RESET, "peer " + connector.peer + " broke the link: " + ValueCodec.text(goodbye.getWhy()));
     }
 
     // ---- Life and death
@@ -303,7 +303,7 @@ final class Link implements Phase {
         if (!down) {
             try {
                 connection.send(Wire.Frame.newBuilder()
-                        .setGoodbye(Wire.Goodbye.newBuilder().setWhy(Values.text(why)))
+                        .setGoodbye(Wire.Goodbye.newBuilder().setWhy(ValueCodec.text(why)))
                         .build());
             } finally {
                 // Also if there is no memory for the farewell.
@@ -317,7 +317,7 @@ final class Link implements Phase {
         if (!down) {
             down = true;
             inbox.clear();
-            neighbour.linkDown(this, loss, why);
+            connector.linkDown(this, loss, why);
             answer(false);
         }
     }

@@ -1,16 +1,16 @@
 package io.zab.transport.netty;
 
-import static io.zab.transport.netty.Values.epoch;
-import static io.zab.transport.netty.Values.notNegative;
-import static io.zab.transport.netty.Values.peer;
-import static io.zab.transport.netty.Values.peerOrNull;
-import static io.zab.transport.netty.Values.peers;
-import static io.zab.transport.netty.Values.place;
-import static io.zab.transport.netty.Values.promise;
-import static io.zab.transport.netty.Values.range;
-import static io.zab.transport.netty.Values.sighting;
-import static io.zab.transport.netty.Values.uuid;
-import static io.zab.transport.netty.Values.zxid;
+import static io.zab.transport.netty.ValueCodec.epoch;
+import static io.zab.transport.netty.ValueCodec.notNegative;
+import static io.zab.transport.netty.ValueCodec.peer;
+import static io.zab.transport.netty.ValueCodec.peerOrNull;
+import static io.zab.transport.netty.ValueCodec.peers;
+import static io.zab.transport.netty.ValueCodec.place;
+import static io.zab.transport.netty.ValueCodec.promise;
+import static io.zab.transport.netty.ValueCodec.range;
+import static io.zab.transport.netty.ValueCodec.sighting;
+import static io.zab.transport.netty.ValueCodec.uuid;
+import static io.zab.transport.netty.ValueCodec.zxid;
 
 import io.zab.PeerId;
 import io.zab.message.Batch;
@@ -155,12 +155,15 @@ final class MessageDecoder {
     }
 
     private static Message forgotten(Wire.Forgotten in) throws MalformedFrameException {
-        return new Message.Forgotten(sighting(in.getSeen()), Values.text(in.getWhy()));
+        return new Message.Forgotten(sighting(in.getSeen()), ValueCodec.text(in.getWhy()));
     }
 
     private static Message reject(Wire.Reject in) throws MalformedFrameException {
         return new Message.Reject(
-                session(in.getSession()), reason(in.getReason()), Values.text(in.getWhy()), promise(in.getPromise()));
+                session(in.getSession()),
+                reason(in.getReason()),
+                ValueCodec.text(in.getWhy()),
+                promise(in.getPromise()));
     }
 
     private static Message.Rejection reason(Wire.Reject.Reason reason) throws MalformedFrameException {
@@ -192,7 +195,7 @@ final class MessageDecoder {
                 session(in.getSession()),
                 epoch(in.getEpoch()),
                 plan,
-                in.hasSnapshot() ? Values.header(in.getSnapshot()) : null);
+                in.hasSnapshot() ? ValueCodec.header(in.getSnapshot()) : null);
     }
 
     private static Message snapshotChunk(Wire.SnapshotChunk in, byte[] raw) throws MalformedFrameException {

@@ -1,12 +1,12 @@
 package io.zab.transport.netty;
 
-import static io.zab.transport.netty.Values.numbers;
-import static io.zab.transport.netty.Values.orZero;
-import static io.zab.transport.netty.Values.place;
-import static io.zab.transport.netty.Values.promise;
-import static io.zab.transport.netty.Values.range;
-import static io.zab.transport.netty.Values.sighting;
-import static io.zab.transport.netty.Values.uuid;
+import static io.zab.transport.netty.ValueCodec.numbers;
+import static io.zab.transport.netty.ValueCodec.orZero;
+import static io.zab.transport.netty.ValueCodec.place;
+import static io.zab.transport.netty.ValueCodec.promise;
+import static io.zab.transport.netty.ValueCodec.range;
+import static io.zab.transport.netty.ValueCodec.sighting;
+import static io.zab.transport.netty.ValueCodec.uuid;
 
 import io.zab.message.Message;
 import io.zab.message.PeerState;
@@ -145,7 +145,7 @@ final class MessageEncoder {
         return Encoded.of(frame().setReject(Wire.Reject.newBuilder()
                 .setSession(m.session())
                 .setReason(reason(m.reason()))
-                .setWhy(Values.text(m.why()))
+                .setWhy(ValueCodec.text(m.why()))
                 .setPromise(promise(m.promise()))));
     }
 
@@ -174,7 +174,7 @@ final class MessageEncoder {
             throw new IllegalArgumentException("A plan that cannot be carried out is not sent: " + m.plan());
         }
         if (m.snapshot() != null) {
-            out.setSnapshot(Values.header(m.snapshot()));
+            out.setSnapshot(ValueCodec.header(m.snapshot()));
         }
         return Encoded.of(frame().setSync(out));
     }

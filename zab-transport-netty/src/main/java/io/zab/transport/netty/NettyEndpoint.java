@@ -67,8 +67,8 @@ final class NettyEndpoint implements Endpoint {
     private final PeerId self;
     private final Supplier<Hello> hello;
     private final LinkListener listener;
-    private final Complaints complaints;
-    private final SortedMap<PeerId, Neighbour> neighbours = new TreeMap<>();
+    private final LinkErrorReporter linkErrors;
+    private final SortedMap<PeerId, PeerConnector> connectors = new TreeMap<>();
 
     // Read by the threads that send, written by the loop.
     private final Map<PeerId, Link> links = new ConcurrentHashMap<>();
@@ -80,7 +80,7 @@ final class NettyEndpoint implements Endpoint {
     private final Set<Channel> channels = new HashSet<>();
     private @Nullable Channel server;
     private boolean warnedOfLoopback;
-    private final Set<Answering> answering = new LinkedHashSet<>();
+    private final Set<InboundHandshake> answering = new LinkedHashSet<>();
     private long linkNumbers;
     private long helloNumbers;
     private boolean closed;
@@ -97,11 +97,11 @@ final class NettyEndpoint implements Endpoint {
         this.self = self;
         this.hello = hello;
         this.listener = listener;
-        this.complaints = new Complaints(self, listener);
+        this.linkErrors = new LinkErrorReporter(self, listener);
         RandomGenerator random = RandomGenerator.getDefault();
         addresses.forEach((peer, address) -> {
             if (!peer.equals(self)) {
-                neighbours.put(peer, new Neighbour(this, address, new Backoff(random)));
+                connectors.put(peer, new PeerConnector(this, address, new Backoff(random)));
             }
         });
     }
@@ -161,7 +161,7 @@ final class NettyEndpoint implements Endpoint {
                 return;
             }
             LOG.info("Peer {}: listens on {}", self, server.localAddress());
-            neighbours.values().forEach(Neighbour::dial);
+            connectors.values().forEach(PeerConnector::dial);
         });
     }
 
@@ -183,18 +183,18 @@ final class NettyEndpoint implements Endpoint {
 
     private void accept(Channel channel) {
         if (answering.size() >= ANSWERING_MAX) {
-            answering.stream().filter(Answering::isSilent).findFirst().ifPresent(Answering::makeRoom);
+            answering.stream().filter(InboundHandshake::isSilent).findFirst().ifPresent(InboundHandshake::makeRoom);
         }
         if (closed || answering.size() >= ANSWERING_MAX) {
             complain(
-                    Complaints.Kind.REFUSED,
+                    LinkErrorReporter.Kind.REFUSED,
                     null,
                     "a connection from " + channel.remoteAddress() + " is closed: " + answering.size()
                             + " others have not completed their handshake");
             var unused = channel.close();
             return;
         }
-        Answering phase = new Answering(this);
+        InboundHandshake phase = new InboundHandshake(this);
         // First what may throw, since the caller may have gone away: counted is only what will be counted off again.
         Connection connection = prepare(channel, phase);
         answering.add(phase);
@@ -244,15 +244,15 @@ final class NettyEndpoint implements Endpoint {
     }
 
     @Nullable
-    Neighbour neighbour(PeerId peer) {
-        return neighbours.get(peer);
+    PeerConnector neighbour(PeerId peer) {
+        return connectors.get(peer);
     }
 
     CompletableFuture<InetAddress[]> lookup(String host) {
         return transport.names().lookup(host);
     }
 
-    ChannelFuture connect(InetSocketAddress address, Dialling phase) {
+    ChannelFuture connect(InetSocketAddress address, OutboundHandshake phase) {
         warnOfLoopback(address.getAddress());
         return new Bootstrap()
                 .group(loop)
@@ -299,13 +299,13 @@ final class NettyEndpoint implements Endpoint {
         }
     }
 
-    void complain(Complaints.Kind kind, @Nullable PeerId peer, String why) {
+    void complain(LinkErrorReporter.Kind kind, @Nullable PeerId peer, String why) {
         if (!closed) {
-            complaints.say(kind, peer, why);
+            linkErrors.report(kind, peer, why);
         }
     }
 
-    void answeringEnded(Answering ended) {
+    void answeringEnded(InboundHandshake ended) {
         answering.remove(ended);
     }
 
@@ -317,21 +317,21 @@ final class NettyEndpoint implements Endpoint {
 
     static Wire.Frame refusal(Wire.Refusal.Kind kind, String why) {
         return Wire.Frame.newBuilder()
-                .setRefusal(Wire.Refusal.newBuilder().setKind(kind).setWhy(Values.text(why)))
+                .setRefusal(Wire.Refusal.newBuilder().setKind(kind).setWhy(ValueCodec.text(why)))
                 .build();
     }
 
     // ---- Links
 
-    void linkUp(Neighbour neighbour, Hello mine, Hello theirs, long helloNumber, Connection connection) {
+    void linkUp(PeerConnector connector, Hello mine, Hello theirs, long helloNumber, Connection connection) {
         Link link =
-                new Link(neighbour, ++linkNumbers, mine, theirs, helloNumber, connection, transport.queueBytesMax());
+                new Link(connector, ++linkNumbers, mine, theirs, helloNumber, connection, transport.queueBytesMax());
         connection.become(link, (int) Math.min(1 << 30, RAW_BYTES_MAX + 2L * mine.payloadBytesMax()));
-        neighbour.linkUp(link);
-        links.put(neighbour.peer, link);
-        complaints.forget(neighbour.peer);
+        connector.linkUp(link);
+        links.put(connector.peer, link);
+        linkErrors.forget(connector.peer);
         warnOfTimeouts(mine, theirs);
-        LOG.info("Peer {}: link to peer {} at {} is up", self, neighbour.peer, connection.remote());
+        LOG.info("Peer {}: link to peer {} at {} is up", self, connector.peer, connection.remote());
         listener.linkUp(link.number, theirs);
         link.start();
     }
@@ -351,9 +351,9 @@ final class NettyEndpoint implements Endpoint {
     }
 
     void linkDown(Link link, LinkLoss loss, String why) {
-        links.remove(link.neighbour.peer, link);
-        LOG.info("Peer {}: link to peer {} is down, {}: {}", self, link.neighbour.peer, loss, why);
-        listener.linkDown(link.neighbour.peer, link.number, loss, why);
+        links.remove(link.connector.peer, link);
+        LOG.info("Peer {}: link to peer {} is down, {}: {}", self, link.connector.peer, loss, why);
+        listener.linkDown(link.connector.peer, link.number, loss, why);
     }
 
     @Override
@@ -406,12 +406,12 @@ final class NettyEndpoint implements Endpoint {
         if (server != null) {
             var unused = server.close();
         }
-        for (Neighbour neighbour : neighbours.values()) {
+        for (PeerConnector connector : connectors.values()) {
             try {
-                neighbour.close();
+                connector.close();
             } catch (RuntimeException | Error e) {
                 // A listener's mistake must not keep the rest open.
-                LOG.error("Peer {}: closing the link to peer {} failed", self, neighbour.peer, e);
+                LOG.error("Peer {}: closing the link to peer {} failed", self, connector.peer, e);
             }
         }
         for (Channel rest : List.copyOf(channels)) {

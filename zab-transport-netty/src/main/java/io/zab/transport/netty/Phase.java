@@ -2,7 +2,7 @@ package io.zab.transport.netty;
 
 import io.zab.transport.netty.wire.Wire;
 
-/** What a {@link Connection} is used for: first {@link Dialling} or {@link Answering}, then, if that went well, a {@link Link}. All calls on the event loop. */
+/** What a {@link Connection} is used for: first {@link OutboundHandshake} or {@link InboundHandshake}, then, if that went well, a {@link Link}. All calls on the event loop. */
 interface Phase {
     /** The other side speaks the versions {@code min} to {@code max}. Comes once, first. */
     void preface(int min, int max) throws MalformedFrameException;

@@ -192,8 +192,8 @@ class HostileFramesTest {
 
     @Test
     void textsOfOthersCannotDirtyALog() {
-        assertThat(Values.text("a\nb\u001b[31m\u202ec\u2028d")).isEqualTo("a?b?[31m?c?d");
-        assertThat(Values.text("x".repeat(5000))).hasSize(1000);
+        assertThat(ValueCodec.text("a\nb\u001b[31m\u202ec\u2028d")).isEqualTo("a?b?[31m?c?d");
+        assertThat(ValueCodec.text("x".repeat(5000))).hasSize(1000);
     }
 
     /** Mutates real frames, so that most of it is right and the parser gets far. */

@@ -87,10 +87,10 @@ class LinkQueueTest {
         addresses.put(ONE, new PeerAddress(ONE, "127.0.0.1", 7400));
         NettyEndpoint endpoint = new NettyEndpoint(
                 NettyTransport.plaintext(), loop, PeerId.of(2), () -> mine, addresses, new NoListener());
-        Neighbour neighbour = endpoint.neighbour(ONE);
-        assertThat(neighbour).isNotNull();
+        PeerConnector connector = endpoint.neighbour(ONE);
+        assertThat(connector).isNotNull();
         // The bound is four payloads.
-        return new Link(neighbour, 1, mine, hello(1), 1, new Connection(connected, new Answering(endpoint)), 1);
+        return new Link(connector, 1, mine, hello(1), 1, new Connection(connected, new InboundHandshake(endpoint)), 1);
     }
 
     @Test

@@ -157,9 +157,9 @@ class LinkTest {
         try (RawPeer one = new RawPeer(address)) {
             one.link(hello(1), 1);
             two.link(1);
-            Neighbour neighbour = ((NettyEndpoint) two.endpoint()).neighbour(PeerId.of(1));
+            PeerConnector connector = ((NettyEndpoint) two.endpoint()).neighbour(PeerId.of(1));
             // As a thread has it that is in the middle of send() when the application closes the transport.
-            Link link = neighbour == null ? null : neighbour.link();
+            Link link = connector == null ? null : connector.link();
             assertThat(link).isNotNull();
 
             transport.close();

@@ -1,0 +1,214 @@
+package io.zab.runtime;
+
+import io.zab.FailoverStep;
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.Role;
+import io.zab.Transaction;
+import io.zab.Zxid;
+import io.zab.message.Batch;
+import io.zab.message.BootId;
+import io.zab.message.Message;
+import io.zab.message.Opening;
+import io.zab.message.ReadOp;
+import io.zab.message.Recovered;
+import io.zab.message.SnapshotHeader;
+import io.zab.message.StorageId;
+import io.zab.message.StoreOp;
+import io.zab.protocol.Applier;
+import io.zab.protocol.Barrier;
+import io.zab.protocol.Dropped;
+import io.zab.protocol.Effects;
+import io.zab.protocol.Mark;
+import io.zab.protocol.Outcome;
+import io.zab.protocol.Peer;
+import io.zab.protocol.PeerSettings;
+import io.zab.protocol.Request;
+import io.zab.protocol.Transfer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a JVM does for the first time takes it ten times as long, since it loads and links classes. The first leadership of a process would have that in the pause of a hand-over or a
+ * failover, and after a rolling restart every leadership is a first one. So before a node starts, three peers in memory elect a leader, write, and hand over to another. Only the
+ * first node of a process takes notice of it.
+ */
+final class JvmWarmup {
+    private static final long ROUND_NANOS = 1_000_000;
+    private static final int ROUNDS_MAX = 2_000;
+
+    private final TreeMap<PeerId, Actor> actors = new TreeMap<>();
+    private final ArrayDeque<Runnable> network = new ArrayDeque<>();
+    private long now = 1;
+
+    private JvmWarmup(PeerSettings like) {
+        TreeSet<PeerId> voters = new TreeSet<>();
+        for (int id = 1; id <= 3; id++) {
+            voters.add(PeerId.of(id));
+        }
+        for (PeerId id : voters) {
+            BootId boot = new BootId(new UUID(1, id.value()));
+            actors.put(
+                    id,
+                    new Actor(new PeerSettings(
+                            id, voters, 0, boot, like.payloadBytesMax(), like.timings(), like.limits())));
+        }
+    }
+
+    /** Returns whether both leaderships came about; that they did not costs nothing but time, later. */
+    static boolean run(PeerSettings like) {
+        try {
+            return new JvmWarmup(like).run();
+        } catch (RuntimeException e) {
+            // What is wrong with it the node itself would find out; no start fails for a rehearsal.
+            return false;
+        }
+    }
+
+    private boolean run() {
+        actors.values().forEach(actor -> actor.peer.start(now));
+        actors.forEach((id, actor) -> actors.forEach((other, theirs) -> {
+            if (!id.equals(other)) {
+                actor.peer.linkUp(other, 1, theirs.opening);
+            }
+        }));
+        Actor first = awaitLeader(null);
+        if (first == null) {
+            return false;
+        }
+        actors.values()
+                .forEach(actor ->
+                        actor.peer.submit(new PendingProposal(new byte[1], Duration.ofDays(1), Long.MAX_VALUE)));
+        first.peer.transfer(new PendingTransfer(null, () -> {}));
+        return awaitLeader(first) != null;
+    }
+
+    /** Whoever leads after {@code former}, once all serve and have applied everything; null if nobody does. */
+    private @Nullable Actor awaitLeader(@Nullable Actor former) {
+        for (int i = 0; i < ROUNDS_MAX; i++) {
+            round();
+            Actor leader = null;
+            boolean all = true;
+            for (Actor actor : actors.values()) {
+                leader = actor.peer.status().role() == Role.LEADING ? actor : leader;
+                all &= actor.peer.status().ready();
+            }
+            if (all && leader != null && leader != former) {
+                return leader;
+            }
+        }
+        return null;
+    }
+
+    private void round() {
+        now += ROUND_NANOS;
+        actors.values().forEach(actor -> actor.peer.tick(now, now / ROUND_NANOS));
+        for (int i = network.size(); i > 0; i--) {
+            network.remove().run();
+        }
+        actors.values().forEach(Actor::work);
+        actors.values().forEach(actor -> actor.peer.endOfInput());
+    }
+
+    /** One peer. Its disk has written everything by the next round, and its application has no state. */
+    private final class Actor implements Effects, Applier.Sink {
+        final PeerId id;
+        final Opening opening;
+        final Peer peer;
+        private final Applier applier;
+        private final ArrayDeque<Batch> unapplied = new ArrayDeque<>();
+        private long asked;
+        private long stored;
+
+        Actor(PeerSettings settings) {
+            Recovered empty =
+                    Recovered.empty(new StorageId(new UUID(2, settings.self().value())));
+            id = settings.self();
+            opening = Opening.of(empty, settings.boot());
+            peer = new Peer(settings, empty, this, new SplittableRandom(id.value()));
+            applier = new Applier(id, settings.boot(), null);
+        }
+
+        void work() {
+            if (stored < asked) {
+                stored = asked;
+                peer.stored(stored);
+            }
+            if (!unapplied.isEmpty()) {
+                unapplied.forEach(batch -> applier.apply(batch, this));
+                unapplied.clear();
+                peer.applied(applier.applied(), applier.own());
+            }
+        }
+
+        @Override
+        public void send(PeerId to, long link, Message message) {
+            Actor receiver = actors.get(to);
+            if (receiver != null) {
+                network.add(() -> receiver.peer.message(id, link, message));
+            }
+        }
+
+        @Override
+        public void store(long number, StoreOp op) {
+            asked = number;
+        }
+
+        @Override
+        public void apply(Batch batch) {
+            unapplied.add(batch);
+        }
+
+        @Override
+        public byte[] transaction(int mount, Transaction transaction) {
+            return new byte[0];
+        }
+
+        // Nothing else has to come of it.
+
+        @Override
+        public void completed(long sequence, Zxid zxid, byte[] result) {}
+
+        @Override
+        public void disconnect(PeerId peer, long link, String why) {}
+
+        @Override
+        public void read(long id, ReadOp op) {}
+
+        @Override
+        public void restore(SnapshotHeader header) {}
+
+        @Override
+        public void numbered(Request request, Zxid incarnation, long sequence) {}
+
+        @Override
+        public void settle(Request request, Outcome outcome) {}
+
+        @Override
+        public void transferred(Transfer wish, @Nullable String why) {}
+
+        @Override
+        public void barrierReached(Barrier barrier, Zxid point) {}
+
+        @Override
+        public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {}
+
+        @Override
+        public void roleChanged(
+                Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {}
+
+        @Override
+        public void step(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {}
+
+        @Override
+        public void dropped(PeerId from, Message message, Dropped why) {}
+
+        @Override
+        public void mark(Mark mark) {}
+    }
+}

@@ -1,0 +1,118 @@
+package io.zab.storage;
+
+import io.zab.Zxid;
+import io.zab.message.SnapshotHeader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Locale;
+
+/**
+ * The bytes of a snapshot's file, piece by piece, for another peer. What is handed out is what was verified, from the same memory: whoever gets it would take damage for its own
+ * disk's, and between two reads of a file it may rot.
+ */
+final class SnapshotChunkReader {
+    private static final int FULL_CHUNK_BYTES = SnapshotFormat.CHUNK_HEAD_BYTES + SnapshotFormat.CHUNK_BYTES;
+
+    private final DiskFile file;
+    private final String name;
+    private final SnapshotHeader header;
+    private final int headBytes;
+    private final long size;
+
+    /** The head, one chunk, or the end. */
+    private byte[] part = new byte[0];
+
+    private long start;
+
+    /** @param zxid of the snapshot that must be there */
+    SnapshotChunkReader(DiskFile file, String name, Zxid zxid) throws IOException {
+        this.file = file;
+        this.name = name;
+        SnapshotInput input = new SnapshotInput(file, name, zxid, () -> {});
+        header = input.header();
+        headBytes = input.headBytes();
+        size = file.size();
+        if (size < headBytes + SnapshotFormat.END_BYTES) {
+            throw new Corruption(name, size, "it ends there, and must not");
+        }
+    }
+
+    SnapshotHeader header() {
+        return header;
+    }
+
+    /**
+     * Up to {@code maxBytes} from {@code offset} on; fewer at the end.
+     *
+     * @throws Corruption if they are not as they were written
+     */
+    ByteBuffer read(long offset, int maxBytes) throws IOException {
+        ByteBuffer piece = ByteBuffer.allocate((int) Math.max(0, Math.min(size - offset, maxBytes)));
+        while (piece.hasRemaining()) {
+            long at = offset + piece.position();
+            if (at < start || at >= start + part.length) {
+                load(at);
+            }
+            int from = (int) (at - start);
+            piece.put(part, from, Math.min(piece.remaining(), part.length - from));
+        }
+        return piece.flip().asReadOnlyBuffer();
+    }
+
+    /** All chunks but the last are full, so the one that holds a byte is found by its place. */
+    private void load(long at) throws IOException {
+        long end = size - SnapshotFormat.END_BYTES;
+        if (at < headBytes) {
+            byte[] head = bytes(0, headBytes);
+            SnapshotFormat.decodeHead(name, ByteBuffer.wrap(head));
+            keep(0, head);
+        } else if (at < end) {
+            long number = (at - headBytes) / FULL_CHUNK_BYTES;
+            long from = headBytes + number * FULL_CHUNK_BYTES;
+            int length = (int) Math.min(FULL_CHUNK_BYTES, end - from);
+            keep(from, chunk(from, length, number, length - SnapshotFormat.CHUNK_HEAD_BYTES));
+        } else {
+            long chunks = (end - headBytes + FULL_CHUNK_BYTES - 1) / FULL_CHUNK_BYTES;
+            keep(end, chunk(end, SnapshotFormat.END_BYTES, chunks, 0));
+        }
+    }
+
+    private void keep(long from, byte[] verified) {
+        part = verified;
+        start = from;
+    }
+
+    private byte[] bytes(long from, int length) throws IOException {
+        byte[] bytes = new byte[length];
+        if (file.read(from, ByteBuffer.wrap(bytes)) < length) {
+            throw new Corruption(name, from, "it ends there, and must not");
+        }
+        return bytes;
+    }
+
+    /** @param data so many bytes the chunk must say that it holds; 0 for the end */
+    private byte[] chunk(long from, int length, long number, int data) throws IOException {
+        if (length < SnapshotFormat.CHUNK_HEAD_BYTES) {
+            throw new Corruption(name, from, "it ends within chunk " + number);
+        }
+        byte[] bytes = bytes(from, length);
+        ByteBuffer head = ByteBuffer.wrap(bytes);
+        if (head.getInt(0) != data) {
+            throw new Corruption(name, from, "chunk " + number + " claims " + head.getInt(0) + " bytes");
+        }
+        int computed =
+                SnapshotFormat.chunkChecksum(header.zxid(), number, data, bytes, SnapshotFormat.CHUNK_HEAD_BYTES);
+        if (head.getInt(4) != computed) {
+            throw new Corruption(
+                    name,
+                    from,
+                    String.format(
+                            Locale.ROOT,
+                            "chunk %d has checksum %08x stored and %08x computed",
+                            number,
+                            head.getInt(4),
+                            computed));
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,79 @@
+package io.zab.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.PeerId;
+import io.zab.Role;
+import io.zab.Zxid;
+import io.zab.protocol.PeerStatus;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DiskStallMonitorTest {
+    private final DiskStallMonitor disk = new DiskStallMonitor(Duration.ofSeconds(1), Duration.ofSeconds(1));
+
+    /** A follower that serves; of a log that ends at {@code last} this much is durable. */
+    private static PeerStatus follower(long last, long durable) {
+        Zxid end = Zxid.of(1, last);
+        Zxid written = Zxid.of(1, durable);
+        PeerId leader = PeerId.of(2);
+        return new PeerStatus(
+                Role.FOLLOWING,
+                leader,
+                1,
+                true,
+                1,
+                end,
+                written,
+                written,
+                written,
+                true,
+                true,
+                true,
+                null,
+                0,
+                0,
+                List.of(),
+                null);
+    }
+
+    private PeerStatus after(long seconds, PeerStatus status) {
+        return disk.check(status, seconds * 1_000_000_000);
+    }
+
+    @Test
+    void whoseDiskBringsNothingToItsEndIsNotReadyUntilItDoes() {
+        assertThat(after(0, follower(7, 5)).ready()).isTrue();
+        for (int second = 1; second < 5; second++) {
+            assertThat(after(second, follower(8, 5)).ready()).isTrue();
+        }
+
+        PeerStatus silent = after(5, follower(9, 5));
+        assertThat(silent.ready()).isFalse();
+        assertThat(silent.missing()).contains("its disk has brought nothing to its end for 5 s");
+
+        assertThat(after(6, follower(9, 6)).ready()).isTrue();
+    }
+
+    @Test
+    void aDiskThatHasNothingToDoIsNotSilent() {
+        assertThat(after(0, follower(5, 5)).ready()).isTrue();
+        assertThat(after(100, follower(5, 5)).ready()).isTrue();
+        assertThat(after(101, follower(6, 5)).ready()).isTrue();
+    }
+
+    /** When it goes on, what the disk has done meanwhile may not be known yet. */
+    @Test
+    void aPauseOfTheProcessIsNoSilenceOfItsDisk() {
+        assertThat(after(0, follower(7, 5)).ready()).isTrue();
+        assertThat(after(100, follower(7, 5)).ready()).isTrue();
+    }
+
+    @Test
+    void aSlowDiskIsNotSilent() {
+        for (long second = 0; second < 100; second++) {
+            assertThat(after(second, follower(1000, second / 4)).ready()).isTrue();
+        }
+    }
+}

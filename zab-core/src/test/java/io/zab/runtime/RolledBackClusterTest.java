@@ -1,0 +1,136 @@
+package io.zab.runtime;
+
+import static io.zab.runtime.Journal.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.PeerId;
+import io.zab.Role;
+import io.zab.Storage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A whole cluster whose directories are put back from copies of different age: nobody who lives remembers what they have forgotten. */
+@Timeout(60)
+class RolledBackClusterTest {
+    @TempDir
+    Path root;
+
+    private void start(TestCluster cluster, int id) {
+        cluster.start(id, builder -> builder.storage(Storage.directory(directory(id))));
+    }
+
+    private Path directory(int id) {
+        return root.resolve("node-" + id);
+    }
+
+    static void copy(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file).toString()));
+            }
+        }
+    }
+
+    private void putBack(int id, Path copy) throws IOException {
+        Files.move(directory(id), root.resolve("replaced-" + id));
+        copy(copy, directory(id));
+    }
+
+    private static void write(TestCluster cluster, int id, String text, int times) throws Exception {
+        for (int i = 0; i < times; i++) {
+            cluster.node(id).propose(bytes(text)).get(10, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Peers 1 and 2 have gone on from copies that are older than epoch 2, and led that again: its records are not those that 3 has. */
+    private void splitHistory(TestCluster cluster) throws Exception {
+        cluster.ids().forEach(id -> start(cluster, id));
+        cluster.awaitAllReady();
+        write(cluster, 3, "common", 1);
+        cluster.ids().forEach(cluster::close);
+        copy(directory(1), root.resolve("copy-1"));
+        copy(directory(2), root.resolve("copy-2"));
+        cluster.ids().forEach(id -> start(cluster, id));
+        cluster.awaitAllReady();
+        // Several epochs each time, so that at least one is led twice, however many attempts it takes.
+        leadInTurn(cluster, "first", 1, 2, 3, 1, 2, 3);
+        cluster.ids().forEach(cluster::close);
+        putBack(1, root.resolve("copy-1"));
+        putBack(2, root.resolve("copy-2"));
+        start(cluster, 1);
+        start(cluster, 2);
+        cluster.awaitReady(1, 2);
+        leadInTurn(cluster, "second", 1, 2);
+    }
+
+    private static void leadInTurn(TestCluster cluster, String text, Integer... ids) throws Exception {
+        for (int id : ids) {
+            // A hand-over that a slow disk has cut short is wished for again.
+            while (cluster.leader() != id) {
+                CompletableFuture<Void> wish = cluster.node(cluster.leader()).transferLeadership(PeerId.of(id));
+                assertThat(wish.handle((done, why) -> true).get(20, TimeUnit.SECONDS))
+                        .isTrue();
+            }
+            cluster.await(
+                    "all follow " + id,
+                    () -> List.of(ids).stream()
+                            .map(each -> cluster.node(each).status())
+                            .allMatch(status -> status.ready() && PeerId.of(id).equals(status.leader())));
+            write(cluster, id, text, 3);
+        }
+    }
+
+    private static void awaitRefused(TestCluster cluster, int id) {
+        cluster.await("peer " + id + " is refused in words", () -> {
+            String missing = cluster.node(id).status().missing();
+            return missing != null && missing.contains("was begun twice") && missing.contains("older copy");
+        });
+        assertThat(cluster.node(id).status().ready()).isFalse();
+    }
+
+    /** The zxids of the two histories are the same: by them alone 3 would be cut where 1 and 2 end, and keep its own records before that. */
+    @Test
+    void whoComesWithAnotherHistoryOfAnEpochIsRefusedInWordsWhileTheOthersServe() throws Exception {
+        try (TestCluster cluster = new TestCluster("put-back", 3)) {
+            splitHistory(cluster);
+            start(cluster, 3);
+            awaitRefused(cluster, 3);
+            write(cluster, 1, "third", 1);
+            cluster.awaitLines(8, 1, 2);
+            assertThat(cluster.journal(1).texts())
+                    .startsWith("common", "second")
+                    .endsWith("second", "third");
+            assertThat(cluster.journal(2).lines()).isEqualTo(cluster.journal(1).lines());
+            assertThat(cluster.journal(3).texts()).doesNotContain("second", "third");
+        }
+    }
+
+    /** Its log ends later than theirs, so it is elected; but it cannot lead them, and makes room. */
+    @Test
+    void whoIsElectedForAnotherHistoryGivesUpAndTheOthersServe() throws Exception {
+        try (TestCluster cluster = new TestCluster("put-back-together", 3)) {
+            splitHistory(cluster);
+            cluster.close(1);
+            cluster.close(2);
+            start(cluster, 3);
+            start(cluster, 1);
+            cluster.await(
+                    "3 leads",
+                    () -> cluster.recorder(3).roles.stream().anyMatch(change -> change.to() == Role.LEADING));
+            start(cluster, 2);
+            cluster.awaitReady(1, 2);
+            awaitRefused(cluster, 3);
+            write(cluster, 2, "third", 1);
+            cluster.awaitLines(8, 1, 2);
+            assertThat(cluster.journal(2).lines()).isEqualTo(cluster.journal(1).lines());
+        }
+    }
+}

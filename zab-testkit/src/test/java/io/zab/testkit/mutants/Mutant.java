@@ -1,0 +1,192 @@
+package io.zab.testkit.mutants;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A deliberate mistake, as text, to be put into a copy of the sources.
+ *
+ * <pre>
+ *   rule: S17                                        which rule it breaks
+ *   why: An acknowledgement ... is a lie.            one sentence; may go on in the next lines
+ *   unseen: ...                                      only if no simulated run can notice it: why. No seed is run then
+ *   test: io.zab.protocol.LeadingTest                tests that must fail with it, parted by blanks; Class#method is one of them
+ *   story: 08-crash-between-append-and-sync.txt      scenarios that must break or end otherwise
+ *   simulate: --beyond-budget                        what the simulator is told besides, where else no run could notice it
+ *   within: 40                                       seeds in which a run surely notices it, if that is quick enough for every build
+ *
+ *   @ zab-core/src/main/java/io/zab/protocol/DurableGate.java
+ *     lines that stay,
+ *   - lines that go,
+ *   + lines that come
+ * </pre>
+ *
+ * Matching ignores comments, white space and line breaks. The kept and removed lines together must occur exactly once in
+ * the file; otherwise the patch fails instead of silently changing nothing. What no simulated run notices, a test or a story does.
+ *
+ * @param name that of its file
+ * @param rule which rule it breaks
+ * @param why why that is a mistake
+ * @param unseen why no simulated run notices it; empty if it should be noticed
+ * @param tests that must fail with it
+ * @param stories that must break or end otherwise with it
+ * @param simulate what the simulator is told besides; {@code --threaded} for runs with real threads instead
+ * @param within in so many seeds, whichever they are, a run surely notices it; 0 if that would be too many
+ * @param replacements what is changed
+ */
+record Mutant(
+        String name,
+        String rule,
+        String why,
+        String unseen,
+        List<String> tests,
+        List<String> stories,
+        List<String> simulate,
+        int within,
+        List<Replacement> replacements) {
+
+    private static final List<String> KEYS = List.of("rule", "why", "unseen", "test", "story", "simulate", "within");
+
+    /** A comment (group 1), a string literal, a character literal, a word or any other character. */
+    private static final Pattern TOKEN =
+            Pattern.compile("(//.*|/\\*(?s:.*?)\\*/)|\"(?:\\\\.|[^\"\\\\\\n])*+\"|'(?:\\\\.|[^'\\\\])'|\\w+|\\S");
+
+    /**
+     * One place that is changed.
+     *
+     * @param file relative to the root of the sources
+     * @param before lines as they are, without blanks at their ends
+     * @param after lines as they become
+     */
+    record Replacement(String file, List<String> before, List<String> after) {}
+
+    /** All mistakes in the folder, by name. */
+    static List<Mutant> all(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            List<Mutant> found = new ArrayList<>();
+            for (Path file :
+                    files.filter(f -> f.toString().endsWith(".txt")).sorted().toList()) {
+                String name = file.getFileName().toString();
+                found.add(parse(name.substring(0, name.length() - ".txt".length()), Files.readString(file)));
+            }
+            return found;
+        }
+    }
+
+    static Mutant parse(String name, String text) {
+        Map<String, String> head = new LinkedHashMap<>();
+        KEYS.forEach(each -> head.put(each, ""));
+        List<Replacement> replacements = new ArrayList<>();
+        String key = "";
+        for (String line : text.lines().toList()) {
+            if (line.startsWith("@ ")) {
+                replacements.add(new Replacement(line.substring(2).strip(), new ArrayList<>(), new ArrayList<>()));
+            } else if (replacements.isEmpty()) {
+                int colon = line.indexOf(": ");
+                boolean begins = colon > 0 && head.containsKey(line.substring(0, colon));
+                key = begins ? line.substring(0, colon) : key;
+                String value = begins ? line.substring(colon + 2) : line;
+                if (!value.isBlank()) {
+                    head.merge(key, value.strip(), (one, next) -> one.isEmpty() ? next : one + " " + next);
+                }
+            } else if (!line.isBlank()) {
+                Replacement last = replacements.get(replacements.size() - 1);
+                String code = line.substring(1).strip();
+                if (line.charAt(0) != '+') {
+                    last.before.add(code);
+                }
+                if (line.charAt(0) != '-') {
+                    last.after.add(code);
+                }
+            }
+        }
+        String within = head.getOrDefault("within", "");
+        Mutant mutant = new Mutant(
+                name,
+                head.getOrDefault("rule", ""),
+                head.getOrDefault("why", ""),
+                head.getOrDefault("unseen", ""),
+                words(head.getOrDefault("test", "")),
+                words(head.getOrDefault("story", "")),
+                words(head.getOrDefault("simulate", "")),
+                within.isEmpty() ? 0 : Integer.parseInt(within),
+                List.copyOf(replacements));
+        if (mutant.rule.isEmpty() || mutant.why.isEmpty() || replacements.isEmpty()) {
+            throw new IllegalArgumentException(name + ": a mistake has a rule, a reason and a replacement");
+        }
+        if (!mutant.unseen.isEmpty() && mutant.tests.isEmpty() && mutant.stories.isEmpty()) {
+            throw new IllegalArgumentException(name
+                    + ": what no run notices, a test or a story does: name it, or it is not known to be a mistake");
+        }
+        return mutant;
+    }
+
+    private static List<String> words(String text) {
+        return text.isEmpty() ? List.of() : List.of(text.split("\\s+"));
+    }
+
+    /**
+     * The files that it changes, with their new text.
+     *
+     * @param root of the sources
+     * @throws IllegalStateException if one of the places is not found exactly once
+     */
+    Map<String, String> applyTo(Path root) throws IOException {
+        Map<String, String> changed = new LinkedHashMap<>();
+        for (Replacement replacement : replacements) {
+            String file = replacement.file();
+            String text = changed.containsKey(file) ? changed.get(file) : Files.readString(root.resolve(file));
+            changed.put(file, apply(replacement, text));
+        }
+        return changed;
+    }
+
+    private String apply(Replacement replacement, String text) {
+        List<MatchResult> source = tokens(text);
+        List<String> wanted = tokens(String.join("\n", replacement.before())).stream()
+                .map(MatchResult::group)
+                .toList();
+        List<String> present = source.stream().map(MatchResult::group).toList();
+        List<MatchResult[]> matches = new ArrayList<>();
+        for (int at = 0; !wanted.isEmpty() && at + wanted.size() <= present.size(); at++) {
+            if (present.subList(at, at + wanted.size()).equals(wanted)) {
+                matches.add(new MatchResult[] {source.get(at), source.get(at + wanted.size() - 1)});
+            }
+        }
+        if (matches.size() > 1) {
+            matches.removeIf(match -> !startsLine(text, match[0].start()));
+        }
+        if (matches.size() != 1) {
+            throw new IllegalStateException("Mutant " + name + " no longer fits: in " + replacement.file()
+                    + " these lines occur " + matches.size() + " times instead of once:\n  "
+                    + String.join("\n  ", replacement.before())
+                    + "\nUpdate the patch so that it makes the same change to the current code.");
+        }
+        String after = String.join("\n", replacement.after());
+        // A trailing line comment must not swallow code that follows on the same line.
+        String separator = after.contains("//") ? "\n" : "";
+        return text.substring(0, matches.get(0)[0].start())
+                + after
+                + separator
+                + text.substring(matches.get(0)[1].end());
+    }
+
+    private static List<MatchResult> tokens(String code) {
+        return TOKEN.matcher(code)
+                .results()
+                .filter(token -> token.group(1) == null)
+                .toList();
+    }
+
+    private static boolean startsLine(String text, int offset) {
+        return text.substring(text.lastIndexOf('\n', offset) + 1, offset).isBlank();
+    }
+}

@@ -1,0 +1,98 @@
+package io.zab.testkit.mutants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A red seed of thousands of events becomes something to read. */
+class ShrunkMutantsTest {
+    private static final Path ROOT = Path.of("..");
+    /** So long that each reduction comes to its end: how far one gets that is cut off depends on the machine. */
+    private static final int SECONDS = 200;
+    /** "Within a minute", in a unit that is the same on every machine: a run of these five takes 10 to 35 ms on a busy one. */
+    private static final long RUNS_MAX = 1_700;
+    /** So many fit into a story beside what came of them. */
+    private static final long FAULTS_MAX = 30;
+
+    @TempDir
+    private static Path work;
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ack-before-sync",
+                "truncation-skipped",
+                "adoption-skipped",
+                "log-not-synced",
+                "settled-without-own-apply"
+            })
+    void aRedSeedIsReducedToSixtyLinesThatFailInTheSameWay(String name) throws IOException, InterruptedException {
+        Mutant mutant = Mutant.all(Path.of("mutants")).stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+        String classes = new MutatedTree(ROOT, System.getProperty("java.class.path"), work, System.out).with(mutant);
+
+        List<String> told = simulate(classes, "--seeds=1..300", "--shrink=" + SECONDS);
+
+        int options = told.indexOf(told.stream()
+                .filter(line -> line.startsWith("  faults every"))
+                .findFirst()
+                .orElse(""));
+        int broken = first(told, "[A-Za-z]+ \\(.*\\): .*", options);
+        assertThat(broken).as(String.join("\n", told)).isPositive();
+        assertThat(broken - options - 1).as("lines of the story").isBetween(10, 60);
+
+        String figures = told.get(first(told, "shrunk: .*", broken));
+        List<Long> events = numbersOf("events", figures);
+        List<Long> faults = numbersOf("faults", figures);
+        assertThat(events.get(1)).as(figures).isLessThan(events.get(0));
+        assertThat(faults.get(1)).as(figures).isLessThanOrEqualTo(Math.min(FAULTS_MAX, faults.get(0) / 2));
+        assertThat(numbersOf("runs", figures).get(0)).as(figures).isLessThanOrEqualTo(RUNS_MAX);
+
+        String replay = told.get(first(told, "replay with: .*", broken));
+        List<String> again = simulate(
+                classes, replay.substring(replay.indexOf(" --seed=") + 1).split(" "));
+        assertThat(again).contains(told.get(broken));
+    }
+
+    private static List<Long> numbersOf(String what, String figures) {
+        return Pattern.compile("(\\d+) " + what)
+                .matcher(figures)
+                .results()
+                .map(found -> Long.valueOf(found.group(1)))
+                .toList();
+    }
+
+    private static int first(List<String> lines, String pattern, int from) {
+        for (int i = from; i < lines.size(); i++) {
+            if (lines.get(i).matches(pattern)) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private static List<String> simulate(String classes, String... options) throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of("-cp", classes, "io.zab.testkit.Simulate", "--threads=1"));
+        arguments.addAll(List.of(options));
+        List<String> lines = new ArrayList<>();
+        new Jvm(Path.of("."), arguments)
+                .run(
+                        line -> {
+                            lines.add(line);
+                            return !line.startsWith("  the whole run");
+                        },
+                        5,
+                        TimeUnit.MINUTES);
+        return lines;
+    }
+}
