@@ -31,7 +31,7 @@
     <!-- A fixed time in every archive: the same sources give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What an embedder gets. docs/dependencies.md has a line of reason for each. -->
+    <!-- What an embedder gets. docs/reference/dependencies.md has a line of reason for each. -->
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <netty.version>4.2.18.Final</netty.version>

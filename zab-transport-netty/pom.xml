@@ -23,7 +23,7 @@
       <artifactId>protobuf-java</artifactId>
     </dependency>
 
-    <!-- docs/dependencies.md has the reason for each exclusion; JarBudgetTest holds number and size. -->
+    <!-- docs/reference/dependencies.md has the reason for each exclusion; JarBudgetTest holds number and size. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-all</artifactId>

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # How many seeds does it take to notice each deliberate mistake, and do the tests and stories that it names notice it? One mistake at a time goes into copies of the
-# files concerned, which are compiled and run; the tree itself is never changed. docs/testing.md has the last result,
-# docs/exhaustive.md that of --exhaustive.
+# files concerned, which are compiled and run; the tree itself is never changed. docs/internals/testing.md has the last result,
+# docs/internals/exhaustive.md that of --exhaustive.
 #
 #   zab-testkit/mutants/count.sh [--seeds=1..20000] [--catches=1] [--steps=4000|300..1500] [--tests] [--threads=1] [NAME ...]
 #   zab-testkit/mutants/count.sh --rotating=12 --base=SEED      # some of those that are noticed quickly: others for each base

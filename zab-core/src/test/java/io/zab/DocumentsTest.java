@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 /** Pages that name classes and methods go stale in silence; this breaks it. Whoever renames something finds here which page speaks of it. */
 class DocumentsTest {
     private static final Path ROOT = Path.of("..");
-    private static final Path PROTOCOL = ROOT.resolve("docs/protocol.md");
+    private static final Path PROTOCOL = ROOT.resolve("docs/internals/protocol.md");
 
     private static final Pattern CODE_BLOCK = Pattern.compile("```.*?```", Pattern.DOTALL);
     private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");

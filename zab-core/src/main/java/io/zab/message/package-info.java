@@ -14,7 +14,7 @@
  *
  * Start at {@link io.zab.message.Message}, the protocol's table of contents; then {@link io.zab.message.Batch} with
  * {@link io.zab.message.RecordKind}, {@link io.zab.message.SyncPlan} with {@link io.zab.message.EpochEnds}, and {@link io.zab.message.StoreOp}. The classical
- * name of each message, and who says it when, is in {@code docs/protocol.md}; the bytes are in {@code docs/formats.md}.
+ * name of each message, and who says it when, is in {@code docs/internals/protocol.md}; the bytes are in {@code docs/reference/formats.md}.
  *
  * <p>Knows the values of {@code io.zab}, nothing else; used by protocol, storage, transport and runtime, and by whoever writes a transport. Everything here
  * is immutable and may be shared between threads, but for the builders. A {@link io.zab.message.Batch} does not copy the bytes that it is given, and a buffer in a

@@ -12,7 +12,7 @@
  *   Disk = FileDisk | InMemoryDisk | the simulator's
  * </pre>
  *
- * Start with {@link io.zab.storage.DiskStore}; {@code docs/formats.md} has the bytes and the rules. Uses the values of {@code io.zab} and {@code
+ * Start with {@link io.zab.storage.DiskStore}; {@code docs/reference/formats.md} has the bytes and the rules. Uses the values of {@code io.zab} and {@code
  * io.zab.message}; wired by {@code io.zab.runtime}; never sees a role. One thread (the log thread) at a time, but for snapshots, which are written and
  * restored by others. After a crash there is a prefix of what was appended, with at least all that was reported durable.
  */

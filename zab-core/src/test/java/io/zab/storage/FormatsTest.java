@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** One example of each format, byte for byte as docs/formats.md describes it: who changes one of these changes what is on disks. */
+/** One example of each format, byte for byte as docs/reference/formats.md describes it: who changes one of these changes what is on disks. */
 class FormatsTest {
     private final InMemoryDisk disk = new InMemoryDisk();
 

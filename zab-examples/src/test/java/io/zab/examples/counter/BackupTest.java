@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of docs/operating.md: a running node writes its state to a file. */
+/** The example of docs/how-to/operate.md: a running node writes its state to a file. */
 @Timeout(60)
 class BackupTest {
     /** Writes the state of the cluster to a file, as it is after everything that was acknowledged so far. Writes and reads go on meanwhile. */

@@ -19,7 +19,7 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The example of docs/testing-your-application.md: whether the counter's clients see one counter, while one node is cut off. */
+/** The example of docs/how-to/test-your-application.md: whether the counter's clients see one counter, while one node is cut off. */
 @Timeout(60)
 class CounterHistoryTest {
     /** A counter with one client at a time: each addition is answered with the sum. */

@@ -18,7 +18,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The examples of docs/testing-your-application.md: a state machine under every fault of the simulator, and one with a mistake that no other test would find. */
+/** The examples of docs/how-to/test-your-application.md: a state machine under every fault of the simulator, and one with a mistake that no other test would find. */
 @Timeout(120)
 class CounterSimulationTest {
     @Test

@@ -19,7 +19,7 @@ import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The example of docs/embedding.md: one process of all does something, and another one when that is gone. */
+/** The example of docs/how-to/build-a-service.md: one process of all does something, and another one when that is gone. */
 @Timeout(60)
 class RemindersTest {
     /** Sends what is due, each second, from the one process whose node leads. */

@@ -26,7 +26,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The example of docs/embedding.md: what a node did that is gone is done by others. */
+/** The example of docs/how-to/build-a-service.md: what a node did that is gone is done by others. */
 @Timeout(60)
 class WorkTest {
     /** What the leader does each second: it says who is there, if that has changed. */

@@ -13,7 +13,7 @@
  *
  * Start at {@link io.zab.testkit.exhaustive.Exploration} and {@link io.zab.testkit.exhaustive.LinkGraphs}, which {@code io.zab.testkit.Exhaust} calls; then
  * {@code World} and {@code Choice}. A peer knows nothing of being copied: {@code Copier} and {@code Fingerprint} read its private fields, which works on the class path
- * only. {@code docs/exhaustive.md} says what is left out, and why. One thread for each exploration.
+ * only. {@code docs/internals/exhaustive.md} says what is left out, and why. One thread for each exploration.
  */
 @NullMarked
 package io.zab.testkit.exhaustive;

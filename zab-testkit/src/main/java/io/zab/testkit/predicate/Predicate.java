@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One promise. The class name says it; the rule is its number in {@code docs/simulator.md}. */
+/** One promise. The class name says it; the rule is its number in {@code docs/internals/simulator.md}. */
 public abstract class Predicate implements Observer {
     private final String rule;
     private @Nullable Model model;

@@ -10,7 +10,7 @@
  *                                                        World (links, time, what is under way) ──▶ Chronicle (what is told)
  * </pre>
  *
- * Start at {@link io.zab.testkit.scenario.Scenario}; the commands are in {@code docs/scenarios.md}. One thread.
+ * Start at {@link io.zab.testkit.scenario.Scenario}; the commands are in {@code docs/internals/scenarios.md}. One thread.
  */
 @NullMarked
 package io.zab.testkit.scenario;

@@ -64,7 +64,7 @@ final class Freeze {
             }
             case 3 -> {
                 // Not beside others from outside, of whom one could lead with a quorum that needs this disk: see
-                // docs/simulator.md, on what is not claimed.
+                // docs/internals/simulator.md, on what is not claimed.
                 outsideIsDown = true;
                 simulation.note(id, "stays", "with a disk that stands still", how);
                 simulation.machines().stallDisk(id, FOR_EVER);

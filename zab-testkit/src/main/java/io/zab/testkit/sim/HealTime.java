@@ -4,7 +4,7 @@ package io.zab.testkit.sim;
  * How long one healed cluster took.
  *
  * @param timeoutNanos its follower timeout
- * @param fits whether its timeouts are as docs/protocol.md wants them, measured by how fast its network and its disks are
+ * @param fits whether its timeouts are as docs/internals/protocol.md wants them, measured by how fast its network and its disks are
  * @param all whether all were healed, or a core only
  * @param wasLed whether it had a leader all the time
  * @param ledNanos until a leader was established and a quorum followed it, up to date

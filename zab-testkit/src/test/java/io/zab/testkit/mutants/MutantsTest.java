@@ -22,7 +22,7 @@ class MutantsTest {
     private static final Path ROOT = Path.of("..");
     private static final Path MUTANTS = Path.of("mutants");
 
-    private static final Path CATALOGUE = ROOT.resolve("docs/mistakes.md");
+    private static final Path CATALOGUE = ROOT.resolve("docs/internals/mutation-testing.md");
     private static final Pattern NAME = Pattern.compile("`([a-z0-9]+(?:-[a-z0-9]+)+)`");
 
     @TempDir

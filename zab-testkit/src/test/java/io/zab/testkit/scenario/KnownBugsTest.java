@@ -82,7 +82,7 @@ class KnownBugsTest {
     @Test
     void thePageListsExactlyTheBugsThatThereAre() throws IOException {
         Set<String> listed = new TreeSet<>();
-        ROW.matcher(Files.readString(ROOT.resolve("docs/scenarios.md")))
+        ROW.matcher(Files.readString(ROOT.resolve("docs/internals/scenarios.md")))
                 .results()
                 .forEach(row -> listed.add(row.group(1)));
         Set<String> told = new TreeSet<>();

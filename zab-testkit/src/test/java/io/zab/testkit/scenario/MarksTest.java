@@ -20,7 +20,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Each mark has a story, or a test, that shows why it exists: {@code docs/marks.md} says which. */
+/** Each mark has a story, or a test, that shows why it exists: {@code docs/internals/marks.md} says which. */
 class MarksTest {
     private static final Path ROOT = Path.of("..");
     private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
@@ -51,7 +51,7 @@ class MarksTest {
 
     private static Map<String, String> rows() throws IOException {
         Map<String, String> rows = new TreeMap<>();
-        Matcher row = ROW.matcher(Files.readString(ROOT.resolve("docs/marks.md")));
+        Matcher row = ROW.matcher(Files.readString(ROOT.resolve("docs/internals/marks.md")));
         while (row.find()) {
             assertThat(rows.put(row.group(1), row.group(2).strip()))
                     .as(row.group())
