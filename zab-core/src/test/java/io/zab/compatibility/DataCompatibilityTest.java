@@ -1,0 +1,93 @@
+package io.zab.compatibility;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.NodeStatus;
+import io.zab.Zxid;
+import io.zab.storage.Inspection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Opens the data directories that released versions wrote with {@link DataFixtureWriter}. */
+@Timeout(120)
+class DataCompatibilityTest {
+    private static final Path FIXTURES = Path.of("../compatibility/data");
+
+    @TempDir
+    private Path root;
+
+    static List<Path> fixtures() throws IOException {
+        try (Stream<Path> files = Files.walk(FIXTURES)) {
+            return files.filter(file -> file.toString().endsWith(".zip"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Each node starts alone, so that no peer can resend what it failed to read. */
+    @ParameterizedTest
+    @MethodSource("fixtures")
+    void eachNodeRecoversItsDurableLogWithoutPeers(Path fixture) throws IOException {
+        unzip(fixture);
+        List<String> durable = Files.readAllLines(root.resolve(DataFixtureWriter.DURABLE));
+
+        for (int id : FixtureCluster.IDS) {
+            try (FixtureCluster cluster = new FixtureCluster(root, FixtureCluster.NO_SNAPSHOTS)) {
+                assertThat(Inspection.of(cluster.dataDir(id)).damages()).isEmpty();
+
+                NodeStatus status = cluster.start(id).status();
+
+                assertThat(status.quarantine()).as("quarantine of node %d", id).isNull();
+                assertThat(status.lastZxid())
+                        .as("last zxid of node %d", id)
+                        .isGreaterThanOrEqualTo(Zxid.parse(durable.get(id - 1)));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("fixtures")
+    void clusterKeepsEveryAcknowledgedTransactionAndAcceptsNewOnes(Path fixture) throws Exception {
+        unzip(fixture);
+        String[] acknowledged =
+                Files.readAllLines(root.resolve(DataFixtureWriter.TRANSACTIONS)).toArray(String[]::new);
+
+        try (FixtureCluster cluster = new FixtureCluster(root, FixtureCluster.NO_SNAPSHOTS)) {
+            cluster.startAll();
+            cluster.propose(1, "after-upgrade").join();
+
+            // After an unclean stop, proposals that were in flight may follow the acknowledged ones.
+            List<String> applied = cluster.transactions(1);
+            assertThat(applied).startsWith(acknowledged).doesNotHaveDuplicates();
+            assertThat(applied).last().asString().endsWith("after-upgrade");
+            for (int id : FixtureCluster.IDS) {
+                assertThat(cluster.transactions(id)).isEqualTo(applied);
+                NodeStatus status = cluster.node(id).status();
+                assertThat(status.quarantine()).as("quarantine of node %d", id).isNull();
+                assertThat(status.counts()).as("node %d is a voting member", id).isTrue();
+            }
+        }
+    }
+
+    private void unzip(Path fixture) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(fixture))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path target = root.resolve(entry.getName());
+                if (entry.isDirectory()) {
+                    Files.createDirectories(target);
+                } else {
+                    Files.copy(zip, target);
+                }
+            }
+        }
+    }
+}
