@@ -28,18 +28,18 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- A fixed time in every archive: the same sources give the same bytes. -->
+    <!-- A fixed timestamp makes the archives reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- What an embedder gets. docs/reference/dependencies.md has a line of reason for each. -->
+    <!-- Runtime dependencies of the library. docs/reference/dependencies.md gives the reason for each. -->
     <slf4j.version>2.0.20</slf4j.version>
     <jspecify.version>1.0.1</jspecify.version>
     <netty.version>4.2.18.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <!-- The oldest protobuf-java that an application may bring: generated code refuses one that is older than itself. -->
+    <!-- Also the oldest protobuf-java an application may use: generated code rejects an older runtime. -->
     <protoc.version>4.33.2</protoc.version>
 
-    <!-- What only the example program and the tests use. -->
+    <!-- Used only by the example program and the tests. -->
     <picocli.version>4.7.7</picocli.version>
     <logback.version>1.6.6</logback.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
@@ -47,13 +47,21 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
 
-    <!-- What checks the sources: the newest that run on a JDK 17. -->
+    <!-- Static checks: the newest versions that run on JDK 17. -->
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
 
-    <!-- Modules add what their tests need in front of this. -->
+    <!-- Options of the test JVMs. -->
     <test.jvm.args>-Xmx1g -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath=${project.build.directory}</test.jvm.args>
+
+    <!-- Test tiers: the default build skips tests tagged "long"; the profile "long" runs only those. -->
+    <excludedGroups>long</excludedGroups>
+    <!-- The default tier ends before the optimizing JIT compiler pays off. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
+
+    <!-- The format check is skipped together with the tests, so that a first build does not download the formatter. -->
+    <skipTests>false</skipTests>
   </properties>
 
   <dependencyManagement>
@@ -130,7 +138,7 @@
     </dependencies>
   </dependencyManagement>
 
-  <!-- Every module is tested with the same three; the log of a test goes to logback. -->
+  <!-- Test dependencies of every module. -->
   <dependencies>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -163,7 +171,7 @@
           <version>3.9.0</version>
           <executions>
             <execution>
-              <!-- What an embedder of the module gets, as Maven resolves it: a test holds number and size. -->
+              <!-- Lists the module's runtime jars. A test limits their number and size. -->
               <id>runtime-classpath</id>
               <phase>generate-test-resources</phase>
               <goals>
@@ -219,7 +227,7 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <!-- 3.10.2 is the last that runs on Maven 3.8.7. -->
+          <!-- 3.10.2 is the last version that runs on Maven 3.8.7. -->
           <version>3.10.2</version>
           <configuration>
             <protocVersion>${protoc.version}</protocVersion>
@@ -233,7 +241,7 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- Named one by one: "all" means more on each newer JDK, and a warning is an error in the main sources. -->
+              <!-- Listed explicitly: "all" grows with each JDK, and warnings in main sources are errors. -->
               <arg>-Xlint:cast,deprecation,dep-ann,divzero,empty,fallthrough,finally,overrides,rawtypes,removal,static,unchecked,varargs</arg>
             </compilerArgs>
           </configuration>
@@ -254,10 +262,60 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- Tests look at package-private parts; ArchUnit and the examples see a plain class path. -->
+            <!-- Tests use package-private members; ArchUnit and the examples need a plain class path. -->
             <useModulePath>false</useModulePath>
-            <argLine>@{test.jvm.args}</argLine>
+            <argLine>@{test.jvm.args} ${test.jit}</argLine>
             <trimStackTrace>false</trimStackTrace>
+          </configuration>
+        </plugin>
+        <plugin>
+          <!-- Compares a library jar with its API stubs of the baseline release. Each library module enables it. -->
+          <groupId>com.github.siom79.japicmp</groupId>
+          <artifactId>japicmp-maven-plugin</artifactId>
+          <version>0.24.2</version>
+          <executions>
+            <execution>
+              <id>api-compatibility</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+            </execution>
+          </executions>
+          <configuration>
+            <oldVersion>
+              <file>
+                <path>${project.basedir}/../compatibility/api/${project.artifactId}.jar</path>
+              </file>
+            </oldVersion>
+            <newVersion>
+              <file>
+                <path>${project.build.directory}/${project.build.finalName}.jar</path>
+              </file>
+            </newVersion>
+            <parameter>
+              <accessModifier>protected</accessModifier>
+              <onlyModified>true</onlyModified>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+              <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+              <!-- Internal packages; compatibility/ApiStubs.java has the same list. -->
+              <excludes>
+                <exclude>io.zab.protocol</exclude>
+                <exclude>io.zab.runtime</exclude>
+                <exclude>io.zab.storage</exclude>
+                <exclude>io.zab.transport.netty.wire</exclude>
+              </excludes>
+              <overrideCompatibilityChangeParameters>
+                <overrideCompatibilityChangeParameter>
+                  <compatibilityChange>METHOD_NEW_DEFAULT</compatibilityChange>
+                  <binaryCompatible>true</binaryCompatible>
+                  <sourceCompatible>true</sourceCompatible>
+                </overrideCompatibilityChangeParameter>
+              </overrideCompatibilityChangeParameters>
+            </parameter>
+            <skipHtmlReport>true</skipHtmlReport>
+            <skipXmlReport>true</skipXmlReport>
           </configuration>
         </plugin>
         <plugin>
@@ -266,7 +324,13 @@
           <version>3.11.0</version>
           <configuration>
             <java>
-              <!-- Sorts imports and removes unused ones, too. Looks at src/ only, so never at generated sources. -->
+              <!-- The root project covers all modules, so that the check runs once, before any test. -->
+              <includes>
+                <include>src/*/java/**/*.java</include>
+                <include>zab-*/src/*/java/**/*.java</include>
+                <include>compatibility/*.java</include>
+              </includes>
+              <!-- Also sorts imports and removes unused ones. -->
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
                 <style>PALANTIR</style>
@@ -304,7 +368,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The contracts are in the Javadoc, which an IDE finds there. -->
+        <!-- IDEs read the Javadoc from the sources jar. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
         <executions>
@@ -321,13 +385,12 @@
 
   <profiles>
     <!--
-      What makes a build slow and a repository clean: Error Prone, NullAway, the formatter. On unless -Dquick is given;
-      "quick" is for the loop at the desk, never for CI.
+      Error Prone, NullAway and the format check. Active unless -Dquick is given, which is for local iteration only.
     -->
     <profile>
       <id>checks</id>
       <activation>
-        <!-- The compiler of 27 has lost what this Error Prone needs; newer ones do not run on 17. -->
+        <!-- This Error Prone version does not run on JDK 27, and newer versions do not run on JDK 17. -->
         <jdk>[17,27)</jdk>
         <property>
           <name>!quick</name>
@@ -335,9 +398,8 @@
       </activation>
       <properties>
         <!--
-          Error Prone's errors, and of its warnings those that have meant real bugs in concurrent code. The rest is off,
-          so that what is reported can be an error. NullAway's JSpecify mode (nullness of type arguments) needs a javac
-          that keeps those annotations: JDK 22.
+          Enables Error Prone's errors and the warnings that indicate real bugs in concurrent code, all as errors.
+          NullAway's JSpecify mode (nullness of type arguments) is off because it needs JDK 22.
         -->
         <errorprone.common>-XepDisableAllWarnings -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:CatchAndPrintStackTrace:ERROR -Xep:DefaultCharset:ERROR -Xep:DoubleCheckedLocking:ERROR -Xep:EqualsGetClass:ERROR -Xep:Finally:ERROR -Xep:FutureReturnValueIgnored:ERROR -Xep:ImmutableEnumChecker:ERROR -Xep:JavaTimeDefaultTimeZone:ERROR -Xep:LockNotBeforeTry:ERROR -Xep:MissingCasesInEnumSwitch:ERROR -Xep:MissingOverride:ERROR -Xep:NarrowingCompoundAssignment:ERROR -Xep:NonAtomicVolatileUpdate:ERROR -Xep:ReferenceEquality:ERROR -Xep:StaticAssignmentInConstructor:ERROR -Xep:StreamResourceLeak:ERROR -Xep:SynchronizeOnNonFinalField:ERROR -Xep:UnusedMethod:ERROR -Xep:UnusedNestedClass:ERROR -Xep:UnusedVariable:ERROR -Xep:WaitNotInLoop:ERROR</errorprone.common>
         <errorprone.nullness>-Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:TreatGeneratedAsUnannotated=true -XepOpt:NullAway:CheckOptionalEmptiness=true</errorprone.nullness>
@@ -392,12 +454,56 @@
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
+            <inherited>false</inherited>
             <executions>
               <execution>
                 <id>format</id>
-                <phase>verify</phase>
+                <phase>validate</phase>
                 <goals>
                   <goal>check</goal>
+                </goals>
+                <configuration>
+                  <skip>${skipTests}</skip>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- The long tier: mvn -Plong test. With -Dzab.long.size=ci it runs fewer seeds and mutants. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <groups>long</groups>
+        <excludedGroups/>
+        <test.jit/>
+      </properties>
+    </profile>
+
+    <!-- Adds Javadoc jars: mvn -Prelease package. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <configuration>
+              <doclint>reference</doclint>
+              <quiet>true</quiet>
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <legacyMode>true</legacyMode>
+              <!-- Internal packages, including the simulator's engine. -->
+              <excludePackageNames>io.zab.protocol:io.zab.runtime:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.wire:io.zab.testkit.copies:io.zab.testkit.disk:io.zab.testkit.duty:io.zab.testkit.exhaustive:io.zab.testkit.model:io.zab.testkit.predicate:io.zab.testkit.run:io.zab.testkit.scenario:io.zab.testkit.sim</excludePackageNames>
+            </configuration>
+            <executions>
+              <execution>
+                <id>javadoc</id>
+                <goals>
+                  <goal>jar</goal>
                 </goals>
               </execution>
             </executions>

@@ -18,7 +18,7 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
-    <!-- Annotations only. Not "provided": a user's compiler and checkers should see them without a word of their own. -->
+    <!-- Annotations only. Compile scope, so that an application's compiler and null checker see them. -->
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
@@ -40,7 +40,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- As surefire does it: tests are no module. -->
+              <!-- Tests compile on the class path, as Surefire runs them. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
@@ -49,6 +49,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -13,6 +13,11 @@
   <name>zab-examples</name>
   <description>One runnable jar: a replicated key-value store, demo, bench, tools.</description>
 
+  <properties>
+    <!-- A program, not a library. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.zab</groupId>
@@ -49,7 +54,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <!-- As KvServer sets them. The JDK looks only once, when the first server of a process is made, and a test may make one before that. -->
+            <!-- The values KvServer sets. The JDK reads them once, when the first HTTP server starts, which may be a test's own. -->
             <sun.net.httpserver.maxReqTime>10</sun.net.httpserver.maxReqTime>
             <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
           </systemPropertyVariables>
@@ -59,7 +64,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
-          <!-- Else a second build would shade the shaded jar of the first, old classes of the other modules included. -->
+          <!-- Otherwise a second build would shade the previous shaded jar, including stale classes of other modules. -->
           <forceCreation>true</forceCreation>
         </configuration>
       </plugin>
@@ -78,7 +83,7 @@
                 <filter>
                   <artifact>*:*</artifact>
                   <excludes>
-                    <!-- One class path jar is no module, and no signature holds over merged contents. -->
+                    <!-- The merged jar is not a module, and merging invalidates signatures. -->
                     <exclude>module-info.class</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
                     <exclude>META-INF/*.SF</exclude>

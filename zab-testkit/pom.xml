@@ -11,21 +11,21 @@
 
   <artifactId>zab-testkit</artifactId>
   <name>zab-testkit</name>
-  <description>Simulator, fault-injecting disk, checkers: for zab's own tests and for those of a user's state machine.</description>
+  <description>Simulator, fault-injecting disk and checkers for testing zab and application state machines.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.zab</groupId>
       <artifactId>zab-core</artifactId>
     </dependency>
-    <!-- Only for the JUnit extension; the simulator runs without. -->
+    <!-- Only for the JUnit extension; the simulator runs without it. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
       <optional>true</optional>
     </dependency>
 
-    <!-- Runs tests against sources with a deliberate mistake. -->
+    <!-- Runs tests against mutants. -->
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
@@ -50,6 +50,18 @@
               <Automatic-Module-Name>io.zab.testkit</Automatic-Module-Name>
             </manifestEntries>
           </archive>
+        </configuration>
+      </plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
+        <configuration>
+          <parameter>
+            <excludes combine.children="append">
+              <!-- Returns an internal type, so the stubs omit it and it would look like a new abstract method. -->
+              <exclude>io.zab.testkit.sim.Directory#open(io.zab.testkit.disk.SimDisk,io.zab.PeerId,int,java.util.random.RandomGenerator)</exclude>
+            </excludes>
+          </parameter>
         </configuration>
       </plugin>
     </plugins>

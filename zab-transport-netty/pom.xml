@@ -11,7 +11,7 @@
 
   <artifactId>zab-transport-netty</artifactId>
   <name>zab-transport-netty</name>
-  <description>The network: frames, handshake, flow control, over Netty.</description>
+  <description>TCP transport on Netty: framing, handshake and flow control.</description>
 
   <dependencies>
     <dependency>
@@ -23,7 +23,7 @@
       <artifactId>protobuf-java</artifactId>
     </dependency>
 
-    <!-- docs/reference/dependencies.md has the reason for each exclusion; JarBudgetTest holds number and size. -->
+    <!-- docs/reference/dependencies.md explains the exclusions. JarBudgetTest limits the number and size of the jars. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-all</artifactId>
@@ -154,7 +154,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- An exclusion takes every classifier of an artifact, so the two natives we want are named again. -->
+    <!-- An exclusion removes every classifier of an artifact, so the two native libraries are added back. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
@@ -173,7 +173,7 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Its conformance suite for networks. -->
+    <!-- Provides the transport conformance suite. -->
     <dependency>
       <groupId>io.zab</groupId>
       <artifactId>zab-testkit</artifactId>
@@ -210,7 +210,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <!-- As surefire does it: tests are no module. -->
+              <!-- Tests compile on the class path, as Surefire runs them. -->
               <useModulePath>false</useModulePath>
             </configuration>
           </execution>
@@ -219,6 +219,10 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>com.github.siom79.japicmp</groupId>
+        <artifactId>japicmp-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>
