@@ -27,6 +27,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
@@ -183,6 +184,7 @@ class CloseTest {
 
     @Test
     @Takes(RuntimeMark.THREAD_INTERRUPTED)
+    @Tag("long")
     void aStateMachineThatHangsDoesNotHoldUpClosingForEver() {
         try (TestCluster cluster = new TestCluster("hang", 1)) {
             CountDownLatch hangs = new CountDownLatch(1);
@@ -216,6 +218,7 @@ class CloseTest {
 
     /** Outcomes are handed over together; the one that hangs must not keep those before it. */
     @Test
+    @Tag("long")
     void whoeverWasAppliedIsToldInTimeAlthoughTheNextTransactionHangs() throws Exception {
         try (TestCluster cluster = new TestCluster("next-hangs", 1)) {
             CountDownLatch both = new CountDownLatch(1);
@@ -253,6 +256,7 @@ class CloseTest {
     }
 
     @Test
+    @Tag("long")
     void soIsWhoeverHasReadBeforeAReadThatHangs() throws Exception {
         try (TestCluster cluster = new TestCluster("next-read-hangs", 1)) {
             CountDownLatch all = new CountDownLatch(1);

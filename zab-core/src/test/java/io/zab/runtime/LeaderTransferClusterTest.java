@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -122,6 +123,7 @@ class LeaderTransferClusterTest {
     }
 
     @Test
+    @Tag("long")
     void aRollingRestartUnderLoadLosesNothingAndElectsNobody() throws Exception {
         try (TestCluster cluster = TestCluster.ready("rolling")) {
             cluster.awaitLeaderships(1);

@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -105,6 +106,7 @@ class StalledDiskTest {
 
     /** It answers heartbeats as ever. */
     @Test
+    @Tag("long")
     void aFollowerIsNotReadyUntilItsDiskWritesAgain() throws Exception {
         start();
         int stalled = (leader() + 1) % 3;

@@ -23,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -319,6 +320,7 @@ class CrashTest {
     }
 
     @Test
+    @Tag("long")
     void aPowerLossAtAnyOperationOfARecoveryChangesNothing() throws IOException {
         int operations = countOperations();
         for (int crashAt = 1; crashAt <= operations; crashAt++) {
@@ -337,6 +339,7 @@ class CrashTest {
      * successor did not, with a torn tail that was taken for damage.
      */
     @Test
+    @Tag("long")
     void aPowerLossInALifeThatBeganWithOneLeavesOneOfTheStatesThatMayBe() throws IOException {
         int operations = countOperations(FIRST_LIFE);
         for (int crashAt = 1; crashAt <= operations; crashAt++) {

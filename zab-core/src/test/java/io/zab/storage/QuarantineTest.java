@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
@@ -85,6 +86,7 @@ class QuarantineTest {
     }
 
     @Test
+    @Tag("long")
     void aCrashAtAnyOperationComesToTheSameEnd() throws IOException {
         for (Map.Entry<String, Harm> harm : harms().entrySet()) {
             CrashingDisk damaged = stopped();

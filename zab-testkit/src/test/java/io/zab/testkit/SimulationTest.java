@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a user's simulation finds in a user's state machine. */
+@Tag("long")
 class SimulationTest {
     private static final int SEEDS = 20;
 

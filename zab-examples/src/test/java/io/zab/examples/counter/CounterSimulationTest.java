@@ -15,11 +15,13 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The examples of docs/how-to/test-your-application.md: a state machine under every fault of the simulator, and one with a mistake that no other test would find. */
 @Timeout(120)
+@Tag("long")
 class CounterSimulationTest {
     @Test
     void theCounterSurvivesEveryFault() {

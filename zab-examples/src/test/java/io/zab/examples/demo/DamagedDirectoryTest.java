@@ -7,12 +7,14 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes and disks: one byte of a directory rots between SIGKILL and the next start; the node comes back by itself, and votes. */
 @Timeout(120)
+@Tag("long")
 class DamagedDirectoryTest {
     @TempDir
     Path directory;

@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ class DemoTest {
     }
 
     @Test
+    @Tag("long")
     void aRollingRestartFailsNoRequest(@TempDir Path directory) throws Exception {
         ByteArrayOutputStream told = new ByteArrayOutputStream();
         Summary summary = Demo.run(new PrintStream(told, true, StandardCharsets.UTF_8), directory, 3, 3, 0, 3);

@@ -8,12 +8,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes, one of them on a small disk of its own that somebody else fills to the last byte. Skipped, and told so, where that cannot be had. */
 @Timeout(120)
+@Tag("long")
 class FullDiskTest {
     private static final int VICTIM = 3;
 

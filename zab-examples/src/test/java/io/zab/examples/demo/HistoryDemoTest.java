@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 @Tag("processes")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "SKIPPED(SIGSTOP)")
+@Tag("long")
 class HistoryDemoTest {
     private final ByteArrayOutputStream told = new ByteArrayOutputStream();
 

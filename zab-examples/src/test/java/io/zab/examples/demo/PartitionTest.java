@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real processes in networks of their own, and one whose cable to the others is pulled. Skipped, and told so, where that cannot be had. */
 @Timeout(180)
 @Tag("processes")
+@Tag("long")
 class PartitionTest {
     private static final int NODES = 3;
 

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes and disks: somebody puts a directory back from a copy. It is found out; the node ends, and its next start comes back by itself, and votes. */
 @Timeout(180)
+@Tag("long")
 class RolledBackDirectoryTest {
     @TempDir
     Path directory;

@@ -3,12 +3,14 @@ package io.zab.examples.demo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes and disks: a directory that is deleted between SIGKILL and the next start counts again by itself. */
 @Timeout(120)
+@Tag("long")
 class WipedDirectoryTest {
     @TempDir
     Path directory;

@@ -1,7 +1,9 @@
 package io.zab.testkit.copies;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.zab.testkit.TestSize;
 import io.zab.testkit.model.Violation;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -9,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -17,8 +20,9 @@ class MishandledTest {
     private static final int SEEDS = 400;
 
     @Test
+    @Tag("long")
     void whateverIsDoneToTheDirectoriesHistoriesNeverMixAndEachProcessDoesItsDuties() {
-        List<String> broken = LongStream.rangeClosed(1, SEEDS)
+        List<String> broken = LongStream.rangeClosed(1, TestSize.of(100, SEEDS))
                 .parallel()
                 .mapToObj(seed -> {
                     Violation violation = new Mishandled(seed, null).run();
@@ -32,13 +36,16 @@ class MishandledTest {
 
     /** In one of many hundred seeds; the search ends with the first. */
     @Test
+    @Tag("long")
     void itComesToThatACopySupersedesAProcessOfTheSamePeer() {
+        assumeTrue(TestSize.isFull(), "searches hundreds of seeds; runs only at full size");
         assertThat(LongStream.rangeClosed(1, 5_000).anyMatch(seed -> story(seed).contains("STOPPED SUPERSEDED")))
                 .isTrue();
     }
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void eachDeedIsDoneInSomeOfTheseSeeds(Mishandled.Deed deed) {
         assertThat(LongStream.rangeClosed(1, SEEDS)
                         .anyMatch(seed -> story(seed).lines().anyMatch(line -> line.endsWith("FAULT " + deed))))

@@ -2,13 +2,16 @@ package io.zab.testkit.copies;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.testkit.TestSize;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class OldCopiesTest {
-    private static final int SEEDS = 1000;
+    private static final int SEEDS = TestSize.of(200, 1000);
 
     @Test
     void noTwoServeSideBySideWithDifferentHistoriesAndWhoeverAgreesServes() {

@@ -3,8 +3,10 @@ package io.zab.testkit.exhaustive;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class ExplorationTest {
     /** What two cores do in about ten seconds; {@code Exhaust} goes further. */
     private static final int STATES = 200_000;

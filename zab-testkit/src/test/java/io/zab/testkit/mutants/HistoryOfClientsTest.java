@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What clients were told is judged a second time, by the checker that applications use: it finds stale reads by itself, where no predicate judges anything. */
+@Tag("long")
 class HistoryOfClientsTest {
     private static final Path ROOT = Path.of("..");
     private static final String WITHOUT_PREDICATES = """

@@ -2,17 +2,21 @@ package io.zab.testkit.mutants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A red seed of thousands of events becomes something to read. */
+@Tag("long")
 class ShrunkMutantsTest {
     private static final Path ROOT = Path.of("..");
     /** So long that each reduction comes to its end: how far one gets that is cut off depends on the machine. */
@@ -25,15 +29,18 @@ class ShrunkMutantsTest {
     @TempDir
     private static Path work;
 
+    static Stream<String> mutants() {
+        return Stream.of(
+                        "ack-before-sync",
+                        "truncation-skipped",
+                        "adoption-skipped",
+                        "log-not-synced",
+                        "settled-without-own-apply")
+                .limit(TestSize.of(1, 5));
+    }
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "ack-before-sync",
-                "truncation-skipped",
-                "adoption-skipped",
-                "log-not-synced",
-                "settled-without-own-apply"
-            })
+    @MethodSource("mutants")
     void aRedSeedIsReducedToSixtyLinesThatFailInTheSameWay(String name) throws IOException, InterruptedException {
         Mutant mutant = Mutant.all(Path.of("mutants")).stream()
                 .filter(each -> each.name().equals(name))

@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +62,7 @@ class KnownBugsTest {
     }
 
     @TestFactory
+    @Tag("long")
     Stream<DynamicTest> wouldBeNoticed() throws IOException {
         return KnownBug.all().stream()
                 .filter(bug -> bug.impossible() == null)

@@ -3,6 +3,7 @@ package io.zab.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.testkit.Simulate;
+import io.zab.testkit.TestSize;
 import io.zab.testkit.run.Failure;
 import io.zab.testkit.run.Plan;
 import io.zab.testkit.run.Worlds;
@@ -12,11 +13,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** More is lost than a cluster bears. Then nobody goes on in silence, each says why, and what is put back is all there (see {@link QuorumLossFault}). */
+@Tag("long")
 class BeyondBudgetTest {
-    private static final int SEEDS = 200;
+    private static final int SEEDS = TestSize.of(50, 200);
     private static final int STEPS = 1500;
 
     @Test

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeterminismTest {
@@ -21,6 +22,7 @@ class DeterminismTest {
     }
 
     @Test
+    @Tag("long")
     void theSameSeedGoesTheSameWayInAJvmWithAnotherHeapCollectorAndHashing() throws IOException, InterruptedException {
         assertThat(hashesElsewhere("-Xmx200m", "-XX:+UseSerialGC", "-XX:hashCode=2", "-Duser.language=tr"))
                 .isEqualTo(hashesElsewhere("-Xmx500m", "-XX:+UseParallelGC", "-XX:hashCode=4", "-Xint"))

@@ -14,9 +14,11 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each fault does what its name says; and once it is over, the cluster comes to rest ({@link Simulation#run} throws otherwise). */
+@Tag("long")
 class FaultsTest {
     private static final int SEEDS = 6;
     private static final Pattern LINE = Pattern.compile(" *(\\d+) +([0-9.]+)ms (?: {4})*(\\d?) +(.*)");

@@ -3,6 +3,7 @@ package io.zab.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Role;
+import io.zab.testkit.TestSize;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,7 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * where nobody reaches one, every promise holds; and once all links are whole the cluster comes to rest ({@link Simulation#run} throws otherwise).
  */
 class LinkGraphRunsTest {
-    private static final int SEEDS = 3;
+    private static final int SEEDS = TestSize.of(1, 3);
     private static final long FIXED_NANOS = 3_000_000_000L;
 
     /**
@@ -102,6 +104,7 @@ class LinkGraphRunsTest {
 
     @ParameterizedTest
     @MethodSource("graphs")
+    @Tag("long")
     void whoeverReachesAQuorumLeadsAndAllComesToRestOnceTheLinksAreWhole(Graph graph) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             List<Integer> names =

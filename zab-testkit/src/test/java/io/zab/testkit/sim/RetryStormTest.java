@@ -2,14 +2,18 @@ package io.zab.testkit.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.testkit.TestSize;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Ten times the clients come at once, and each asks again as soon as it has given up. Every promise holds meanwhile, and the overload does not outlive its cause. */
+@Tag("long")
 class RetryStormTest {
     private static final int PEERS = 3;
     /** At each peer. */
@@ -21,8 +25,12 @@ class RetryStormTest {
 
     private Simulation simulation;
 
+    static LongStream seeds() {
+        return LongStream.of(1, 2, 5, 6, 7).limit(TestSize.of(1, 5));
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 5, 6, 7})
+    @MethodSource("seeds")
     void clientsWhoWaitLongEnoughKeepTheThroughput(long seed) {
         long calm = calmThroughput(seed);
 
@@ -34,7 +42,7 @@ class RetryStormTest {
      * are the ones that it overloads; the others write more in it than before.
      */
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 5, 6, 7})
+    @MethodSource("seeds")
     void aSecondAfterAStormOfImpatientClientsTheThroughputIsBack(long seed) {
         long calm = calmThroughput(seed);
         long fourLatencies = 4 * PEERS * CLIENTS * SECOND / calm; // Little's law

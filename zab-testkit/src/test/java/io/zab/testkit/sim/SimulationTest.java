@@ -20,10 +20,12 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
     private static final int SEEDS = 2000;
+    private static final int SHORT_CAMPAIGN_SEEDS = 200;
 
     /** What is taken once or twice in these is looked for in so many more of them, a part at a time, before it counts as never taken. */
     private static final int AT_MOST = 10_000;
@@ -37,6 +39,12 @@ class SimulationTest {
     private final Queue<HealTime> healed = new ConcurrentLinkedQueue<>();
 
     @Test
+    void shortCampaignViolatesNoInvariant() {
+        noneIsBroken(seeds(1, SHORT_CAMPAIGN_SEEDS).toList());
+    }
+
+    @Test
+    @Tag("long")
     void noPromiseIsBrokenUnderAnyFault() throws IOException {
         noneIsBroken(
                 Stream.concat(seeds(1, SEEDS), onceBroken().stream()).distinct().toList());
