@@ -70,7 +70,7 @@ public final class Batch {
         int count = in.getInt(24);
         if (in.getLong(8) < 0 || in.getLong(16) < 0 || count < 1) {
             throw new MalformedBatchException("A batch of " + count + " records from " + in.getLong(16) + " after "
-                    + in.getLong(8) + " cannot be");
+                    + in.getLong(8) + " is invalid");
         }
         Zxid previous = new Zxid(in.getLong(8));
         Zxid first = new Zxid(in.getLong(16));
@@ -80,7 +80,7 @@ public final class Batch {
         Batch batch = new Batch(bytes, offset, length, previous, first, count);
         Records.check(batch.body(), count);
         if ((first.counter() == 0) != (batch.kind() == RecordKind.EPOCH)) {
-            throw new MalformedBatchException("A record of kind " + batch.kind() + " cannot stand at " + first);
+            throw new MalformedBatchException("A record of kind " + batch.kind() + " is not allowed at " + first);
         }
         return batch;
     }

@@ -45,6 +45,6 @@ public enum RecordKind {
             }
         }
         throw new MalformedBatchException(
-                "Unknown record kind " + code + "; a newer version wrote it, or the bytes are damaged");
+                "Unknown record kind " + code + "; a newer version wrote it, or the bytes are corrupt");
     }
 }

@@ -73,8 +73,8 @@ public record Sighting(PeerId peer, StorageId storage, long promise, long epoch,
     @Override
     public String toString() {
         if (isForgetful()) {
-            return "found to have forgotten something";
+            return "detected as rolled back";
         }
-        return "promise of epoch " + promise + (epoch == 0 ? "" : " and, in epoch " + epoch + ", all up to " + end);
+        return "accepted epoch " + promise + (epoch == 0 ? "" : " and " + end + " acknowledged in epoch " + epoch);
     }
 }

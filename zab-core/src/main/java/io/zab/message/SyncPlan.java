@@ -38,12 +38,12 @@ public sealed interface SyncPlan {
         for (Place known : receiverKnownCommits) {
             if (sender.lacks(known)) {
                 return new Impossible("it knows " + known
-                        + " to be committed, which is not in this history, which ends at " + sender.last());
+                        + " to be committed, but that record is not in this history, which ends at " + sender.last());
             }
         }
         if (sender.lacks(receiver.basePlace())) {
-            return new Impossible("it has a snapshot of " + receiver.base()
-                    + ", which is not in this history, which ends at " + sender.last());
+            return new Impossible("it has a snapshot at " + receiver.base()
+                    + ", but that record is not in this history, which ends at " + sender.last());
         }
         if (common == null || common.isBefore(sender.base())) {
             return new Snap();
@@ -57,7 +57,7 @@ public sealed interface SyncPlan {
         return epoch == 0
                 ? null
                 : "epoch " + epoch
-                        + " was begun twice, and the two histories have the records of different beginnings. A data directory was put back"
-                        + " from an older copy, or a disk has lost what it had synced";
+                        + " was started twice, and the two histories hold records from different leader processes. "
+                        + "A data directory was restored from an older copy, or a disk lost fsynced data";
     }
 }

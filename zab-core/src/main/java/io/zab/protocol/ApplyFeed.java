@@ -104,7 +104,7 @@ final class ApplyFeed {
             return; // What was read may have been cut or replaced since.
         }
         Invariant.check(
-                result instanceof ReadResult.Batches, "committed records behind %s cannot be read: %s", cursor, result);
+                result instanceof ReadResult.Batches, "committed records after %s cannot be read: %s", cursor, result);
         boolean moved = false;
         for (Batch batch : ((ReadResult.Batches) result).batches()) {
             if (!batch.previous().equals(cursor) || batch.last().isAfter(context.history.committed())) {
@@ -140,7 +140,7 @@ final class ApplyFeed {
         if (restoring) {
             return false;
         }
-        Invariant.check(!zxid.isAfter(cursor), "applied %s, but only handed over up to %s", zxid, cursor);
+        Invariant.check(!zxid.isAfter(cursor), "applied %s, but records were dispatched only up to %s", zxid, cursor);
         applied = zxid;
         while (!handed.isEmpty() && !handed.getFirst().end.isAfter(zxid)) {
             handedBytes -= handed.removeFirst().bytes;

@@ -67,7 +67,7 @@ final class Broadcast {
             sessions.end(
                     session,
                     Message.Rejection.PROTOCOL_VIOLATION,
-                    session.forwardedBytes + " bytes of requests on a credit of " + session.credit);
+                    session.forwardedBytes + " bytes of forwarded requests exceed the credit of " + session.credit);
             return Transition.STAY;
         }
         session.forwarded.addLast(forward.requests());
@@ -166,7 +166,8 @@ final class Broadcast {
         long stalled = context.diskStalledNanos();
         if (stalled > context.settings.timings().diskStall().toNanos() && context.election.mayTransferForDisk()) {
             leaderTransfer.beginToBestTarget(
-                    Reason.DISK_STALLED, "the disk has brought nothing to its end for " + stalled / 1_000_000 + " ms");
+                    Reason.DISK_STALLED,
+                    "disk stalled: no pending operation completed in " + stalled / 1_000_000 + " ms");
         }
         Transition handedOver = leaderTransfer.advance();
         if (!handedOver.stays()) {
@@ -183,6 +184,6 @@ final class Broadcast {
             return Transition.STAY;
         }
         context.effects.mark(Mark.QUORUM_LOST);
-        return Transition.look(context, Reason.QUORUM_LOST, "only " + heard + " were heard of lately");
+        return Transition.look(context, Reason.QUORUM_LOST, "only " + heard + " responded within the leader timeout");
     }
 }

@@ -279,7 +279,7 @@ final class Discovery {
         FollowerProgress source = sessions.of(better.peer());
         if (source == null) {
             return Transition.look(
-                    context, Reason.FOLLOWER_AHEAD, "peer " + better.peer() + " has a better history and left");
+                    context, Reason.FOLLOWER_AHEAD, "peer " + better.peer() + " has a newer history but disconnected");
         }
         if (commitCheck.forbidsAdoption(source.formation, better.ack.range())) {
             return commitCheck.check(source.formation, better.ack.range(), acked);
@@ -296,7 +296,7 @@ final class Discovery {
         Acked best = better();
         if (best != null && best.last().isAfter(current.range.last())) {
             return Transition.look(
-                    context, Reason.FOLLOWER_AHEAD, "peer " + best.peer() + " has come with a better history");
+                    context, Reason.FOLLOWER_AHEAD, "peer " + best.peer() + " joined with a newer history");
         }
         return commitCheck.giveUp(current.source.formation, current.range, acked);
     }
@@ -342,11 +342,12 @@ final class Discovery {
     /** A part of the history that is being adopted. */
     Transition onAdopted(Message message) {
         Adoption current = adoption;
-        String violation = current == null ? "what nobody asked for" : current.on(message);
+        String violation = current == null ? "history that was not requested" : current.on(message);
         progressAt = context.now;
         return violation == null
                 ? Transition.STAY
-                : Transition.look(context, Reason.PROTOCOL_VIOLATION, "in an adoption a peer sent " + violation);
+                : Transition.look(
+                        context, Reason.PROTOCOL_VIOLATION, "during history adoption a peer sent " + violation);
     }
 
     // ---- whether it can still succeed
@@ -360,7 +361,7 @@ final class Discovery {
         return Transition.look(
                 context,
                 Reason.FOLLOWER_AHEAD,
-                "peer " + adoption.source.peer + ", whose history was being adopted, left");
+                "peer " + adoption.source.peer + " disconnected while its history was being adopted");
     }
 
     Transition checkTimeout() {
@@ -383,24 +384,23 @@ final class Discovery {
     }
 
     String missing() {
-        return "leads, but " + awaited();
+        return "elected leader, but " + awaited();
     }
 
     private String awaited() {
         if (adoption != null) {
-            return "the better history of peer " + adoption.source.peer + ", up to " + adoption.range.last()
-                    + ", is not all here yet";
+            return "the newer history of peer " + adoption.source.peer + ", up to " + adoption.range.last()
+                    + ", is still being transferred";
         }
         if (epoch == 0) {
-            return "only " + sessions.peers()
-                    + " have come; a quorum that counts has to come before an epoch is chosen";
+            return "only " + sessions.peers() + " have joined; choosing an epoch needs a quorum of voting members";
         }
         TreeSet<PeerId> counting = new TreeSet<>();
         acked.values().stream().filter(this::counts).forEach(each -> counting.add(each.peer()));
         TreeSet<PeerId> silent = new TreeSet<>(sessions.peers());
         silent.removeAll(acked.keySet());
-        return "epoch " + epoch + " is promised by " + counting
-                + (silent.isEmpty() ? "" : "; " + silent + " have come and have not promised it")
+        return "epoch " + epoch + " has been accepted by " + counting
+                + (silent.isEmpty() ? "" : "; " + silent + " have joined but not accepted it")
                 + (context.history.settled() ? "" : "; this peer's log is still being written");
     }
 }

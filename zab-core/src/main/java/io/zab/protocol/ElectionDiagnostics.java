@@ -17,11 +17,11 @@ final class ElectionDiagnostics {
         String refused = context.election.rejectionReason();
         String whyGivenUp = context.election.suspensionReason();
         if (refused == null && whyGivenUp != null) {
-            return here + ". The last attempt was given up: " + whyGivenUp;
+            return here + ". The last attempt to lead failed: " + whyGivenUp;
         }
         return here
                 + (membership.formed() ? replaced(context) : formedByOthers(context))
-                + (refused == null ? "" : ". The last leader refused this peer: " + refused);
+                + (refused == null ? "" : ". The last leader rejected this peer: " + refused);
     }
 
     /** Behind the seal directories count, not names (rule B5). */
@@ -37,16 +37,16 @@ final class ElectionDiagnostics {
             return "";
         }
         String text = ". The data directories of peers " + replaced
-                + " are not those that this cluster has counted so far: they learn from the next leader and count again by"
-                + " themselves";
+                + " are not the ones registered with this cluster. These peers will catch up from the next "
+                + "leader and become voting members again automatically";
         return membership.isQuorum(counting)
                 ? text
-                : text + ", but those that count, " + counting
-                        + ", are no quorum, so there will be no leader. Start the peers"
-                        + " that are down. If the former directory of one of " + replaced
-                        + " still exists as that peer left it, stop the peer, put it back in its place, and start the peer; one"
-                        + " from the folder quarantine, or an older copy, is no help. Never delete another directory: it may"
-                        + " hold the only copy of what was acknowledged";
+                : text + ". However, the remaining voting members " + counting
+                        + " form no quorum, so no leader can be elected. Start the peers that are down. If the "
+                        + "previous directory of one of " + replaced
+                        + " still exists exactly as that peer left it, stop the peer, move the directory back and "
+                        + "start the peer. A quarantined directory or an older copy does not help. Never delete "
+                        + "another directory: it may hold the only copy of acknowledged writes";
     }
 
     /**
@@ -68,11 +68,12 @@ final class ElectionDiagnostics {
         boolean virgin = context.membership().virgin();
         if (!withData.isEmpty()) {
             return ". Peers " + withData + " have data, and this peer's directory "
-                    + (virgin ? "is empty" : "holds none yet") + ": it learns from the next leader";
+                    + (virgin ? "is empty" : "has none yet") + ": it will catch up from the next leader";
         }
         return virgin && context.replacesDamaged
-                ? ". This peer's directory was damaged, or older than others had seen it, and its files were set aside in its folder quarantine: with what it holds now"
-                        + " no cluster is formed, it learns from a peer that has data"
+                ? ". This peer's directory was corrupt or rolled back, and its files were moved to its "
+                        + "quarantine folder. It cannot bootstrap a new cluster and must catch up from a peer that "
+                        + "has data"
                 : "";
     }
 }

@@ -173,7 +173,7 @@ final class Following extends PeerRole {
         boolean inAnotherEpoch = leads && epoch != 0 && notify.epoch() != 0 && notify.epoch() != epoch;
         return leads && !inAnotherEpoch
                 ? Transition.STAY
-                : Transition.look(context, Reason.LEADER_LEFT, "it is " + notify.state());
+                : Transition.look(context, Reason.LEADER_LEFT, "the leader is now " + notify.state());
     }
 
     /** Under which epoch the leader will show again if it has not changed. */
@@ -194,7 +194,9 @@ final class Following extends PeerRole {
         if (promisedBefore && offer.epoch() > promise.epoch() + PeerContext.PROMISE_GAP_MAX) {
             context.election.skip(leader, skippedEpoch());
             return Transition.look(
-                    context, Reason.PROTOCOL_VIOLATION, "epoch " + offer.epoch() + " is absurdly far above " + promise);
+                    context,
+                    Reason.PROTOCOL_VIOLATION,
+                    "epoch " + offer.epoch() + " is implausibly far above the accepted epoch " + promise);
         }
         if (offer.epoch() < promise.epoch() || offer.epoch() == promise.epoch() && !renewed) {
             context.effects.mark(Mark.OFFER_REFUSED);
@@ -204,9 +206,10 @@ final class Following extends PeerRole {
                     new Message.Reject(
                             session,
                             Message.Rejection.EPOCH_TOO_OLD,
-                            "peer " + context.self + " has promised " + promise,
+                            "peer " + context.self + " has already accepted epoch " + promise,
                             promise));
-            return Transition.look(context, Reason.EPOCH_TOO_OLD, "epoch " + offer.epoch() + ", promised " + promise);
+            return Transition.look(
+                    context, Reason.EPOCH_TOO_OLD, "offered epoch " + offer.epoch() + ", already accepted " + promise);
         }
         epoch = offer.epoch();
         sessionHeard = context.now;
@@ -420,7 +423,7 @@ final class Following extends PeerRole {
         return switch (phase) {
             case DISCOVERY -> "peer " + leader + " leads, but has not offered an epoch yet";
             case SYNCHRONISATION -> "being synchronised by peer " + leader + " in epoch " + epoch;
-            case BROADCAST -> "applying what the leader had when this peer was up to date";
+            case BROADCAST -> "applying the records received during synchronisation";
         };
     }
 }

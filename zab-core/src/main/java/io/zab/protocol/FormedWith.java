@@ -26,13 +26,13 @@ public final class FormedWith {
             return "the cluster was formed with payloads of at most " + formed.payloadBytesMax()
                     + " bytes, here payloadBytesMax is " + settings.payloadBytesMax() + ". "
                     + (settings.payloadBytesMax() < formed.payloadBytesMax()
-                            ? "What others have committed may be too large for it"
-                            : "What it commits could be too large for others")
+                            ? "Records committed by other peers may be too large for this one"
+                            : "Records committed by this peer could be too large for the others")
                     + "; set payloadBytesMax(" + formed.payloadBytesMax() + ") on every peer";
         }
         if (!formed.voters().keySet().equals(settings.voters())) {
             return "the cluster was formed by the peers " + formed.voters().keySet() + ", here peers(...) lists "
-                    + settings.voters() + ". List those that formed it";
+                    + settings.voters() + ". List the original peers";
         }
         return null;
     }

@@ -228,8 +228,8 @@ final class History {
 
     /** Cuts everything behind {@code to}; configurations and seals behind it are undone with their records, but not what a seal has proven. */
     void truncate(Zxid to, long now) {
-        Invariant.check(!to.isBefore(committed), "cutting to %s would remove %s, which is committed", to, committed);
-        Invariant.check(holds(to), "cutting to %s, which is not in the log that ends at %s", to, last);
+        Invariant.check(!to.isBefore(committed), "truncating to %s would remove %s, which is committed", to, committed);
+        Invariant.check(holds(to), "cannot truncate to %s: it is not in the log, which ends at %s", to, last);
         learnCommit(Zxid.min(provenCommit(), to));
         closedEpochs = ends().cutAfter(to);
         last = to;
@@ -307,7 +307,7 @@ final class History {
         lastStoredNanos = now;
         Invariant.check(
                 operation <= lastOperation,
-                "operation %s is durable, but only %s were given",
+                "operation %s is durable, but only %s were submitted",
                 operation,
                 lastOperation);
         while (!pending.isEmpty() && pending.getFirst().operation <= operation) {

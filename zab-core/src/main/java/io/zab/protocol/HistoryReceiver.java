@@ -37,7 +37,7 @@ final class HistoryReceiver {
     @Nullable
     String onSync(Message.Sync sync) {
         if (planned) {
-            return "a second plan in one session"; // It would be planned from credentials that are out of date.
+            return "a second sync plan in one session"; // It would be planned from credentials that are out of date.
         }
         planned = true;
         History history = context.history;
@@ -70,14 +70,16 @@ final class HistoryReceiver {
             snapshot = sync.snapshot();
             return null;
         }
-        return "a plan that is none: " + sync.plan();
+        return "an invalid sync plan: " + sync.plan();
     }
 
     @Nullable
     String onChunk(Message.SnapshotChunk chunk) {
         if (snapshot == null || !chunk.snapshot().equals(snapshot.zxid()) || chunk.offset() != snapshotOffset) {
-            return "a chunk of snapshot " + chunk.snapshot() + " at " + chunk.offset() + " where " + snapshotOffset
-                    + " of " + (snapshot == null ? "none" : snapshot.zxid()) + " is due";
+            return "a chunk of snapshot " + chunk.snapshot() + " at offset " + chunk.offset() + "; expected "
+                    + (snapshot == null
+                            ? "no snapshot"
+                            : "snapshot " + snapshot.zxid() + " at offset " + snapshotOffset);
         }
         snapshotOffset += chunk.bytes().remaining();
         context.history.store(new StoreOp.ReceiveChunk(chunk.snapshot(), chunk.offset(), chunk.bytes()), context.now);
@@ -99,17 +101,17 @@ final class HistoryReceiver {
     @Nullable
     String onBatch(Batch batch) {
         if (!planned || snapshot != null) {
-            return "records before the plan is carried out";
+            return "records before the sync plan was complete";
         }
         Zxid last = context.history.last();
         if (!batch.previous().equals(last)) {
-            return "records behind " + batch.previous() + " to a log that ends at " + last; // ZOOKEEPER-4925
+            return "records after " + batch.previous() + " to a log that ends at " + last; // ZOOKEEPER-4925
         }
         if (batch.epoch() > epoch) {
             return "records of epoch " + batch.epoch() + " in a session of epoch " + epoch;
         }
         if (context.history.contradicts(batch)) {
-            return "records of another beginning of epoch " + batch.epoch();
+            return "records of epoch " + batch.epoch() + " from a different leader process";
         }
         context.history.append(batch, context.now);
         acknowledge();

@@ -221,7 +221,7 @@ final class HistorySender {
         }
         if (!(result instanceof ReadResult.Batches batches)) {
             context.effects.mark(Mark.NO_LONGER_READABLE);
-            fail("records behind " + cursor + " can no longer be read here");
+            fail("records after " + cursor + " can no longer be read here");
             return;
         }
         for (Batch batch : batches.batches()) {

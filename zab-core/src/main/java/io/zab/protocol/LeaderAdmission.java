@@ -51,10 +51,12 @@ final class LeaderAdmission {
     /** Why this peer may not have a session, null if it may. */
     private @Nullable String foreignClusterReason(PeerId from, Message.FollowerInfo info) {
         if (info.promise().epoch() > context.promise().epoch() + PeerContext.PROMISE_GAP_MAX) {
-            return "the promise " + info.promise() + " of peer " + from + " is absurdly far above " + context.promise();
+            return "the accepted epoch " + info.promise() + " of peer " + from + " is implausibly far above "
+                    + context.promise();
         }
         if (info.last().epoch() > info.promise().epoch()) {
-            return "the log of peer " + from + " ends at " + info.last() + ", later than its promise " + info.promise();
+            return "the log of peer " + from + " ends at " + info.last() + ", later than its accepted epoch "
+                    + info.promise();
         }
         return sessions.foreignClusterReason(from, info.formation());
     }
@@ -79,14 +81,14 @@ final class LeaderAdmission {
             return Transition.look(
                     context,
                     Reason.HIGHER_EPOCH_PROMISED,
-                    "peer " + link.peer + " has promised " + info.promise() + " and has records up to " + info.last()
-                            + ", this is epoch " + epoch);
+                    "peer " + link.peer + " has accepted epoch " + info.promise() + " and has records up to "
+                            + info.last() + "; this leader's epoch is " + epoch);
         }
         sessions.refuse(
                 link.peer,
                 info.session(),
                 Message.Rejection.EPOCH_TOO_OLD,
-                "this is epoch " + epoch + ", too old for its promise or its log");
+                "the leader's epoch " + epoch + " is too old for the follower's accepted epoch or log");
         return Transition.STAY;
     }
 }

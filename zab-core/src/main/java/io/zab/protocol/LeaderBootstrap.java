@@ -28,25 +28,26 @@ final class LeaderBootstrap {
             return Transition.look(
                     context,
                     Reason.VOTERS_LEFT,
-                    "a cluster is formed by all its voters, but only " + sessions.peers() + " are here");
+                    "bootstrapping a cluster needs all voters, but only " + sessions.peers() + " have joined");
         }
         if (context.membership().virgin() && !peersReplacingCorruptData().isEmpty()) {
             return reject("the data directories of peers " + peersReplacingCorruptData()
-                    + " were damaged, or older than others had seen them; their files were set aside in the"
-                    + " folder quarantine of each, and no other peer has data. If this cluster has served before, a new one"
-                    + " would begin without all that was acknowledged. Stop the peers and put good directories back, of as"
-                    + " many peers as are a majority; or, to begin anew without that data, delete the data directories of"
-                    + " peers " + peersReplacingCorruptData() + ", quarantine and all, and start them again");
+                    + " were corrupt or rolled back, their files were quarantined, and no other peer has data. "
+                    + "If this cluster has served before, bootstrapping it again would lose all acknowledged "
+                    + "writes. Stop the peers and restore intact directories on a majority of them. Or, to "
+                    + "start over without that data, delete the data directories of peers "
+                    + peersReplacingCorruptData() + ", including the quarantine folders, and start them again");
         }
         // Of the directories in an earlier forming record a majority must still be there (rule B3).
         Configuration earlier = context.membership().newest();
         long bound = sessions.all().stream().filter(sessions::counts).count();
         return earlier == null || 2 * bound > earlier.voters().size()
                 ? Transition.STAY
-                : reject("of the data directories with which this cluster was begun, " + earlier.voters()
-                        + ", most are not here. If it has served, what was acknowledged may be in them only. Stop the peers and"
-                        + " put good directories back, of as many peers as are a majority; or, to begin anew without that data,"
-                        + " delete the data directories of all peers and start them again");
+                : reject("at least half of the data directories that bootstrapped this cluster, " + earlier.voters()
+                        + ", are missing. If the cluster has served before, they may hold the only copies of "
+                        + "acknowledged writes. Stop the peers and restore intact directories on a majority of "
+                        + "them. Or, to start over without that data, delete the data directories of all peers and "
+                        + "start them again");
     }
 
     private Transition reject(String why) {

@@ -127,22 +127,23 @@ final class LeaderCommitCheck {
                 others.add(each.peer());
             }
         }
-        String what = known
-                + " is known to be committed, but the history that ranks highest of those that count and have come, which ends at "
-                + best.last()
-                + ", lacks it. Some data directory has lost what was acknowledged. Start the peers that are down: one may hold what is missing. Delete no"
-                + " data directory, and put none back from a copy. ";
+        String what = known + " is known to be committed, but the newest history among the voting members that joined, "
+                + "which ends at " + best.last()
+                + ", lacks it. A data directory has lost acknowledged writes. Start the peers that are "
+                + "down: one of them may have the missing records. Do not delete any data directory or "
+                + "restore one from a copy. ";
         if (holders.isEmpty()) {
-            return what
-                    + "If it is nowhere any more, stop all peers, copy their data directories, and start them together: they go on without it";
+            return what + "If no peer has the record, stop all peers, back up their data directories and start them"
+                    + " together: they will continue without it";
         }
         return best.last().isAfter(known.zxid())
                 ? what + "Peers " + holders + " hold it, and peers " + others
-                        + " have gone on without it: only one of the two histories can be kept. If nobody"
-                        + " else comes, stop all peers, copy their data directories, and compare them"
+                        + " have continued without it, so only one of the two histories can be kept. If no other "
+                        + "peer joins, stop all peers, back up their data directories and compare them"
                 : what + "Peers " + holders
-                        + " hold it, but their directories do not count. If nobody else comes, stop all peers, copy their data"
-                        + " directories, and start the others without these: they go on without it. Keep the directories of "
-                        + holders + ", and let them begin with empty ones";
+                        + " hold it, but they are not voting members. If no other peer joins, stop all peers, back "
+                        + "up their data directories and start only the other peers: they will continue without the"
+                        + " record. Then move the directories of " + holders
+                        + " to a safe place and start those peers with empty ones";
     }
 }

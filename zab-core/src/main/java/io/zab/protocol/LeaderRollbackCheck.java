@@ -139,11 +139,10 @@ final class LeaderRollbackCheck {
 
     static String describe(Sighting seen, long promise, Zxid end) {
         String held =
-                seen.epoch() == 0 ? "" : " (it held, in epoch " + seen.epoch() + ", all up to " + seen.end() + ")";
-        String before =
-                seen.isForgetful() ? " has been found to be older than it was" + held : " was seen with " + seen;
+                seen.epoch() == 0 ? "" : " (it had acknowledged " + seen.end() + " in epoch " + seen.epoch() + ")";
+        String before = seen.isForgetful() ? " was detected as rolled back" + held : " was seen with " + seen;
         return "the data directory " + seen.storage() + " of peer " + seen.peer() + before
-                + ", and now shows a promise of epoch " + promise + " and a log that ends at " + end
-                + ". It was put back from a copy, or its disk has lost what it had synced";
+                + ", and now shows accepted epoch " + promise + " and a log that ends at " + end
+                + ". It was restored from a copy, or its disk lost fsynced data";
     }
 }

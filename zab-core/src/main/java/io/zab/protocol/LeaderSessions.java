@@ -114,13 +114,13 @@ final class LeaderSessions {
 
     /** What one is told whose history and this one cannot both be. */
     String contradictionReason(FollowerProgress session, String impossible) {
-        return "the history of peer " + session.peer + " and that of its leader, peer " + context.self
-                + ", cannot both be: " + impossible
-                + ". One of the two has lost what was acknowledged, and the other may hold the only copy: delete"
-                + " neither data directory, and copy that of peer " + session.peer
-                + " before it is started anew, since it may then cut off what the other one lacks. If that of the leader is the one to keep, stop peer "
-                + session.peer
-                + ", move its data directory away, and start it with an empty one; else stop all peers, copy their data directories, and compare them";
+        return "the history of peer " + session.peer + " conflicts with that of its leader, peer " + context.self + ": "
+                + impossible + ". One of the two has lost acknowledged writes and the other may hold the only copy, so "
+                + "delete neither data directory. Back up the directory of peer " + session.peer
+                + " before restarting it, because it may then truncate records that the leader lacks. To "
+                + "keep the leader's history, stop peer " + session.peer
+                + ", move its data directory away and start it with an empty one. Otherwise stop all peers,"
+                + " back up their data directories and compare them";
     }
 
     void end(PeerId peer) {
@@ -146,8 +146,8 @@ final class LeaderSessions {
         FormationId mine = context.formation();
         return mine == null || theirs == null || mine.equals(theirs)
                 ? null
-                : "the data of peer " + peer + " belongs to formation " + theirs + ", this cluster is formation " + mine
-                        + ". If its data is not wanted, delete its data directory";
+                : "the data of peer " + peer + " belongs to formation " + theirs + ", but this cluster is formation "
+                        + mine + ". If its data is not wanted, delete its data directory";
     }
 
     void endAll() {

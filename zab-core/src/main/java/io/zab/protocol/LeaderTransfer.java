@@ -62,7 +62,7 @@ final class LeaderTransfer {
         }
         FollowerProgress current = target;
         if (current != null && to != null && !current.peer.equals(to)) {
-            context.effects.transferred(wish, "a hand-over to peer " + current.peer + " is under way");
+            context.effects.transferred(wish, "a leadership transfer to peer " + current.peer + " is in progress");
             return;
         }
         wishes.add(wish);
@@ -75,7 +75,7 @@ final class LeaderTransfer {
             begin(session, Reason.HANDED_OVER, "");
         } else {
             context.effects.mark(Mark.HAND_OVER_TO_THE_UNFIT);
-            fail(unfit == null ? "no follower counts, is up to date and has a disk that keeps up" : unfit);
+            fail(unfit == null ? "no follower is an up-to-date voting member with a responsive disk" : unfit);
         }
     }
 
@@ -111,13 +111,13 @@ final class LeaderTransfer {
     /** Why this peer cannot be handed over to, null if it can. */
     private @Nullable String unsuitableReason(PeerId peer, @Nullable FollowerProgress session) {
         if (!context.settings.voters().contains(peer)) {
-            return "peer " + peer + " is none of the voters " + context.settings.voters();
+            return "peer " + peer + " is not one of the voters " + context.settings.voters();
         }
         if (session == null) {
             return "peer " + peer + " does not follow this leader";
         }
         if (!sessions.counts(session)) {
-            return "the data directory of peer " + peer + " does not count";
+            return "peer " + peer + " is a learner, not a voting member";
         }
         if (!session.upToDate) {
             return "peer " + peer + " is still being synchronised";
@@ -216,7 +216,7 @@ final class LeaderTransfer {
     /** The leader's role has ended; wishes that are left have not come true. */
     void end() {
         target = null;
-        fail("this peer leads no more");
+        fail("this peer is no longer the leader");
     }
 
     private void fail(String because) {

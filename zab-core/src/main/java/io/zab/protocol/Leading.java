@@ -170,7 +170,7 @@ final class Leading extends PeerRole {
     private Transition onNotify(PeerId from, Message.Notify notify) {
         if (notify.state() == PeerState.LOOKING) {
             sessions.end(from);
-            return remainingVoters("peer " + from + " looks again");
+            return remainingVoters("peer " + from + " is looking for a leader again");
         }
         if (notify.state() != PeerState.LEADING_ESTABLISHED || !isLater(notify.epoch())) {
             return Transition.STAY;
@@ -279,8 +279,11 @@ final class Leading extends PeerRole {
 
     private Transition onAck(FollowerProgress session, Message.Ack ack) {
         if (ack.durable().isAfter(context.history.last())) {
-            sessions.end(session, Message.Rejection.PROTOCOL_VIOLATION, "an ack of " + ack.durable());
-            return remainingVoters("peer " + session.peer + " acknowledged what was never sent");
+            sessions.end(
+                    session,
+                    Message.Rejection.PROTOCOL_VIOLATION,
+                    "an ack of " + ack.durable() + ", which was never sent");
+            return remainingVoters("peer " + session.peer + " acknowledged a record that was never sent");
         }
         synchronisation.recordProgress();
         session.recordAck(ack.durable());
@@ -366,8 +369,7 @@ final class Leading extends PeerRole {
             return Transition.look(
                     context,
                     Reason.DISK_STALLED,
-                    "the disk has brought nothing to its end for " + stalled / 1_000_000
-                            + " ms, although something waits");
+                    "disk stalled: no pending operation completed in " + stalled / 1_000_000 + " ms");
         }
         if (broadcast != null) {
             Transition next = discovery.checkRollbacksIfVotersChanged();
@@ -379,10 +381,10 @@ final class Leading extends PeerRole {
     @Override
     String missing() {
         if (broadcast != null) {
-            return "leads, and applies the history up to its epoch";
+            return "established as leader, still applying the inherited history";
         }
         return synchronisation.hasBegun()
-                ? "leads epoch " + discovery.epoch() + ", but no quorum holds its epoch record yet"
+                ? "leading epoch " + discovery.epoch() + ", but no quorum holds its epoch record yet"
                 : discovery.missing();
     }
 }

@@ -368,6 +368,6 @@ final class Looking extends PeerRole {
     String missing() {
         return context.history.settled()
                 ? ElectionDiagnostics.describe(context)
-                : "the log is still writing what the last role left";
+                : "waiting for the previous role's log writes to become durable";
     }
 }

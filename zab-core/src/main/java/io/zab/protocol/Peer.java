@@ -240,7 +240,7 @@ public final class Peer {
         boolean other = leader != null && !leader.equals(context.self);
         context.effects.transferred(
                 wish,
-                "peer " + context.self + " does not lead" + (other ? ", peer " + leader + " does: ask there" : ""));
+                "peer " + context.self + " is not the leader" + (other ? "; send the request to peer " + leader : ""));
     }
 
     /**

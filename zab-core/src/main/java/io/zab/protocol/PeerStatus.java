@@ -102,7 +102,7 @@ public record PeerStatus(
 
     private static String missing(PeerContext context, PeerRole role, boolean established) {
         return established && context.submissions.gatePassed()
-                ? "waiting for the record that introduces this process"
+                ? "waiting for this process's registration record to be applied"
                 : role.missing();
     }
 

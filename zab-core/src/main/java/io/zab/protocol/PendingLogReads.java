@@ -42,7 +42,7 @@ final class PendingLogReads {
     void complete(long id, ReadResult result) {
         Consumer<ReadResult> answer = waiting.remove(id);
         if (answer == null) {
-            throw new InvariantBrokenException("read " + id + " was answered twice or never asked");
+            throw new InvariantBrokenException("read " + id + " was completed twice or never submitted");
         }
         waitingSince = now.getAsLong();
         answer.accept(result);

@@ -55,7 +55,7 @@ final class Synchronisation {
             return Transition.look(
                     context,
                     Reason.DOES_NOT_COUNT,
-                    "the history says that this peer's directory is not " + context.storage);
+                    "this peer's data directory " + context.storage + " is not registered as a voting member");
         }
         ByteBuffer payload = ByteBuffer.allocate(0);
         if (!context.membership().formed()) {

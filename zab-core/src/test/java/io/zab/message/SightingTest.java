@@ -80,6 +80,6 @@ class SightingTest {
         assertThat(forgetful.exceeds(9, z("9:0"))).isTrue();
         assertThat(forgetful.and(NONE.promised(4)).isForgetful()).isTrue();
         assertThat(NONE.promised(4).and(forgetful).isForgetful()).isTrue();
-        assertThat(forgetful).hasToString("found to have forgotten something");
+        assertThat(forgetful).hasToString("detected as rolled back");
     }
 }

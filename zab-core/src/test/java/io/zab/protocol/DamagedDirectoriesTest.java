@@ -50,8 +50,8 @@ class DamagedDirectoriesTest {
         assertThat(leader.reasons).last().isEqualTo(Reason.FORMING_REFUSED);
         assertThat(leader.ops).as("no epoch record").hasSize(1);
         assertThat(leader.peer.status().missing())
-                .contains("the data directories of peers " + whose + " were damaged")
-                .contains("put good directories back")
+                .contains("the data directories of peers " + whose + " were corrupt")
+                .contains("restore intact directories")
                 .contains("delete the data directories of peers " + whose);
     }
 
@@ -116,8 +116,8 @@ class DamagedDirectoriesTest {
     @Test
     void onesOwnIsToldWhileNobodyHasData() {
         OnePeer alone = new OnePeer(1, 3, inPlaceOfDamaged(1));
-        assertThat(alone.peer.status().missing()).contains("This peer's directory was damaged", "quarantine");
+        assertThat(alone.peer.status().missing()).contains("This peer's directory was corrupt", "quarantine");
         alone.linkUp(PeerId.of(2).value());
-        assertThat(alone.peer.status().missing()).contains("This peer's directory was damaged");
+        assertThat(alone.peer.status().missing()).contains("This peer's directory was corrupt");
     }
 }

@@ -54,7 +54,10 @@ class FormedWithTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1000, What others have committed may be too large", "2000000, What it commits could be too large"})
+    @CsvSource({
+        "1000, Records committed by other peers may be too large",
+        "2000000, Records committed by this peer could be too large"
+    })
     void anotherPayloadLimitIsOneAndTheSentenceSaysWhatToSet(int limit, String why) {
         assertThat(FormedWith.contradiction(settings(3, limit), sealed()))
                 .contains("1048576 bytes, here payloadBytesMax is " + limit, why, "set payloadBytesMax(1048576)");
@@ -63,9 +66,8 @@ class FormedWithTest {
     @Test
     void anotherListOfPeersIsOne() {
         assertThat(FormedWith.contradiction(settings(4, 1 << 20), sealed()))
-                .isEqualTo(
-                        "the cluster was formed by the peers [1, 2, 3], here peers(...) lists [1, 2, 3, 4]. List those"
-                                + " that formed it");
+                .isEqualTo("the cluster was formed by the peers [1, 2, 3], here peers(...) lists [1, 2, 3, 4]. List the"
+                        + " original peers");
     }
 
     /** The next forming record has whatever is set then. */

@@ -136,7 +136,7 @@ class LeaderCommitCheckTest {
         beginsNoEpoch(leader);
         assertThat(leader.peer.status().missing())
                 .contains("1:9 is known to be committed", "which ends at 1:5, lacks it")
-                .contains("Start the peers that are down", "Delete no data directory");
+                .contains("Start the peers that are down", "Do not delete any data directory");
     }
 
     @Test
@@ -339,8 +339,8 @@ class LeaderCommitCheckTest {
         assertThat(leader.sentTo(2, Message.Pull.class)).isEmpty();
         beginsNoEpoch(leader);
         assertThat(leader.peer.status().missing())
-                .contains("which ends at 2:3, lacks it", "Peers [4] hold it, and peers [2] have gone on without it")
-                .contains("Start the peers that are down", "Delete no data directory");
+                .contains("which ends at 2:3, lacks it", "Peers [4] hold it, and peers [2] have continued without it")
+                .contains("Start the peers that are down", "Do not delete any data directory");
     }
 
     @Test
@@ -393,7 +393,8 @@ class LeaderCommitCheckTest {
         beginsNoEpoch(leader);
         assertThat(leader.peer.status().missing())
                 .contains(
-                        "1:8 is known to be committed", "Peers [1, 4] hold it, and peers [2] have gone on without it");
+                        "1:8 is known to be committed",
+                        "Peers [1, 4] hold it, and peers [2] have continued without it");
         allLook(leader, "1:9");
         leader.pass(5_000, 2, 3, 4);
         assertThat(stands(leader)).isFalse();
@@ -455,7 +456,7 @@ class LeaderCommitCheckTest {
         leader.receive(5, ack(5, 3, range("1:6", "2:6"), "2:5"));
         assertThat(leader.reasons).last().isEqualTo(Reason.FOLLOWER_AHEAD);
         assertThat(leader.ops).as("a promise, and nothing else").hasOnlyElementsOfType(StoreOp.SavePromise.class);
-        assertThat(leader.peer.status().missing()).doesNotContain("do not count");
+        assertThat(leader.peer.status().missing()).doesNotContain("are not voting members");
     }
 
     /** Nobody is left who might bring it. */

@@ -104,8 +104,8 @@ class LeaderRollbackCheckTest {
         assertThat(rejectsTo(2)).singleElement().satisfies(reject -> {
             assertThat(reject.session()).isEqualTo(8);
             assertThat(reject.why())
-                    .contains("peer 2", storage(2).toString(), "promise of epoch 2", "up to 2:0")
-                    .contains("now shows a promise of epoch 1", "ends at 1:5");
+                    .contains("peer 2", storage(2).toString(), "accepted epoch 2", "2:0 acknowledged")
+                    .contains("now shows accepted epoch 1", "ends at 1:5");
         });
         assertThat(leader.sentTo(2, Message.NewEpoch.class))
                 .as("it is offered nothing")
@@ -281,8 +281,7 @@ class LeaderRollbackCheckTest {
         leader.receive(2, ack(2, 2));
         assertThat(rejectsTo(2))
                 .singleElement()
-                .satisfies(reject ->
-                        assertThat(reject.why()).contains("has been found to be older than it was", "now shows"));
+                .satisfies(reject -> assertThat(reject.why()).contains("was detected as rolled back", "now shows"));
     }
 
     @Test
@@ -438,7 +437,7 @@ class LeaderRollbackCheckTest {
                 .isInstanceOfSatisfying(
                         StoreOp.Condemn.class,
                         condemn -> assertThat(condemn.why())
-                                .contains("peer 1", storage(1).toString(), "now shows a promise of epoch 1"));
+                                .contains("peer 1", storage(1).toString(), "now shows accepted epoch 1"));
     }
 
     @Test

@@ -131,11 +131,11 @@ class LeaderTransferTest {
         transferTo(null);
         assertThat(peer.transferred)
                 .containsExactly(
-                        "9: peer 9 is none of the voters [1, 2, 3]",
+                        "9: peer 9 is not one of the voters [1, 2, 3]",
                         "2: peer 2 does not follow this leader",
-                        "2: the data directory of peer 2 does not count",
+                        "2: peer 2 is a learner, not a voting member",
                         "1: the disk of peer 1 is slow: a write has been waiting for 600 ms",
-                        "null: no follower counts, is up to date and has a disk that keeps up");
+                        "null: no follower is an up-to-date voting member with a responsive disk");
         assertThat(peer.role()).isEqualTo(Role.LEADING);
         assertThat(peer.marks).contains(Mark.HAND_OVER_TO_THE_UNFIT);
     }
@@ -160,7 +160,7 @@ class LeaderTransferTest {
         transferTo(1);
         transferTo(1);
         transferTo(2);
-        assertThat(peer.transferred).containsExactly("2: a hand-over to peer 1 is under way");
+        assertThat(peer.transferred).containsExactly("2: a leadership transfer to peer 1 is in progress");
         peer.linkDown(1).round(1);
         assertThat(peer.transferred).hasSize(3);
     }
@@ -201,7 +201,7 @@ class LeaderTransferTest {
         established2();
         forward("a");
         transferTo(1).peer.close(Reason.CLOSED);
-        assertThat(peer.transferred).containsExactly("1: this peer leads no more");
+        assertThat(peer.transferred).containsExactly("1: this peer is no longer the leader");
     }
 
     private void established2() {
@@ -216,7 +216,8 @@ class LeaderTransferTest {
         peer.followingIn(2, 2);
         transferTo(1);
         assertThat(peer.transferred)
-                .containsExactly("1: peer 3 does not lead", "1: peer 3 does not lead, peer 2 does: ask there");
+                .containsExactly(
+                        "1: peer 3 is not the leader", "1: peer 3 is not the leader; send the request to peer 2");
     }
 
     @Test

@@ -96,7 +96,8 @@ class LeadingTest {
         peer.round(1).receive(1, OnePeer.info(1, promise(1, 2), "900000:1"));
         assertThat(peer.sentTo(1, Message.Reject.class))
                 .singleElement()
-                .satisfies(reject -> assertThat(reject.why()).contains("ends at 900000:1", "later than its promise"));
+                .satisfies(reject ->
+                        assertThat(reject.why()).contains("ends at 900000:1", "later than its accepted epoch"));
         peer.receive(2, OnePeer.info(2, promise(1, 2), "1:5"));
         assertThat(peer.ops).containsExactly(new StoreOp.SavePromise(promise(2, 3)));
     }
@@ -491,7 +492,7 @@ class LeadingTest {
     void refusesToGoOnFormingWhenMostDirectoriesWereReplaced() {
         OnePeer left = leftForming(1, 22, 33);
         assertThat(left.reasons).last().isEqualTo(Reason.FORMING_REFUSED);
-        assertThat(left.peer.status().missing()).contains("If it has served", "put good directories back");
+        assertThat(left.peer.status().missing()).contains("If the cluster has served", "restore intact directories");
     }
 
     /** One who was away when the others sealed and served, and is started with a list of its own. */

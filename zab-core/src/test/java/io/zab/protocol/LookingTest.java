@@ -157,9 +157,12 @@ class LookingTest {
         OnePeer left = new OnePeer(1, 3, formed(1, 3, promise(1, 3), "1:5"));
         left.linkUp(2, OnePeer.storage(22)).round(1);
         assertThat(left.peer.status().missing())
-                .contains("The data directories of peers [2]", "those that count, [1], are no quorum", "Never delete")
+                .contains(
+                        "The data directories of peers [2]",
+                        "the remaining voting members [1] form no quorum",
+                        "Never delete")
                 .as("what stands in quarantine is damaged, or condemned; and of a copy rule B9 knows")
-                .contains("one from the folder quarantine, or an older copy, is no help");
+                .contains("A quarantined directory or an older copy does not help");
         left.linkUp(3).round(1);
         assertThat(left.peer.status().missing())
                 .contains("The data directories of peers [2]")
@@ -201,7 +204,7 @@ class LookingTest {
         behind.linkUp(2).receive(2, behind.knowing(2, "1:0", "0:0")).round(1);
         assertThat(behind.peer.status().missing()).doesNotContain("have data");
         behind.receive(2, behind.knowing(2, "1:5", "1:4")).round(1);
-        assertThat(behind.peer.status().missing()).contains("Peers [2] have data", "directory holds none yet");
+        assertThat(behind.peer.status().missing()).contains("Peers [2] have data", "directory has none yet");
     }
 
     /** One of three, whose log holds a forming record and no seal. */

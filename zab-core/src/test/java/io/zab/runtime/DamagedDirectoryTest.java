@@ -139,7 +139,7 @@ class DamagedDirectoryTest {
                     () -> cluster.ids().stream().anyMatch(id -> {
                         String missing = cluster.node(id).status().missing();
                         return missing != null
-                                && missing.contains("the data directories of peers [1, 2, 3] were damaged");
+                                && missing.contains("the data directories of peers [1, 2, 3] were corrupt");
                     }));
             cluster.ids().forEach(cluster::close);
             // What the sentence says. The files were sound but for one byte.

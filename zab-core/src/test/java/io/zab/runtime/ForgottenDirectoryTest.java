@@ -85,7 +85,7 @@ class ForgottenDirectoryTest {
             cluster.start(3, builder -> builder.storage(Storage.inMemory()));
             cluster.await("a sentence", () -> {
                 String missing = cluster.node(1).status().missing();
-                return missing != null && missing.contains("The data directories of peers [2, 3] are not those");
+                return missing != null && missing.contains("The data directories of peers [2, 3] are not the ones");
             });
             assertThat(cluster.node(1).status().missing()).contains("Never delete another directory");
             cluster.await("a sentence at the empty ones", () -> {
@@ -93,7 +93,7 @@ class ForgottenDirectoryTest {
                 // The leader may have taught them all it had before it saw that it has no quorum.
                 return missing != null
                         && (missing.contains("Peers [1] have data")
-                                || missing.contains("of peers [2, 3] are not those"));
+                                || missing.contains("of peers [2, 3] are not the ones"));
             });
             cluster.close(2);
             cluster.start(2, builder -> builder.storage(kept));

@@ -245,9 +245,9 @@ class LeaderTransferClusterTest {
             assertFails(
                     cluster.node(follower).transferLeadership(PeerId.of(follower)),
                     "Leadership of cluster \"refused\" was not handed over to peer " + follower + ": peer " + follower
-                            + " does not lead, peer " + leader + " does: ask there");
+                            + " is not the leader; send the request to peer " + leader);
             assertFails(
-                    cluster.node(leader).transferLeadership(PeerId.of(9)), "peer 9 is none of the voters [1, 2, 3]");
+                    cluster.node(leader).transferLeadership(PeerId.of(9)), "peer 9 is not one of the voters [1, 2, 3]");
             cluster.node(leader).transferLeadership(PeerId.of(leader)).get(20, TimeUnit.SECONDS);
             cluster.close(follower);
             assertFails(cluster.node(leader).transferLeadership(PeerId.of(follower)), "does not follow this leader");

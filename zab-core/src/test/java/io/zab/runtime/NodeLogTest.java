@@ -168,10 +168,10 @@ class NodeLogTest {
                             line.startsWith("WARN [put-back/" + leader + "] peer " + follower + " is refused: "))
                     .singleElement()
                     .asString()
-                    .contains("It was put back from a copy", "start it again", "delete it instead");
+                    .contains("It was restored from a copy", "start it again", "delete it instead");
             NodeStatus.Peer refused = seenBy(cluster, leader, follower);
             assertThat(refused.counts()).isFalse();
-            assertThat(refused.trouble()).startsWith("refused: ").contains("It was put back from a copy");
+            assertThat(refused.trouble()).startsWith("refused: ").contains("It was restored from a copy");
 
             cluster.close(follower);
             start(cluster, follower, root);

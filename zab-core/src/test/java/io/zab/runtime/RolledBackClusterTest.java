@@ -91,7 +91,7 @@ class RolledBackClusterTest {
     private static void awaitRefused(TestCluster cluster, int id) {
         cluster.await("peer " + id + " is refused in words", () -> {
             String missing = cluster.node(id).status().missing();
-            return missing != null && missing.contains("was begun twice") && missing.contains("older copy");
+            return missing != null && missing.contains("was started twice") && missing.contains("older copy");
         });
         assertThat(cluster.node(id).status().ready()).isFalse();
     }
