@@ -1,8 +1,11 @@
 /**
- * The library as a module: {@link io.zab} for applications, {@link io.zab.transport} and {@link io.zab.message} for
- * those who write a network, and two packages lent to our own testkit, which runs them without threads.
+ * An embeddable coordination library based on the ZAB protocol.
+ *
+ * <p>Applications use {@link io.zab}. Transport implementations also use {@link io.zab.transport} and
+ * {@link io.zab.message}. The protocol and storage packages are internal, and are exported only to the testkit's
+ * single-threaded simulator.
  */
-@SuppressWarnings("module") // the testkit is another jar, with an automatic name
+@SuppressWarnings("module") // the testkit is a separate jar with an automatic module name
 module io.zab {
     requires org.slf4j;
     requires static org.jspecify;

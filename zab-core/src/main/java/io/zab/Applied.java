@@ -1,9 +1,12 @@
 package io.zab;
 
 /**
- * A transaction that was applied.
+ * The outcome of a proposal that this node has applied.
  *
- * @param zxid its place in the total order
- * @param result what this peer's state machine returned for it, the very array: not to be changed, since the state machine may have kept it; never null. Two of these are equal only if it is the same one
+ * <p>The result array is not copied, and {@code equals} compares it by identity. Do not modify it: the state machine
+ * may still refer to it.
+ *
+ * @param zxid the transaction's position in the total order
+ * @param result what this node's state machine returned for the transaction; never null
  */
 public record Applied(Zxid zxid, byte[] result) {}

@@ -1,6 +1,9 @@
 package io.zab;
 
-/** The data directory cannot be used: it belongs to another peer or cluster, is in use, is of a newer format, or cannot be read or written. */
+/**
+ * Thrown when the data directory cannot be used. It belongs to another node or cluster, is already in use, has a newer
+ * format, or cannot be read or written.
+ */
 public final class DataDirectoryException extends StartException {
     private static final long serialVersionUID = 1;
 

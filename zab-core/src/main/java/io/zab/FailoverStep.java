@@ -4,51 +4,61 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step on the way from a lost leader to the next one that serves, so that status, log and demo can tell the story of every failover.
+ * One step of a failover, from losing a leader to serving under the next one. Steps appear in
+ * {@link NodeStatus#failoverSteps()} and are passed to {@link NodeListener#onFailoverStep}.
  *
- * @param at when, by the wall clock of this process
- * @param nanos when, by the monotonic clock of this process; differences between steps of one node are exact
+ * @param at the wall-clock time in this process
+ * @param nanos the monotonic time in this process; use it to measure intervals between steps of the same node
  * @param kind what happened
- * @param peer the other peer that it concerns, if any
- * @param epoch the epoch it belongs to, 0 if none is chosen yet
- * @param zxid a position in the log that tells more, {@link Zxid#NONE} if none does
- * @param detail more for people; may be empty
+ * @param peer the node that the step concerns, or null
+ * @param epoch the epoch that the step belongs to, or 0 if none has been chosen yet
+ * @param zxid a log position whose meaning depends on {@code kind}, or {@link Zxid#NONE}
+ * @param detail additional human-readable text; may be empty
  */
 public record FailoverStep(
         Instant at, long nanos, Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {
-    /** What happened. */
+    /** The kinds of step. {@code peer}, {@code zxid} and {@code detail} refer to the components of the step. */
     public enum Kind {
-        /** This leader takes nothing new any more, until {@code peer}, to which it hands over, has everything up to {@code zxid}. */
+        /**
+         * This leader began a leadership transfer. It accepts no new proposals while {@code peer} catches up to
+         * {@code zxid}.
+         */
         HANDING_OVER,
-        /** This leader goes on: {@code peer} did not get everything in time. */
+        /** This leader abandoned the transfer and keeps leading, because {@code peer} did not catch up in time. */
         HAND_OVER_GIVEN_UP,
-        /** This leader has named {@code peer} as the next one. */
+        /** This leader named {@code peer} as its successor. */
         HANDED_OVER,
-        /** This peer looks for a leader, or waits for {@code peer} if that was named as the next one; why is in the {@link RoleChange} that comes with it. */
+        /**
+         * This node began looking for a leader, or waiting for {@code peer} if that is the named successor. The
+         * accompanying {@link RoleChange} gives the reason.
+         */
         LOOKING,
-        /** The log has settled: election may begin. */
+        /** Pending log writes have completed, so this node can take part in the election. */
         LOG_SETTLED,
-        /** This peer votes for {@code peer}. */
+        /** This node voted for {@code peer}. */
         VOTED,
-        /** A quorum votes for this peer. */
+        /** A quorum voted for this node. */
         ELECTED,
-        /** This peer follows {@code peer} and has introduced itself. */
+        /** This node began following {@code peer} and sent it the opening handshake message. */
         FOLLOWING,
-        /** A quorum has introduced itself; the new epoch is chosen. */
+        /** This leader heard from a quorum of followers and chose the new epoch. */
         EPOCH_CHOSEN,
-        /** This follower promises the epoch; it answers the leader once that is durable. */
+        /** This follower accepted the new epoch. It replies to the leader once the accepted epoch is durable. */
         EPOCH_PROMISED,
-        /** A better history, held by {@code peer}, is being adopted. */
+        /** This leader is adopting the more recent history of {@code peer}. */
         ADOPTING,
-        /** The initial history is fixed and ends at {@code zxid}. */
+        /** The initial history of the epoch is decided and ends at {@code zxid}. */
         HISTORY_FIXED,
-        /** {@code peer} is brought to this peer's history, by the plan in the detail; in an adoption {@code peer} is the leader. */
+        /**
+         * This node is synchronising {@code peer} with its own history, using the plan named in {@code detail}. During
+         * an adoption, {@code peer} is the leader.
+         */
         SYNCHRONISING,
-        /** A quorum holds the epoch record durably. */
+        /** A quorum has durably stored the epoch record, so the leader is established. */
         ESTABLISHED,
-        /** This follower holds the epoch record and serves once it has applied up to {@code zxid}. */
+        /** This follower has the epoch record. It will be ready once it has applied everything up to {@code zxid}. */
         UP_TO_DATE,
-        /** This peer serves: its application is there and its own requests are accepted. */
+        /** This node is ready: its state machine has caught up and it accepts requests. */
         READY,
         /** The first transaction of this epoch was applied. */
         FIRST_WRITE

@@ -1,36 +1,60 @@
 package io.zab;
 
 /**
- * Told what happens to a node; called in order, one call at a time, on the node's callback executor, where futures complete as well: while a call lasts, none does. What it throws is
- * logged. It may close the node. {@code status()} already shows what it is told, or what came after it; and what ends is told before what begins: a node that serves as a follower and comes to lead
- * ceases to be ready, changes its role, is ready again, and leads.
+ * Receives notifications about a node's role, readiness and failure.
+ *
+ * <p>Methods are called in order, one at a time, on the node's {@linkplain ZabNodeBuilder#callbackExecutor callback
+ * executor}. The node's futures complete there too, so none completes while a listener method is running. Exceptions
+ * thrown by a listener are logged. A listener may close the node.
+ *
+ * <p>When a method is called, {@link ZabNode#status()} already shows the reported state or a later one. The end of one
+ * state is reported before the start of the next. For example, a ready follower that becomes leader reports
+ * {@code onReady(false)}, its role changes, {@code onReady(true)} and then {@code onLeading}.
  */
 public interface NodeListener {
-    /** The role has changed. */
+    /**
+     * Called when the node's role has changed.
+     *
+     * @param change the old role, the new role and the reason
+     */
     default void onRoleChange(RoleChange change) {}
 
-    /** A step on the way of a failover. */
+    /**
+     * Called for each step of a failover.
+     *
+     * @param step what happened and when
+     */
     default void onFailoverStep(FailoverStep step) {}
 
-    /** This node begins or ceases to serve. */
+    /**
+     * Called when the node starts or stops serving requests.
+     *
+     * @param ready whether the node is now ready
+     */
     default void onReady(boolean ready) {}
 
     /**
-     * This node leads, a quorum follows it, and its state machine has applied everything that was committed before: the moment to begin what one process at a time shall do.
+     * Called when this node is the established leader and its state machine has applied everything committed in earlier
+     * epochs. Start leader-only work here.
      *
-     * <p>At most one node leads an epoch. But one that stands still does not know that it was replaced, and goes on where it was when it wakes up. So let whatever the leader changes
-     * outside of the state machine carry the epoch, and be refused once a higher one was seen.
+     * <p>Each epoch has at most one leader. However, a paused leader does not know that it has been replaced, and
+     * continues its work when it resumes. Use the epoch as a fencing token: send it with every change to an external
+     * system, and have that system reject the change if it has seen a higher epoch.
      *
-     * @param epoch higher than that of every leader before
+     * @param epoch this leader's epoch, which is higher than that of every earlier leader
      */
     default void onLeading(long epoch) {}
 
-    /** This node leads no longer. Another one may do so already. */
+    /** Called when this node is no longer the leader. Another node may already be leading. */
     default void onNotLeading() {}
 
     /**
-     * The node has stopped by itself and has to be closed; its data is left as it is. To end the process, call {@code System.exit} on another thread: a shutdown hook that closes the node
-     * waits for this call.
+     * Called when the node has stopped because of a failure. Its data is left unchanged, and it must still be closed.
+     *
+     * <p>To end the process, call {@code System.exit} on another thread. A shutdown hook that closes the node waits for
+     * this method to return.
+     *
+     * @param cause why the node stopped
      */
     default void onFatalError(Throwable cause) {}
 }

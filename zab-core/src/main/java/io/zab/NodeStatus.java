@@ -5,33 +5,41 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node is at a moment, from its own point of view.
+ * A node's view of itself and the cluster at one moment, as returned by {@link ZabNode#status()}.
  *
- * @param cluster the cluster's name
- * @param id this peer
- * @param role its role
- * @param leader whom it follows, itself if it leads, null if it knows none
- * @param epoch the epoch it follows or leads in; 0 while looking. No fencing token: who was replaced and follows shows the epoch of its successor. Use what {@link NodeListener#onLeading} told
- * @param lastZxid the end of its log
- * @param durableZxid the end of what is on disk
- * @param committedZxid what it knows to be committed
- * @param appliedZxid what its state machine has applied; at a start, the snapshot that it is being given
- * @param ready whether it serves
- * @param counts whether its data directory counts in quorums
- * @param quarantine where in the data directory the files of one are that was damaged, or older than others had seen it, and that stood in its place before, such as {@code quarantine/1}: this node has
- *     learnt, or is learning, everything anew. They may be deleted once it counts; this stays. Null if there was none
- * @param formed whether the cluster has been formed, as far as it knows
- * @param missing what is missing until it is ready, as a sentence; null if it is ready
- * @param outstandingRequests proposals and reads of this node that hold room: those that are not completed, and those that have failed by their deadline and may still be applied
- * @param outstandingBytes the payloads of the proposals among them
- * @param syncs syncs of its disk since the start
- * @param diskUsableBytes the room left on its disk at the last look, once a second; {@link Long#MAX_VALUE} of one in memory, and before the first look
- * @param diskLow whether that is less than its {@linkplain ZabNodeBuilder#diskReserve reserve}: it takes no proposals until there is somewhat more again, and
- *     should be given room, since it stops if there is none for what others propose
- * @param peers the other peers
- * @param roleChanges the last changes of role, oldest first
- * @param failoverSteps the steps of the last failovers, oldest first
- * @param failure why it stopped, null if it did not
+ * @param cluster the cluster name
+ * @param id this node's id
+ * @param role this node's role
+ * @param leader the node that this one follows, this node itself if it leads, or null if it knows no leader
+ * @param epoch the epoch in which this node follows or leads, or 0 while it is looking. Do not use it as a fencing
+ *     token: a replaced leader that now follows reports its successor's epoch. Use the epoch passed to
+ *     {@link NodeListener#onLeading}
+ * @param lastZxid the last record in this node's log
+ * @param durableZxid the last record that has been fsynced
+ * @param committedZxid the last record that this node knows to be committed
+ * @param appliedZxid the last record that this node has applied; during startup, the zxid of the snapshot being
+ *     restored
+ * @param ready whether this node is serving requests
+ * @param counts whether this node is a voting member, that is, whether its data directory counts towards quorums
+ * @param quarantine the folder inside the data directory that holds this node's earlier files if they were found
+ *     corrupt or rolled back, such as {@code quarantine/1}; otherwise null. The node fetches its state again from the
+ *     others. The files may be deleted once {@code counts} is true; deleting them does not clear this value
+ * @param formed whether the cluster has been bootstrapped, as far as this node knows
+ * @param missing a sentence that explains why this node is not ready, or null if it is ready
+ * @param outstandingRequests the number of proposals and reads that count towards
+ *     {@link ZabNodeBuilder#outstandingMax}: those not yet completed, plus proposals that missed their deadline but may
+ *     still be applied
+ * @param outstandingBytes the total payload size of the outstanding proposals
+ * @param syncs the number of fsyncs since this node started
+ * @param diskUsableBytes the free disk space, measured once a second; {@link Long#MAX_VALUE} for in-memory storage and
+ *     before the first measurement
+ * @param diskLow whether free space has fallen below the {@linkplain ZabNodeBuilder#diskReserve reserve}. The node
+ *     rejects proposals until free space is somewhat above the reserve again. Free some space promptly: the node still
+ *     stores other nodes' proposals, and stops if the disk fills up
+ * @param peers the other nodes
+ * @param roleChanges the most recent role changes, oldest first
+ * @param failoverSteps the steps of the most recent failovers, oldest first
+ * @param failure the failure that stopped this node, or null
  */
 public record NodeStatus(
         String cluster,
@@ -64,16 +72,18 @@ public record NodeStatus(
     }
 
     /**
-     * Another peer.
+     * What this node knows about another node.
      *
-     * @param id which
-     * @param connected whether there is a link to it
-     * @param lastContact how long ago something was heard from it; null without a link
-     * @param acknowledged at the leader: what it holds durably; null elsewhere
-     * @param counts at the leader: whether its data directory counts, as far as the leader has seen it; true elsewhere
-     * @param diskWait how long the oldest write of its disk had been waiting when it last said so: followers tell the leader, and it tells them; null if it
-     *     does not tell this peer
-     * @param trouble why it cannot be reached, or was refused and has not been taken since; null if neither
+     * @param id the other node's id
+     * @param connected whether this node has a connection to it
+     * @param lastContact the time since this node last heard from it, or null if it is not connected
+     * @param acknowledged on the leader, the last zxid that the other node has stored durably; null on other nodes
+     * @param counts on the leader, whether the other node is a voting member as far as the leader knows; true on other
+     *     nodes
+     * @param diskWait how long the other node's oldest pending disk write had been waiting at its last report. Only the
+     *     leader and its followers exchange these reports; null if the other node does not report to this one
+     * @param trouble why the other node is unreachable, or why it was rejected if it has not been accepted since;
+     *     otherwise null
      */
     public record Peer(
             PeerId id,

@@ -1,6 +1,10 @@
 package io.zab;
 
-/** The request was certainly not applied and never will be, or the read has not been run. Repeating it is safe; the message says whether it is of use here or on another node. */
+/**
+ * The proposal was not applied and never will be, or the read was not run.
+ *
+ * <p>Retrying is safe. The message says whether to retry on this node or on another one.
+ */
 public class NotAppliedException extends ZabException {
     private static final long serialVersionUID = 1;
 

@@ -1,8 +1,14 @@
 package io.zab;
 
 /**
- * The request was sent and its fate is unknown: it may have been applied, and still may be, once; so the state does not tell yet. What a peer proposes is applied in that order: once a later proposal of the same
- * peer has been applied, also one of its next process, this one can no longer be applied, and the state shows whether it was. Or make requests idempotent. The message names the phase reached.
+ * The proposal was sent to a leader, but its outcome is unknown. It may have been applied, or may still be applied
+ * later, at most once.
+ *
+ * <p>Reading the state does not settle the outcome yet, so retry only if the request is idempotent. Otherwise, wait
+ * until a later proposal from the same node has been applied, even one made after a restart. A node's proposals are
+ * applied in order, so from then on this one can no longer be applied and the state shows whether it was.
+ *
+ * <p>The message says how far the proposal got.
  */
 public final class OutcomeUnknownException extends ZabException {
     private static final long serialVersionUID = 1;

@@ -1,6 +1,11 @@
 package io.zab;
 
-/** Too many requests and reads, or too many bytes, of this node are outstanding. Not applied or read; try again when some have completed. */
+/**
+ * This node has reached its {@linkplain ZabNodeBuilder#outstandingMax limit} of outstanding requests or payload bytes.
+ *
+ * <p>The proposal was not applied, or the read was not run. Treat this as backpressure and retry after some requests
+ * have completed.
+ */
 public final class OverloadedException extends NotAppliedException {
     private static final long serialVersionUID = 1;
 

@@ -1,6 +1,9 @@
 package io.zab;
 
-/** The payload is larger than the cluster's limit. Not applied; repeating it does not help. */
+/**
+ * The payload exceeds the cluster's {@linkplain ZabNodeBuilder#payloadBytesMax size limit}. The proposal was not
+ * applied, and a retry would fail in the same way.
+ */
 public final class PayloadTooLargeException extends NotAppliedException {
     private static final long serialVersionUID = 1;
 

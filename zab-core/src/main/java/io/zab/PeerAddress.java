@@ -1,12 +1,13 @@
 package io.zab;
 
 /**
- * Where a peer is reached. The host is a name or a literal address and is resolved anew at each attempt to connect; identity never
- * comes from an address.
+ * The network address of a node.
  *
- * @param peer whose address this is
- * @param host name or literal, without brackets
- * @param port 1 to 65535
+ * <p>The host is resolved again for every connection attempt. A node is identified by its id, never by its address.
+ *
+ * @param peer the node's id
+ * @param host a host name or IP address, without brackets
+ * @param port the port, from 1 to 65535
  */
 public record PeerAddress(PeerId peer, String host, int port) {
     public PeerAddress {
@@ -18,7 +19,7 @@ public record PeerAddress(PeerId peer, String host, int port) {
         }
     }
 
-    /** The form {@code host:port}, with brackets around an IPv6 literal. */
+    /** Returns {@code host:port}, with brackets around an IPv6 address. */
     public String hostAndPort() {
         return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + port;
     }

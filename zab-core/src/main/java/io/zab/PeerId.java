@@ -1,10 +1,12 @@
 package io.zab;
 
 /**
- * The number by which a peer is known in its cluster, apart from any address. Breaks ties in elections: of two equally fresh
- * peers of equal priority the higher id leads. (While a peer is being given a snapshot of the state its priority counts as the lowest.)
+ * The number that identifies a node in its cluster, independent of its address.
  *
- * @param value 1 to {@value #MAX}
+ * <p>The id also breaks ties in elections: if two nodes have equally recent logs and equal priorities, the higher id
+ * wins. A node that is restoring a snapshot has the lowest priority until it finishes.
+ *
+ * @param value the id, from 1 to {@value #MAX}
  */
 public record PeerId(int value) implements Comparable<PeerId> {
     /** The largest id. */
@@ -16,7 +18,11 @@ public record PeerId(int value) implements Comparable<PeerId> {
         }
     }
 
-    /** The peer with this number. */
+    /**
+     * Returns the id with the given value.
+     *
+     * @throws IllegalArgumentException if {@code value} is not between 1 and {@value #MAX}
+     */
     public static PeerId of(int value) {
         return new PeerId(value);
     }

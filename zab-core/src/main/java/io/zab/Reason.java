@@ -1,72 +1,92 @@
 package io.zab;
 
-/** Why a peer changed its role. Every change has exactly one. */
+/** Why a node changed its role. Each {@link RoleChange} has exactly one reason. */
 public enum Reason {
-    /** The peer has just started. */
+    /** The node has just started. */
     STARTUP,
-    /** Elected: a quorum votes for this peer, and nobody within reach disagrees, or not for long. */
+    /** A quorum voted for this node, and either all reachable nodes agreed or the short wait for them expired. */
     ELECTED,
-    /** A peer that it has voted for since it looks, or one that is established, says that it leads. */
+    /**
+     * The node found a leader: either an established one, or one that it voted for in this election and that now leads.
+     */
     FOUND_LEADER,
-    /** Leadership was handed over on purpose; the detail names to whom, or by whom. */
+    /** Leadership was transferred deliberately. The detail names the old or the new leader. */
     HANDED_OVER,
-    /** A test declared this peer a candidate; never in production. */
+    /** A test made this node a candidate. Never occurs in production. */
     DECLARED_BY_TEST,
 
-    /** The connection to the leader broke. */
+    /** The connection to the leader was lost. */
     LEADER_LINK_LOST,
-    /** Nothing was heard of the leader's session for the follower timeout. */
+    /** The follower received nothing in its session with the leader for {@link Timeouts#followerTimeout()}. */
     LEADER_TIMEOUT,
-    /** The leader says that it no longer leads, or leads another epoch. */
+    /** The leader reported that it no longer leads, or that it leads a different epoch. */
     LEADER_LEFT,
-    /** The leader did not come with an epoch in time. */
+    /** The leader did not propose an epoch in time. */
     HANDSHAKE_TIMEOUT,
-    /** The leader offered an epoch below the one promised. */
+    /** The leader proposed an epoch lower than this node's accepted epoch. */
     EPOCH_TOO_OLD,
-    /** The leader refused this peer; the log line names why. */
+    /** The leader rejected this node. The log line gives the cause. */
     REFUSED_BY_LEADER,
-    /** The leader sent what does not fit this history; or, in an adoption, the follower did whose history is taken over. */
+    /**
+     * The leader sent data that is inconsistent with this node's history. When a leader adopts a follower's history,
+     * the sender is that follower.
+     */
     PROTOCOL_VIOLATION,
 
-    /** The leader has not heard from a quorum for the leader timeout. */
+    /** The leader did not hear from a quorum for {@link Timeouts#leaderTimeout()}. */
     QUORUM_LOST,
-    /** No quorum promised the new epoch in time. */
+    /** A quorum did not accept the new epoch in time. */
     DISCOVERY_TIMEOUT,
-    /** No quorum acknowledged the epoch record, and nothing moved, in time. */
+    /** Synchronisation stopped making progress before a quorum had acknowledged the epoch record. */
     SYNC_TIMEOUT,
-    /** Voters left a leader that was not established, and those it is still linked with are no quorum. */
+    /** Voters left before the leader was established, and those still connected do not form a quorum. */
     VOTERS_LEFT,
-    /** The peer with the better history went away before it could be adopted. */
+    /** A follower with a more recent history left before the leader could adopt that history. */
     FOLLOWER_AHEAD,
-    /** A peer has promised a higher epoch to another, or is established in one. */
+    /** Another node has accepted a higher epoch from a different leader, or is established in a higher epoch. */
     HIGHER_EPOCH_PROMISED,
-    /** The leader's own disk brought nothing to its end in time, although something waited: it hands over to a healthy follower, or steps down if none is. */
+    /**
+     * The leader's disk stalled: no pending operation completed in time. The leader transfers leadership to a healthy
+     * follower, or steps down if there is none.
+     */
     DISK_STALLED,
-    /** The counter of this epoch is near its end: the leader takes nothing more, and hands over to itself once all that it has taken is committed. */
+    /**
+     * The epoch's zxid counter is nearly exhausted. The leader stops accepting proposals, waits until the accepted ones
+     * are committed, and transfers leadership to itself to start a new epoch.
+     */
     EPOCH_EXHAUSTED,
-    /** By its own log this peer's directory does not count, so it may not lead. */
+    /** This node's own log shows that it is not a voting member, so it must not lead. */
     DOES_NOT_COUNT,
     /**
-     * These directories form no cluster; the detail says what to do. Either most of those with which the forming began are not here, and may hold a
-     * cluster's data. Or all are empty, and some of them stand in the place of one that was damaged, or older than others had seen it, and may hold a cluster's data.
+     * The nodes refuse to bootstrap a cluster, because that could discard existing data. The detail says what to do.
+     *
+     * <p>There are two causes. Most of the data directories that began the bootstrap are absent, and they may hold a
+     * cluster's data. Or all directories are empty, but some replaced a corrupt or rolled-back directory that may have
+     * held a cluster's data.
      */
     FORMING_REFUSED,
 
-    /** What is known to be committed is in no history of those who came to this leader: a data directory has lost it. The detail says what to do. */
+    /**
+     * A record known to be committed is missing from the logs of this leader and all nodes that joined it, so a data
+     * directory has lost it. The detail says what to do.
+     */
     COMMIT_MISSING,
-    /** The process has no memory left, or no more threads. The data is intact. */
+    /** The process ran out of memory or could not create a thread. The data is intact. */
     OUT_OF_MEMORY,
-    /** A write, sync or read of the data directory failed. */
+    /** A read, write or fsync in the data directory failed. */
     STORAGE_FAILED,
-    /** An always-on check found that this node's own code is wrong. */
+    /** An internal invariant was violated, which indicates a bug in this library. */
     INVARIANT_BROKEN,
-    /** The state machine threw, or returned null. */
+    /** The state machine threw an exception or returned null. */
     STATE_MACHINE_FAILED,
-    /** This peer's settings are not what the cluster was formed with; the detail names which. */
+    /** This node's settings differ from those the cluster was bootstrapped with. The detail names the setting. */
     CONFIGURATION_REFUSED,
-    /** This peer's directory is older than others saw it: it was put back from a copy, or its disk has lost what it had synced. The next start sets it aside. */
+    /**
+     * This node's data directory is older than other nodes observed it to be. It was restored from a copy, or the disk
+     * lost fsynced data. The next start quarantines its files.
+     */
     ROLLED_BACK,
-    /** Another process with this peer's id has joined the cluster. */
+    /** Another process with this node's id has joined the cluster. */
     SUPERSEDED,
     /** The application closed the node. */
     CLOSED

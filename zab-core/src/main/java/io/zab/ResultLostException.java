@@ -1,6 +1,9 @@
 package io.zab;
 
-/** The request was applied, exactly once, but this peer caught up by a snapshot and has not seen the result. Read the state instead. */
+/**
+ * The proposal was applied exactly once, but its result is unavailable because this node caught up from a snapshot
+ * instead of applying the transaction itself. Do not retry; read the state instead.
+ */
 public final class ResultLostException extends ZabException {
     private static final long serialVersionUID = 1;
 

@@ -1,13 +1,16 @@
 package io.zab;
 
-/** What a peer is at a moment. */
+/** The role of a node in the cluster. */
 public enum Role {
-    /** Looks for a leader: takes part in the election, serves nothing that needs one. */
+    /** The node has no leader. It takes part in the election and serves no requests that need a leader. */
     LOOKING,
-    /** Follows a leader. */
+    /** The node follows a leader. */
     FOLLOWING,
-    /** Leads: prospective until a quorum holds the epoch record durably, then established. */
+    /**
+     * The node is the leader. It is prospective until a quorum has durably stored the epoch record, and established
+     * after that.
+     */
     LEADING,
-    /** Takes no part any more: closed, or stopped by a failure. */
+    /** The node was closed or has stopped after a failure. */
     STOPPED
 }

@@ -4,16 +4,17 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of role.
+ * A change of a node's role.
  *
- * @param at when, by the wall clock of this process; for people, nothing is decided by it
+ * @param at the wall-clock time in this process; informational only
  * @param from the old role
  * @param to the new role
- * @param reason why
- * @param leader whom the peer follows, itself if it leads; if it begins to look or stops, whom it had until now; null if none
- * @param epoch the epoch of the role that ended or begins, 0 if it has none yet
- * @param last the last zxid in the log at that moment
- * @param detail what a person wants to know beside the reason; may be empty
+ * @param reason why the role changed
+ * @param leader the new leader, which may be this node; the previous leader if the node starts looking or stops; null
+ *     if there is none
+ * @param epoch the epoch of the role that ends or begins, or 0 if that role has no epoch yet
+ * @param last the last zxid in the log at the time of the change
+ * @param detail additional human-readable text; may be empty
  */
 public record RoleChange(
         Instant at,

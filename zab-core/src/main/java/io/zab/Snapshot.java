@@ -4,17 +4,23 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 
 /**
- * The state at one moment, to be written later. {@link #writeTo} runs on a thread of its own while the state machine goes on, so what it writes
- * must not change any more: an immutable or copied view.
+ * A point-in-time view of a state machine's state, which the node writes to disk later.
+ *
+ * <p>{@link #writeTo} runs on a separate thread while the state machine keeps applying transactions. The view must
+ * therefore be immutable or a copy.
  */
 @FunctionalInterface
 public interface Snapshot {
     /**
-     * Writes the whole state. Called at most once, not on the thread of {@link StateMachine#apply}. Whatever it throws, this snapshot is given up, and the node goes on: it
-     * takes another one later, from the state as it is then. So it does if a part could not be written, also if this returns as if nothing had happened: a {@link java.io.PrintStream} never says.
+     * Writes the whole state. Called at most once, and never on the thread that calls {@link StateMachine#apply}.
      *
-     * @param out to be used by this thread until this returns; need not be closed
-     * @throws IOException if {@code out} throws it, because the disk fails or has too little room, or the node is closed
+     * <p>If this method throws, the node discards the snapshot, keeps running and takes a new snapshot later. It does
+     * the same if a write to {@code out} fails and the error is swallowed, as {@link java.io.PrintStream} does.
+     *
+     * @param out the destination; use it only on the calling thread and only until this method returns. It need not be
+     *     closed
+     * @throws IOException if writing to {@code out} fails because of a disk error, lack of space, or the node being
+     *     closed
      */
     void writeTo(DataOutputStream out) throws IOException;
 }

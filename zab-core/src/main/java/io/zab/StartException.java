@@ -1,8 +1,11 @@
 package io.zab;
 
 /**
- * The node cannot start, and nothing of it is left running. Mistakes of the configuration are found before disk or network is touched; the message has all
- * of them, one per line, each with the value and what to do. Only what contradicts the history of the cluster is found later, in the data directory.
+ * Thrown when a node cannot start. No part of the node is left running.
+ *
+ * <p>The configuration is validated before the disk or network is used. The message lists every error on its own line,
+ * with the offending value and how to fix it. Settings that conflict with the cluster's stored history are detected
+ * later, when the data directory is opened.
  */
 public class StartException extends ZabException {
     private static final long serialVersionUID = 1;

@@ -4,32 +4,52 @@ import java.io.DataInputStream;
 import java.io.IOException;
 
 /**
- * The application's state, equal on all peers because all apply the same transactions in the same order.
+ * The application's replicated state. All nodes apply the same transactions in the same order, so all reach the same
+ * state.
  *
- * <p><b>Determinism.</b> {@link #apply} must depend on nothing but the state and the transaction: no clock but
- * {@link Transaction#leaderTime()}, no random source, no iteration over unordered collections, no configuration of this host.
+ * <p><b>Determinism.</b> {@link #apply} must depend only on the current state and the transaction. Do not use
+ * randomness, host configuration, the iteration order of unordered collections, or any clock other than
+ * {@link Transaction#leaderTime()}.
  *
- * <p>Threads: {@code apply}, {@code snapshot} and {@code restore} are called by one thread, one at a time; each node has an instance of its own. They may propose, but every node then does, and again after a restart; and they must not wait for a future of their node, which cannot succeed before they return. A
- * slow one slows proposals; it costs no heartbeat. What it throws stops this node ({@code onFatalError}), since it could not stay equal;
- * the data is left as it is. What a transaction makes it throw it throws on every node, and again after each restart: so answer a bad request with a result that says so.
+ * <p><b>Threading.</b> Each node needs its own instance. The node calls {@code apply}, {@code snapshot} and
+ * {@code restore} from a single thread. A slow method delays proposals but not heartbeats. These methods must not wait
+ * for a future of their own node, because it cannot succeed until they return. They may propose, but every node will
+ * then make that proposal, and will make it again when it replays the log after a restart.
+ *
+ * <p><b>Exceptions.</b> If a method throws, the node stops and calls {@link NodeListener#onFatalError}, because its
+ * state could now differ from the others. Its data is left unchanged. A transaction that causes an exception causes it
+ * on every node and again after every restart, so report an invalid request in the result instead of throwing.
  */
 public interface StateMachine {
     /**
-     * Applies one transaction.
+     * Applies one committed transaction.
      *
-     * @return the result for the one who proposed it, on the peer where it was proposed; never null, may be empty; not to be changed afterwards
+     * @param transaction the next transaction in the total order
+     * @return the result, which the proposing node passes to its caller. It may be empty, but must not be null or be
+     *     modified afterwards
      */
     byte[] apply(Transaction transaction);
 
-    /** A view of the state as it is now, never null. Must be cheap: it holds up the next transaction; the writing is done later. */
+    /**
+     * Captures the current state so that it can be written later.
+     *
+     * <p>This method must be fast, because the next transaction waits for it. Do the expensive work in
+     * {@link Snapshot#writeTo}.
+     *
+     * @return a view that later transactions do not change; never null
+     */
     Snapshot snapshot();
 
     /**
-     * Replaces the whole state by what {@link Snapshot#writeTo} wrote. Called at start, before any transaction, if there is a snapshot; else all transactions are applied from the first one on. And when this peer is so far
-     * behind that the leader sends a snapshot.
+     * Replaces the whole state with one written by {@link Snapshot#writeTo}.
      *
-     * @param in ends where the snapshot ended; to be used until this returns, and need not be closed
-     * @throws IOException if the bytes cannot be read; stops this node
+     * <p>If a snapshot exists at startup, the node calls this method before applying any transaction; otherwise it
+     * replays the log from the beginning. It also calls this method when it is so far behind that the leader sends it a
+     * snapshot.
+     *
+     * @param in the snapshot's bytes, followed by end of stream; use it only until this method returns. It need not be
+     *     closed
+     * @throws IOException if the snapshot cannot be read, which stops the node
      */
     void restore(DataInputStream in) throws IOException;
 }

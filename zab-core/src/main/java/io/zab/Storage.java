@@ -5,7 +5,12 @@ import io.zab.storage.disk.FileDisk;
 import io.zab.storage.disk.InMemoryDisk;
 import java.nio.file.Path;
 
-/** Where a node keeps its data: one node at a time, and always the same one. Safe for all threads. */
+/**
+ * The place where a node keeps its log and snapshots.
+ *
+ * <p>A storage always belongs to the same node, and only one running instance may use it at a time. This class is
+ * thread-safe.
+ */
 public final class Storage {
     private final Disk disk;
 
@@ -14,15 +19,22 @@ public final class Storage {
     }
 
     /**
-     * A directory of its own on a local disk; made, with those above it, when the node starts, readable by its user only. Nothing is looked at before: what is wrong with it
-     * {@link ZabNodeBuilder#start()} says.
+     * Returns storage in a dedicated directory on a local disk.
+     *
+     * <p>When the node starts, it creates any missing parent directories and the directory itself, readable only by its
+     * owner. This method does not access the disk; {@link ZabNodeBuilder#start()} reports any problem.
+     *
+     * @param directory the data directory
      */
     public static Storage directory(Path directory) {
         return new Storage(new FileDisk(directory));
     }
 
     /**
-     * In memory, for tests: lives as long as this object, so that a node can be closed and built again over the same storage. Lost with the process.
+     * Returns new in-memory storage for tests.
+     *
+     * <p>The data lives as long as the returned object, so a node can be closed and started again on the same storage.
+     * It is lost when the process ends.
      */
     public static Storage inMemory() {
         return new Storage(new InMemoryDisk());

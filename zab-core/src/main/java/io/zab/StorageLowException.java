@@ -1,8 +1,11 @@
 package io.zab;
 
 /**
- * The disk of this node has fallen below its reserve ({@link ZabNodeBuilder#diskReserve}), so it takes no proposals; reads go on. Not applied: try another
- * node, or again when there is room for the reserve and an eighth more. The node sees by itself that there is.
+ * This node rejects proposals because its free disk space is below the {@linkplain ZabNodeBuilder#diskReserve reserve}.
+ * Reads still work.
+ *
+ * <p>The proposal was not applied. Retry on another node, or free some space: this node accepts proposals again
+ * automatically once free space exceeds the reserve by one eighth.
  */
 public final class StorageLowException extends NotAppliedException {
     private static final long serialVersionUID = 1;

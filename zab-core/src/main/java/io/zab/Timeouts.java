@@ -6,13 +6,17 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * The durations that decide how fast a silent failure is noticed. The death of a process is seen by its broken connections, at any setting.
- * All peers should use the same; a difference is logged. None is longer than an hour; what contradicts each other {@link ZabNodeBuilder#start()} refuses, with the words of
- * {@link #problems()}.
+ * The timeouts that determine how quickly a silent failure, such as a partition or a pause, is detected. A crashed
+ * process is detected through its closed connections, regardless of these settings.
  *
- * @param heartbeat between two heartbeats of the leader; at least 5 ms
- * @param followerTimeout silence of the leader after which a follower looks for another; at least 5 heartbeats
- * @param leaderTimeout silence of a quorum after which a leader steps down; at least 4 heartbeats, and at most {@code followerTimeout}
+ * <p>All nodes should use the same values; a mismatch is logged. No value may exceed one hour.
+ * {@link ZabNodeBuilder#start()} rejects invalid combinations with the messages from {@link #problems()}.
+ *
+ * @param heartbeat the interval between the leader's heartbeats; at least 5 ms
+ * @param followerTimeout how long a follower waits without hearing from the leader before it looks for a new one; at
+ *     least 5 heartbeats
+ * @param leaderTimeout how long a leader waits without hearing from a quorum before it steps down; at least 4
+ *     heartbeats and at most {@code followerTimeout}
  */
 public record Timeouts(Duration heartbeat, Duration followerTimeout, Duration leaderTimeout) {
     private static final Duration LONGEST = Duration.ofHours(1);
@@ -23,22 +27,33 @@ public record Timeouts(Duration heartbeat, Duration followerTimeout, Duration le
         Objects.requireNonNull(leaderTimeout, "leaderTimeout");
     }
 
-    /** Heartbeat 100 ms, follower 1 s, leader 0.9 s: bears pauses of most of a second. */
+    /**
+     * Returns the defaults: heartbeat 100 ms, follower timeout 1 s, leader timeout 900 ms. They tolerate pauses of most
+     * of a second.
+     */
     public static Timeouts defaults() {
         return new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofMillis(900));
     }
 
-    /** Heartbeat 50 ms, follower 300 ms, leader 250 ms: for processes with short pauses. */
+    /**
+     * Returns timeouts for processes that pause only briefly: heartbeat 50 ms, follower timeout 300 ms, leader timeout
+     * 250 ms.
+     */
     public static Timeouts fast() {
         return new Timeouts(Duration.ofMillis(50), Duration.ofMillis(300), Duration.ofMillis(250));
     }
 
-    /** What contradicts each other, each as a sentence with the values and the rule; empty if all is well. */
+    /**
+     * Validates these timeouts.
+     *
+     * @return one sentence per violated rule, including the values; empty if the timeouts are valid
+     */
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
         for (Duration each : List.of(heartbeat, followerTimeout, leaderTimeout)) {
             if (each.isNegative() || each.compareTo(LONGEST) > 0) {
-                problems.add(each + " is no timeout; each is between nothing and " + LONGEST.toMinutes() + " minutes");
+                problems.add(each + " is out of range; each timeout must be between 0 and " + LONGEST.toMinutes()
+                        + " minutes");
             }
         }
         if (!problems.isEmpty()) {

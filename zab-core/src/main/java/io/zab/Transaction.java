@@ -4,13 +4,14 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 
 /**
- * A committed transaction as the state machine sees it: the same on every peer.
+ * A committed transaction, as passed to {@link StateMachine#apply}. It is identical on every node.
  *
- * @param zxid its place in the total order; its epoch is that of the leader that proposed it
- * @param proposer the peer whose application submitted it
- * @param leaderTime the leader's wall clock when it was proposed: the only clock a deterministic state machine may use. It goes back
- *     when that clock is set back, and may jump either way with the next leader: for a lease keep the latest time that was seen
- * @param payload what was proposed; read-only, position 0, valid after {@code apply} returns. It is a view of a much larger
- *     array, which stays in memory as long as this does: a state machine copies what it keeps
+ * @param zxid the position in the total order; its epoch is that of the leader that ordered the transaction
+ * @param proposer the node on which the application proposed it
+ * @param leaderTime the leader's wall-clock time when it ordered the transaction. This is the only clock that a
+ *     deterministic state machine may use. It is not monotonic: it goes back if the leader's clock is set back, and may
+ *     jump either way when the leader changes. For leases, keep the maximum seen so far
+ * @param payload the proposed bytes, as a read-only buffer at position 0. It stays valid after {@code apply} returns,
+ *     but keeps a much larger array in memory, so copy any bytes that you retain
  */
 public record Transaction(Zxid zxid, PeerId proposer, Instant leaderTime, ByteBuffer payload) {}

@@ -2,7 +2,10 @@ package io.zab;
 
 import org.jspecify.annotations.Nullable;
 
-/** The root of what this library throws and completes futures with. Unchecked; the message says what happened and what to do. */
+/**
+ * The base class of the exceptions that this library throws or completes futures with. The message says what happened
+ * and what to do.
+ */
 public class ZabException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -10,7 +13,12 @@ public class ZabException extends RuntimeException {
         super(message);
     }
 
-    /** @param cause null if nothing was thrown before */
+    /**
+     * Creates an exception with a cause.
+     *
+     * @param message what happened and what to do
+     * @param cause the underlying exception, or null
+     */
     public ZabException(String message, @Nullable Throwable cause) {
         super(message, cause);
     }

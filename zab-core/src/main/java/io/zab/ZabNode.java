@@ -7,121 +7,225 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer of a cluster, running in this process. Made by {@link #builder()}; all methods may be called by any thread.
+ * One node of a cluster, running in this process. Create it with {@link #builder()}. All methods are thread-safe.
  *
- * <p>Order: what one node submits is applied in submission order, pipelined. For as long as this process lives, a request is never applied
- * twice. Only a {@link NotAppliedException} means that it was not applied: what fails otherwise may have been, or still may be.
+ * <p><b>Ordering.</b> Proposals made on one node are pipelined and applied in the order in which they were submitted.
+ * The node resends them after a leader change for as long as its process lives, but never causes one to be applied
+ * twice. Only a {@link NotAppliedException} guarantees that a proposal was not applied. After any other failure it may
+ * have been applied, or may still be.
  *
- * <p>No argument may be null: that throws {@link NullPointerException}. Whatever else goes wrong with a request or a read fails its future. A deadline is a time from now:
- * of zero or less it has passed, and the future has failed when it is returned; beyond a century it means never. A future may be cancelled, or completed by whoever holds it: that
- * ends the waiting, and nothing else.
+ * <p><b>Errors.</b> A null argument throws {@link NullPointerException}. Every other error in a proposal or read is
+ * reported through its future. Cancelling or completing a future only ends the wait; it does not withdraw the request.
  *
- * <p>Dependent stages and the {@link NodeListener} run on the node's callback executor, one at a time, whatever that is. So a stage that waits for another future of this node ({@code
- * join()}) waits for ever, and all others with it: compose them ({@code thenCompose}), or wait on a thread of your own ({@code thenApplyAsync} with another executor). A stage
- * that is added to a future that has completed already runs on the thread that adds it.
+ * <p><b>Deadlines.</b> A deadline is a duration measured from the call. If it is zero or negative, the returned future
+ * has already failed. If it is longer than 100 years, it never expires.
+ *
+ * <p><b>Callbacks.</b> The node completes futures and calls the {@link NodeListener} on its
+ * {@linkplain ZabNodeBuilder#callbackExecutor callback executor}, one task at a time, so dependent stages normally run
+ * there. A stage that blocks on another future of this node, for example with {@code join()}, therefore deadlocks all
+ * callbacks. Use {@code thenCompose} instead, or block on another executor with {@code thenApplyAsync}.
+ *
+ * <p>Do not rely on the callback executor for mutual exclusion between stages. As with any {@link CompletableFuture}, a
+ * stage may also run on the thread that adds it to a completed future, or on a thread that waits for the same future in
+ * {@code get()} or {@code join()}.
  */
 public interface ZabNode extends AutoCloseable {
-    /** A builder with defaults for all but id, peers, data directory, transport and state machine. */
+    /**
+     * Returns a new builder. The id, peers, data directory, transport and state machine are required; all other options
+     * have defaults.
+     */
     static ZabNodeBuilder builder() {
         return new ZabNodeBuilder();
     }
 
     /**
-     * Proposes a transaction; the future completes after this peer has applied it, or with what is known of its fate. Never blocks, unless
-     * the builder asked to wait for room. Dependent stages run on the node's callback executor.
+     * Proposes a transaction, using the {@linkplain ZabNodeBuilder#proposeTimeout default deadline}. A follower
+     * forwards it to the leader.
      *
-     * @param payload at most {@code payloadBytesMax} bytes, may be empty; not to be changed until the node has completed the future, and never if somebody else has
-     * @return completes with {@link Applied}, or with a {@link NotAppliedException} ({@link OverloadedException}, {@link PayloadTooLargeException},
-     *     {@link StorageLowException}, {@link DeadlinePassedException}, {@link NodeClosedException}), an {@link OutcomeUnknownException} or a {@link ResultLostException}
+     * <p>This method does not block unless {@link ZabNodeBuilder#waitForRoom} is set. The future completes once this
+     * node has applied the transaction, or fails with one of these exceptions:
+     *
+     * <ul>
+     *   <li>{@link NotAppliedException}: the transaction was not applied and never will be. The subclasses are
+     *       {@link OverloadedException}, {@link PayloadTooLargeException}, {@link StorageLowException},
+     *       {@link DeadlinePassedException} and {@link NodeClosedException}.
+     *   <li>{@link OutcomeUnknownException}: it may have been applied, or may still be.
+     *   <li>{@link ResultLostException}: it was applied, but the result is unavailable.
+     * </ul>
+     *
+     * @param payload the transaction, from 0 to {@link ZabNodeBuilder#payloadBytesMax} bytes. It is not copied, so do
+     *     not modify it until the node has completed the future. If you cancel or complete the future yourself, never
+     *     modify it
+     * @return a future of the transaction's zxid and the state machine's result
      */
     CompletableFuture<Applied> propose(byte[] payload);
 
-    /** As {@link #propose(byte[])}, with a deadline of its own instead of the node's default. */
+    /**
+     * Like {@link #propose(byte[])}, with an explicit deadline.
+     *
+     * @param payload the transaction
+     * @param deadline how long to wait for the outcome
+     * @return a future of the transaction's zxid and the state machine's result
+     */
     CompletableFuture<Applied> propose(byte[] payload, Duration deadline);
 
     /**
-     * Completes once this peer's state machine has applied everything that was acknowledged to anybody before this call, on whatever peer. Costs a message to the
-     * leader and a heartbeat to a quorum, both shared with all that ask at the same time, and no record in the log. Whoever reads the application's state
-     * afterwards, by its own means, reads linearizably; those must be safe for threads, since {@code apply} goes on meanwhile. Never blocks, unless the builder asked to wait for room; dependent stages run on the
-     * node's callback executor.
+     * Waits asynchronously until this node has applied every transaction that was acknowledged, on any node, before
+     * this call.
      *
-     * <p>It may or may not see what is proposed or under way at the same time; of an own proposal wait for the future first.
+     * <p>Reading the application's state after the barrier is linearizable. Such a read must be thread-safe, because
+     * {@link StateMachine#apply} keeps running; {@link #read(Supplier)} avoids that need. The barrier may or may not
+     * cover proposals that are still in flight. To read your own write, wait for its future first.
      *
-     * @return completes with the place in the history that has been applied at least, or with a {@link DeadlinePassedException} (no quorum, or the state machine
-     *     was slow), an {@link OverloadedException} or a {@link NodeClosedException}
+     * <p>A barrier costs one message to the leader and one heartbeat round to a quorum, both shared by concurrent
+     * reads. It writes nothing to the log. This method does not block unless {@link ZabNodeBuilder#waitForRoom} is set.
+     *
+     * <p>The future fails with {@link DeadlinePassedException} if there is no quorum or the state machine is too slow.
+     * It can also fail with {@link OverloadedException} or {@link NodeClosedException}.
+     *
+     * @return a future of a zxid up to which this node has applied all transactions
      */
     CompletableFuture<Zxid> readBarrier();
 
-    /** As {@link #readBarrier()}, with a deadline of its own instead of the node's default. */
+    /**
+     * Like {@link #readBarrier()}, with an explicit deadline.
+     *
+     * @param deadline how long to wait for the barrier
+     * @return a future of a zxid up to which this node has applied all transactions
+     */
     CompletableFuture<Zxid> readBarrier(Duration deadline);
 
     /**
-     * Reads linearizably: runs {@code function} after a {@link #readBarrier()}, on the thread that applies transactions and between two of them, so that it may look at the
-     * state machine without a lock. It must be short and must not wait for anything: nothing is applied meanwhile. Its result must not refer to what later
-     * transactions change.
+     * Performs a linearizable read by running {@code function} after a {@link #readBarrier()}.
      *
-     * @param function may return null; what it throws fails this future and nothing else
-     * @return completes with the function's result, with what it threw, or as {@link #readBarrier()} fails; then the function is not run any more, but may be running just then, if it
-     *     takes long
+     * <p>The function runs on the thread that applies transactions, between two transactions, so it can access the
+     * state machine without locking. Nothing is applied while it runs, so it must be short and must not block. Its
+     * result must not refer to state that later transactions modify.
+     *
+     * <p>If the function throws, only this future fails, with that exception. The future can also fail for the same
+     * reasons as {@link #readBarrier()}. The function is not started after such a failure, but a slow one may still be
+     * running.
+     *
+     * @param <T> the result type
+     * @param function reads the state; may return null
+     * @return a future of the function's result
      */
     <T extends @Nullable Object> CompletableFuture<T> read(Supplier<? extends T> function);
 
-    /** As {@link #read(Supplier)}, with a deadline of its own instead of the node's default. */
+    /**
+     * Like {@link #read(Supplier)}, with an explicit deadline.
+     *
+     * @param <T> the result type
+     * @param function reads the state; may return null
+     * @param deadline how long to wait for the result
+     * @return a future of the function's result
+     */
     <T extends @Nullable Object> CompletableFuture<T> read(Supplier<? extends T> function, Duration deadline);
 
     /**
-     * As {@link #read(Supplier)}, of the state that this peer has just now, and without a word to anybody: also without a quorum. It may be older than what has been
-     * acknowledged elsewhere. As long as this node lives, a later one never sees an older state; after a restart it may, until the peer is ready again.
+     * Reads this node's current state without contacting other nodes. The function runs as in {@link #read(Supplier)}.
+     *
+     * <p>This works without a quorum, but the state may be stale. Successive local reads on one running node never see
+     * an older state. After a restart they may, until the node is ready again.
+     *
+     * @param <T> the result type
+     * @param function reads the state; may return null
+     * @return a future of the function's result
      */
     <T extends @Nullable Object> CompletableFuture<T> readLocal(Supplier<? extends T> function);
 
-    /** As {@link #readLocal(Supplier)}, with a deadline of its own instead of the node's default. */
+    /**
+     * Like {@link #readLocal(Supplier)}, with an explicit deadline.
+     *
+     * @param <T> the result type
+     * @param function reads the state; may return null
+     * @param deadline how long to wait for the result
+     * @return a future of the function's result
+     */
     <T extends @Nullable Object> CompletableFuture<T> readLocal(Supplier<? extends T> function, Duration deadline);
 
     /**
-     * As {@link #readLocal(Supplier)}, once this peer has applied {@code zxid}: whoever remembers the zxid of what it wrote or saw last reads its own writes and never
-     * goes back, on whatever peer it asks next. Fails by its deadline if this peer does not come so far.
+     * Performs a {@linkplain #readLocal(Supplier) local read} once this node has applied {@code zxid}.
      *
-     * @param zxid any place in the history, also one that nothing has reached yet; with {@link Zxid#NONE} this is {@link #readLocal(Supplier)}
+     * <p>A client that passes the last zxid it wrote or observed gets read-your-writes and monotonic reads on any node.
+     * The future fails with {@link DeadlinePassedException} if this node does not reach {@code zxid} in time.
+     *
+     * @param <T> the result type
+     * @param zxid the position to wait for, which need not exist yet; {@link Zxid#NONE} makes this a plain local read
+     * @param function reads the state; may return null
+     * @return a future of the function's result
      */
     <T extends @Nullable Object> CompletableFuture<T> readAtLeast(Zxid zxid, Supplier<? extends T> function);
 
-    /** As {@link #readAtLeast(Zxid, Supplier)}, with a deadline of its own instead of the node's default. */
+    /**
+     * Like {@link #readAtLeast(Zxid, Supplier)}, with an explicit deadline.
+     *
+     * @param <T> the result type
+     * @param zxid the position to wait for
+     * @param function reads the state; may return null
+     * @param deadline how long to wait for the result
+     * @return a future of the function's result
+     */
     <T extends @Nullable Object> CompletableFuture<T> readAtLeast(
             Zxid zxid, Supplier<? extends T> function, Duration deadline);
 
     /**
-     * Waits until this peer serves: it follows or leads, has applied what it must, and takes requests.
+     * Blocks until this node is ready: it leads or follows, its state machine has caught up, and it accepts requests.
      *
-     * @param timeout of zero or less does not wait: it returns if this peer serves just now
-     * @throws TimeoutException if it does not within {@code timeout}; the message says what is missing
+     * @param timeout the maximum time to wait; if zero or negative, the method checks once without waiting
+     * @throws TimeoutException if the node is not ready within {@code timeout}; the message says why
      * @throws ZabException if the node has stopped
-     * @throws InterruptedException if the thread is interrupted
+     * @throws InterruptedException if the calling thread is interrupted
      */
     void awaitReady(Duration timeout) throws TimeoutException, InterruptedException;
 
-    /** What this node is now, from local state; cheap, never waits. Answers also when the node has stopped or is closed. */
+    /**
+     * Returns this node's current status. The call is cheap, uses only local state and never blocks. It also works
+     * after the node has stopped or been closed.
+     */
     NodeStatus status();
 
     /**
-     * Hands leadership over to another peer, without an election and without a failed request: proposals wait until it leads. To be called on the leader.
-     * Never blocks; dependent stages run on the node's callback executor.
+     * Transfers leadership from this node to {@code target} without an election. Proposals wait during the transfer
+     * instead of failing. This method never blocks.
      *
-     * @return completes once {@code target} is established in a later epoch, at once if it is this node, which leads. Fails with a {@link ZabException} that says
-     *     why, if this node does not lead, if {@code target} is no voter, does not count or is not up to date, if its disk is slow, or if it did not catch up
-     *     or was not established in time; then somebody leads all the same. Fails at once if 64 such wishes wait for their answer
+     * <p>The future fails with a {@link ZabException} that gives the reason if:
+     *
+     * <ul>
+     *   <li>this node is not the leader;
+     *   <li>{@code target} is not a voting member, is not up to date, or has a slow disk;
+     *   <li>{@code target} does not catch up or become established in time, in which case this node keeps leading or
+     *       the cluster elects a leader;
+     *   <li>64 transfer requests are already pending.
+     * </ul>
+     *
+     * @param target the node that should lead
+     * @return a future that completes when {@code target} is established in a later epoch, or immediately if
+     *     {@code target} is this node and it is the leader
      */
     CompletableFuture<@Nullable Void> transferLeadership(PeerId target);
 
-    /** As {@link #transferLeadership(PeerId)}, to the follower that is fittest. */
+    /**
+     * Like {@link #transferLeadership(PeerId)}, but lets the leader choose the most suitable follower.
+     *
+     * @return a future that completes when the chosen follower is established as leader
+     */
     CompletableFuture<@Nullable Void> transferLeadership();
 
     /**
-     * Stops this node, so that the others miss nothing: takes no more requests and reads, waits until those under way are done, and hands leadership over if this node
-     * leads; for at most a second in all, and not at all if no quorum can be reached. What is left then fails: reads, and requests that were not handed to a leader, with
-     * {@link NodeClosedException}, the other requests with {@link OutcomeUnknownException}. A call from the state machine waits for nothing of that.
-     * Idempotent: a second call waits for the first, unless it comes from the state machine, which cuts the first short. Returns once no thread, socket or file is left, within 5 s; if something of the application has not returned by then, a line in the log says where it is. An interrupt
-     * does not cut this short; it is kept. The transport is not closed.
+     * Shuts this node down gracefully. The transport is not closed.
+     *
+     * <p>The node rejects new proposals and reads, waits for those in flight, and transfers leadership if it is the
+     * leader. This takes at most one second, and is skipped if no quorum is reachable or if the state machine is the
+     * caller. Remaining reads, and proposals not yet sent to a leader, then fail with {@link NodeClosedException}.
+     * Other remaining proposals fail with {@link OutcomeUnknownException}.
+     *
+     * <p>The method returns once the node's threads, sockets and files are released, and after 5 seconds at most. If
+     * application code is still blocking one of the node's threads by then, the node logs where. An interrupt does not
+     * shorten the wait, and the thread's interrupt status is preserved.
+     *
+     * <p>This method is idempotent. A second call waits for the first, except that a call from the state machine cuts
+     * the first call's graceful phase short.
      */
     @Override
     void close();

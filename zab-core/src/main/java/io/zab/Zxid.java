@@ -1,13 +1,16 @@
 package io.zab;
 
 /**
- * The position of a transaction in the one total order: 29 bits of epoch and 34 bits of counter in one {@code long} that is never
- * negative, so that plain comparison of {@link #value()} orders by epoch first and the value serves as a fencing token anywhere.
+ * The position of a transaction in the total order, made of an epoch and a counter and written as
+ * {@code epoch:counter}.
  *
- * <p>{@code (e,0)} is the epoch record of epoch {@code e}; {@link #NONE} ({@code 0:0}) stands before every record. Immutable;
- * its text form is {@code epoch:counter}.
+ * <p>The 29-bit epoch and the 34-bit counter are packed into one non-negative {@code long}. Comparing {@link #value()}
+ * numerically orders by epoch first, so external systems can use the value as a fencing token.
  *
- * @param value the packed position, never negative
+ * <p>{@code e:0} is the epoch record, the first record of epoch {@code e}. {@link #NONE} ({@code 0:0}) precedes every
+ * record.
+ *
+ * @param value the packed epoch and counter; never negative
  */
 public record Zxid(long value) implements Comparable<Zxid> {
     private static final int COUNTER_BITS = 34;
@@ -18,7 +21,7 @@ public record Zxid(long value) implements Comparable<Zxid> {
     /** The largest epoch. */
     public static final long MAX_EPOCH = (1L << 29) - 1;
 
-    /** The place before the first record. */
+    /** The position before the first record. */
     public static final Zxid NONE = new Zxid(0);
 
     public Zxid {
@@ -28,9 +31,11 @@ public record Zxid(long value) implements Comparable<Zxid> {
     }
 
     /**
-     * The zxid of {@code counter} in {@code epoch}.
+     * Returns the zxid with the given epoch and counter.
      *
-     * @throws IllegalArgumentException if either is out of its range
+     * @param epoch from 0 to {@link #MAX_EPOCH}
+     * @param counter from 0 to {@link #MAX_COUNTER}
+     * @throws IllegalArgumentException if either is out of range
      */
     public static Zxid of(long epoch, long counter) {
         if (epoch < 0 || epoch > MAX_EPOCH) {
@@ -43,9 +48,10 @@ public record Zxid(long value) implements Comparable<Zxid> {
     }
 
     /**
-     * Reads the text form {@code epoch:counter}.
+     * Parses a zxid.
      *
-     * @throws IllegalArgumentException if {@code text} has another form
+     * @param text the zxid as {@code epoch:counter}, such as {@code 3:17}
+     * @throws IllegalArgumentException if {@code text} is not a valid zxid
      */
     public static Zxid parse(String text) {
         int colon = text.indexOf(':');
@@ -60,28 +66,28 @@ public record Zxid(long value) implements Comparable<Zxid> {
         throw new IllegalArgumentException("Not a zxid: \"" + text + "\". Write it as epoch:counter, such as 3:17");
     }
 
-    /** The epoch. */
+    /** Returns the epoch. */
     public long epoch() {
         return value >>> COUNTER_BITS;
     }
 
-    /** The counter within the epoch; 0 is the epoch record. */
+    /** Returns the counter within the epoch. Counter 0 is the epoch record. */
     public long counter() {
         return value & MAX_COUNTER;
     }
 
     /**
-     * The zxid {@code n} places later in the same epoch.
+     * Returns the zxid {@code n} positions later in the same epoch.
      *
-     * @throws IllegalArgumentException if the counter would leave its range
+     * @throws IllegalArgumentException if the resulting counter is out of range
      */
     public Zxid plus(long n) {
         return of(epoch(), counter() + n);
     }
 
     /**
-     * Whether a record at {@code next} may follow one at this place: the next counter, or the epoch record of a later epoch. Nothing
-     * else ever follows in a log.
+     * Returns whether {@code next} may directly follow this zxid in a log. It must be either the next counter in the
+     * same epoch or the epoch record of a later epoch.
      */
     public boolean isFollowedBy(Zxid next) {
         return next.epoch() == epoch()
@@ -89,22 +95,22 @@ public record Zxid(long value) implements Comparable<Zxid> {
                 : next.epoch() > epoch() && next.counter() == 0;
     }
 
-    /** Whether this place is before {@code other}. */
+    /** Returns whether this zxid is before {@code other}. */
     public boolean isBefore(Zxid other) {
         return value < other.value;
     }
 
-    /** Whether this place is after {@code other}. */
+    /** Returns whether this zxid is after {@code other}. */
     public boolean isAfter(Zxid other) {
         return value > other.value;
     }
 
-    /** The later of two places. */
+    /** Returns the later of two zxids. */
     public static Zxid max(Zxid a, Zxid b) {
         return a.value >= b.value ? a : b;
     }
 
-    /** The earlier of two places. */
+    /** Returns the earlier of two zxids. */
     public static Zxid min(Zxid a, Zxid b) {
         return a.value <= b.value ? a : b;
     }

@@ -1,15 +1,15 @@
 /**
- * All that an application touches: a node, the state machine it drives, and the values they speak of.
+ * The public API: a cluster node, the state machine that it drives, and their value types and exceptions.
  *
  * <pre>
  *   your service ──propose──▶ ZabNode ──apply──▶ your StateMachine
- *                                │
- *                         io.zab.runtime
  * </pre>
  *
- * Start at {@link io.zab.ZabNode} and {@link io.zab.StateMachine}. The values here ({@link io.zab.Zxid}, {@link io.zab.PeerId}, …)
- * may be used by every other package; of the classes only the builder's {@code start()} touches the runtime. Threads are told by
- * each method.
+ * <p>Start with {@link io.zab.ZabNode} and {@link io.zab.StateMachine}. The terms <i>node</i> and <i>peer</i> both mean
+ * a member of the cluster. Each type documents its own threading rules.
+ *
+ * <p>Every other package may use the value types here, such as {@link io.zab.Zxid} and {@link io.zab.PeerId}. Only
+ * {@link io.zab.ZabNodeBuilder#start()} depends on the internal runtime.
  */
 @NullMarked
 package io.zab;

@@ -10,12 +10,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The core's runtime class path as Maven resolves it, written by the build before the tests run. */
+/** Checks the core's runtime class path, which Maven writes to a file before the tests run. */
 class CoreDependenciesTest {
     private static final Path RESOLVED = Path.of("target", "runtime-classpath.txt");
 
     @Test
-    void theCoreDependsOnSlf4jAndOnAnnotationsAlone() throws IOException {
+    void coreDependsOnlyOnSlf4jAndJspecify() throws IOException {
         assertThat(RESOLVED)
                 .as("written by maven-dependency-plugin: mvn generate-test-resources")
                 .exists();

@@ -13,7 +13,7 @@ class PeerListTest {
     private final List<String> problems = new ArrayList<>();
 
     @Test
-    void namesAndBothKindsOfLiteralsAreRead() {
+    void parsesHostNamesAndIpv4AndIpv6Addresses() {
         SortedMap<PeerId, PeerAddress> peers =
                 PeerList.parse("3=[fd00::3]:7403, 1=10.0.0.1:7401 ,2=host-2.local:7402", problems);
 
@@ -29,37 +29,37 @@ class PeerListTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''            | names nobody",
-                "1=a:1,        | comma too many",
+                "''            | is empty",
+                "1=a:1,        | remove the extra comma",
                 "a:1           | has no \"=\"",
-                "x=a:1         | id \"x\", which is no number",
-                "=a:1          | id \"\", which is no number",
-                "0=a:1         | id 0; an id is 1 to 65535",
-                "65536=a:1     | id 65536; an id is 1 to 65535",
+                "x=a:1         | id \"x\", which is not a number",
+                "=a:1          | id \"\", which is not a number",
+                "0=a:1         | id 0; ids range from 1 to 65535",
+                "65536=a:1     | id 65536; ids range from 1 to 65535",
                 "1=a           | has no port",
-                "1=a:          | port \"\", which is no number",
-                "1=a:http      | port \"http\", which is no number",
-                "1=a:0         | port 0; a port is 1 to 65535",
-                "1=a:65536     | port 65536; a port is 1 to 65535",
+                "1=a:          | port \"\", which is not a number",
+                "1=a:http      | port \"http\", which is not a number",
+                "1=a:0         | port 0; ports range from 1 to 65535",
+                "1=a:65536     | port 65536; ports range from 1 to 65535",
                 "1=:1          | has no host",
                 "1=[]:1        | has no host",
                 "1=fd00::3:74  | put an IPv6 address in brackets, [fd00::3]:74",
-                "1=[fd00::3]   | has no port behind the brackets",
-                "1=[fd00::3:1  | has no port behind the brackets",
-                "1=[name]:1    | neither a name nor an address",
+                "1=[fd00::3]   | has no port after the brackets",
+                "1=[fd00::3:1  | has no port after the brackets",
+                "1=[name]:1    | not a valid host name or IP address",
                 "1=http://a:1  | more than one colon",
-                "1=a b:1       | neither a name nor an address",
-                "1=a:1,1=b:1   | has id 1, and so has \"1=a:1\"",
-                "1=a:1,2=a:1   | has the address of peer 1",
+                "1=a b:1       | not a valid host name or IP address",
+                "1=a:1,1=b:1   | has id 1, which is already used by \"1=a:1\"",
+                "1=a:1,2=a:1   | has the same address as peer 1",
             })
-    void whatIsWrongIsSaidWithTheValue(String text, String said) {
+    void errorMessageIncludesTheInvalidValue(String text, String expected) {
         PeerList.parse(text, problems);
 
-        assertThat(problems).hasSize(1).first().asString().contains(said);
+        assertThat(problems).hasSize(1).first().asString().contains(expected);
     }
 
     @Test
-    void everyMistakeIsFoundAtOnce() {
+    void reportsAllErrorsTogether() {
         PeerList.parse("1=a:1,x=b:2,2=c,3=d:0,1=e:5", problems);
 
         assertThat(problems).hasSize(4);

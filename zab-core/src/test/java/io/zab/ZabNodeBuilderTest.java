@@ -14,9 +14,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is wrong is told before disk or network is touched: none of these ever gets as far. */
+/** Configuration errors are reported before the disk or network is used, so no test here starts a node. */
 class ZabNodeBuilderTest {
-    private static final class Nothing implements StateMachine {
+    private static final class NoOpStateMachine implements StateMachine {
         @Override
         public byte[] apply(Transaction transaction) {
             return new byte[0];
@@ -38,7 +38,7 @@ class ZabNodeBuilderTest {
                 .peers("1=a:1,2=b:1,3=c:1")
                 .storage(Storage.inMemory())
                 .transport(new InMemoryNetwork().transport(1))
-                .stateMachine(new Nothing());
+                .stateMachine(new NoOpStateMachine());
     }
 
     static Stream<Arguments> mistakes() {
@@ -66,7 +66,7 @@ class ZabNodeBuilderTest {
                 mistake(
                         b -> b.timeouts(
                                 new Timeouts(Duration.ofMillis(50), Duration.ofDays(3), Duration.ofMillis(400))),
-                        "PT72H is no timeout"),
+                        "PT72H is out of range"),
                 mistake(b -> b.proposeTimeout(Duration.ZERO), "proposeTimeout(PT0S) must be more than nothing"),
                 mistake(b -> b.payloadBytesMax(0), "payloadBytesMax is 0; it must be at least 1"),
                 mistake(b -> b.payloadBytesMax(17 << 20), "payloadBytesMax is 17825792; it must be at most 16777216"),
@@ -79,22 +79,22 @@ class ZabNodeBuilderTest {
                 mistake(b -> b.segmentBytes(1), "segmentBytes is 1; it must be at least 65536"));
     }
 
-    private static Arguments mistake(UnaryOperator<ZabNodeBuilder> change, String said) {
-        return Arguments.of(change, said);
+    private static Arguments mistake(UnaryOperator<ZabNodeBuilder> change, String expected) {
+        return Arguments.of(change, expected);
     }
 
     @ParameterizedTest(name = "{1}")
     @MethodSource("mistakes")
-    void eachMistakeIsNamedWithItsValueAndItsRule(UnaryOperator<ZabNodeBuilder> change, String said) {
+    void errorMessageNamesTheValueAndTheRule(UnaryOperator<ZabNodeBuilder> change, String expected) {
         assertThatThrownBy(() -> change.apply(good()).start())
                 .isInstanceOf(StartException.class)
                 .hasMessageStartingWith("Cannot start peer ")
                 .hasMessageContaining("of cluster ")
-                .hasMessageContaining(said);
+                .hasMessageContaining(expected);
     }
 
     @Test
-    void whatIsRequiredIsAskedFor() {
+    void reportsEveryMissingRequiredOption() {
         assertThatThrownBy(() -> ZabNode.builder().start())
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("id(...) is missing")
@@ -105,7 +105,7 @@ class ZabNodeBuilderTest {
     }
 
     @Test
-    void allMistakesAreReportedTogether() {
+    void reportsAllErrorsTogether() {
         assertThatThrownBy(() -> good().cluster("!")
                         .peers("1=a:x,2=b:1")
                         .payloadBytesMax(-1)
@@ -117,7 +117,7 @@ class ZabNodeBuilderTest {
     }
 
     @Test
-    void nullIsRefusedWhereItIsGiven() {
+    void settersRejectNull() {
         assertThatThrownBy(() -> good().cluster(null)).isInstanceOf(NullPointerException.class);
         assertThatThrownBy(() -> good().peers(null)).isInstanceOf(NullPointerException.class);
         assertThatThrownBy(() -> good().stateMachine(null)).isInstanceOf(NullPointerException.class);

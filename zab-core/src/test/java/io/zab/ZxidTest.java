@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ZxidTest {
     @Test
-    void itsValueIsNeverNegativeAndOrdersByEpochFirst() {
+    void valueIsNeverNegativeAndOrdersByEpochFirst() {
         Zxid largest = Zxid.of(Zxid.MAX_EPOCH, Zxid.MAX_COUNTER);
         assertThat(largest.value()).isEqualTo(Long.MAX_VALUE);
         assertThat(largest.epoch()).isEqualTo(Zxid.MAX_EPOCH);
@@ -22,18 +22,18 @@ class ZxidTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0:0", "3:17", "536870911:17179869183"})
-    void readsBackItsText(String text) {
+    void parseAndToStringRoundTrip(String text) {
         assertThat(Zxid.parse(text)).hasToString(text);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", ":", "3", "3:", ":17", "3:17:1", "-1:0", "1:-1", "a:b", "536870912:0", "0:17179869184"})
-    void refusesOtherTextInASentence(String text) {
+    void parseRejectsMalformedText(String text) {
         assertThatThrownBy(() -> Zxid.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void theCounterNeverRunsIntoTheNextEpoch() {
+    void plusRejectsCounterOverflow() {
         assertThatThrownBy(() -> Zxid.of(3, Zxid.MAX_COUNTER).plus(1)).isInstanceOf(IllegalArgumentException.class);
     }
 
