@@ -1,5 +1,5 @@
 <configuration>
-  <!-- No status messages of logback itself on stdout: that belongs to the results. -->
+  <!-- Keep logback's own status messages off stdout, which is reserved for results. -->
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** {@code bench}. */
+/** The {@code bench} command. */
 @CommandLine.Command(
         name = "bench",
         description =
-                "Measure three nodes in this process over loopback sockets with durable logs: requests per second,"
-                        + " latency, syncs.")
+                "Benchmark three nodes in this process, with loopback sockets and durable logs. Reports throughput,"
+                        + " latency and fsyncs.")
 final class BenchCommand extends Command {
     private static final int WARM_STARTS = 20;
 
@@ -27,42 +27,43 @@ final class BenchCommand extends Command {
             names = "--outstanding",
             paramLabel = "N",
             defaultValue = "256",
-            description = "Requests at a time. Default: ${DEFAULT-VALUE}")
+            description = "Number of concurrent requests. Default: ${DEFAULT-VALUE}")
     private int outstanding;
 
     @CommandLine.Option(
             names = "--payload",
             paramLabel = "BYTES",
             defaultValue = "1024",
-            description = "Bytes of each request. Default: ${DEFAULT-VALUE}")
+            description = "Payload size of each request. Default: ${DEFAULT-VALUE}")
     private int payload;
 
     @CommandLine.Option(
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "10",
-            description = "How long to measure. Default: ${DEFAULT-VALUE}")
+            description = "Seconds to measure. Default: ${DEFAULT-VALUE}")
     private int seconds;
 
     @CommandLine.Option(
             names = "--warmup",
             paramLabel = "S",
             defaultValue = "5",
-            description = "How long to run before measuring. Default: ${DEFAULT-VALUE}")
+            description = "Seconds to run before measuring. Default: ${DEFAULT-VALUE}")
     private int warmup;
 
     @CommandLine.Option(
             names = "--dir",
             paramLabel = "DIR",
             description =
-                    "Where to write the three logs, on the disk to be measured; folders node-1 to node-3 in it are"
-                            + " emptied. A temporary directory unless given.")
+                    "Directory for the three logs, on the disk to measure. Its folders node-1 to node-3 are deleted."
+                            + " Default: a temporary directory")
     private @Nullable Path dir;
 
     @CommandLine.Option(
             names = "--in-memory-start",
-            description = "Measure something else: the time from the last start() to the first committed write of three"
-                    + " nodes without sockets and files, cold and warm.")
+            description =
+                    "Measure startup instead: the time from the last start() to the first committed write, cold and"
+                            + " warm, for three nodes with in-memory network and storage.")
     private boolean inMemoryStart;
 
     BenchCommand(Terminal terminal) {
@@ -87,11 +88,12 @@ final class BenchCommand extends Command {
         Path directory = dir == null ? Files.createTempDirectory("zab-bench-") : Files.createDirectories(dir);
         if (Files.getFileStore(directory).type().equals("tmpfs")) {
             terminal.err()
-                    .println(directory + " is in memory (tmpfs): a sync costs nothing there. Name a disk with --dir.");
+                    .println(directory
+                            + " is in memory (tmpfs): fsync costs nothing there. Use --dir to choose a disk.");
         }
         Thread self = Thread.currentThread();
-        CountDownLatch tidy = new CountDownLatch(1);
-        Thread hook = new Thread(() -> endAndAwait(self, tidy), "interrupted");
+        CountDownLatch cleanedUp = new CountDownLatch(1);
+        Thread hook = new Thread(() -> endAndAwait(self, cleanedUp), "interrupted");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             BenchResult result = Bench.run(directory, outstanding, payload, warmup, seconds);
@@ -104,16 +106,16 @@ final class BenchCommand extends Command {
             if (dir == null) {
                 Folders.delete(directory);
             }
-            tidy.countDown();
+            cleanedUp.countDown();
             removeHook(hook);
         }
     }
 
-    /** Ctrl-C: the logs may be long, and nobody would look for them. */
-    private static void endAndAwait(Thread bench, CountDownLatch tidy) {
+    /** On Ctrl-C, gives the benchmark time to delete its logs, which may be large. */
+    private static void endAndAwait(Thread bench, CountDownLatch cleanedUp) {
         bench.interrupt();
         try {
-            var unused = tidy.await(5, TimeUnit.SECONDS);
+            var unused = cleanedUp.await(5, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

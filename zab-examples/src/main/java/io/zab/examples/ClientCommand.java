@@ -12,14 +12,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** A command that asks a running node: the first one of those named that can be reached and does not refuse. */
+/** Base class of the commands that send a request to a running node. Tries the given servers in order. */
 abstract class ClientCommand extends Command {
     @CommandLine.Option(
             names = "--server",
             paramLabel = "URL",
             split = ",",
             defaultValue = "http://127.0.0.1:8081",
-            description = "The nodes to ask, comma-separated; the next is tried when one cannot help."
+            description = "Comma-separated node URLs. If a node is unavailable, the next one is tried."
                     + " Default: ${DEFAULT-VALUE}")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private List<String> servers;
@@ -28,13 +28,14 @@ abstract class ClientCommand extends Command {
             names = "--timeout",
             paramLabel = "MS",
             defaultValue = "5000",
-            description = "Milliseconds in which the nodes are asked, one after the other and again; the last ones are"
-                    + " given up to a second more. Default: ${DEFAULT-VALUE}")
+            description = "Milliseconds to keep retrying the servers. When the time is nearly up, each remaining server"
+                    + " still gets up to one second. Default: ${DEFAULT-VALUE}")
     private long timeoutMillis;
 
-    private static final long AGAIN_MILLIS = 100;
-    private static final long LATER_MILLIS = 1_000;
-    private static final String UNKNOWN = "The outcome is unknown: it may have been applied, or may still be.";
+    private static final long RETRY_MILLIS = 100;
+    private static final long ATTEMPT_MIN_MILLIS = 1_000;
+    private static final String UNKNOWN =
+            "The outcome is unknown: the write may have been applied, or may be applied later.";
 
     private final KvClient client = new KvClient();
 
@@ -42,28 +43,28 @@ abstract class ClientCommand extends Command {
         super(terminal);
     }
 
-    /** One attempt at one node. */
+    /** Sends the request once to one node. */
     @FunctionalInterface
     interface Attempt {
         Answer at(KvClient client, URI server, Duration timeout) throws IOException, InterruptedException;
     }
 
-    /** The answer to a question that changes nothing: any node's will do. */
+    /** Sends a read, retrying on any node until the timeout. */
     final Answer read(Attempt attempt) throws InterruptedException {
         return ask(attempt, false, true);
     }
 
-    /** The answer to a change: another node is tried only if the one before has certainly not taken it. */
+    /** Sends a write. Retries only if the previous attempt was certainly not applied. */
     final Answer write(Attempt attempt) throws InterruptedException {
         return ask(attempt, true, true);
     }
 
-    /** What is asked for is how the nodes are now, also if they are not. */
+    /** Sends a read to each node at most once, so that a node that is down is reported without waiting. */
     final Answer readOnce(Attempt attempt) throws InterruptedException {
         return ask(attempt, false, false);
     }
 
-    private Answer ask(Attempt attempt, boolean write, boolean patient) throws InterruptedException {
+    private Answer ask(Attempt attempt, boolean write, boolean retry) throws InterruptedException {
         if (timeoutMillis < 1 || timeoutMillis > 3_600_000) {
             throw misused("--timeout is " + timeoutMillis + "; it must be from 1 to 3600000 milliseconds");
         }
@@ -72,23 +73,23 @@ abstract class ClientCommand extends Command {
         while (true) {
             Round round = new Round(write);
             for (URI server : uris) {
-                // Whoever comes after one that took all the time is given some, too.
+                // Give this server some time even if the previous one used up the timeout.
                 long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-                Duration timeout = Duration.ofMillis(Math.max(left, Math.min(timeoutMillis, LATER_MILLIS)));
+                Duration timeout = Duration.ofMillis(Math.max(left, Math.min(timeoutMillis, ATTEMPT_MIN_MILLIS)));
                 Answer answer = round.ask(server, () -> attempt.at(client, server, timeout));
                 if (answer != null) {
                     return answer;
                 }
             }
-            // Whoever has just started the nodes need not wait for them before he asks.
-            if (!patient || System.nanoTime() - end >= 0) {
+            // Retry, so that the command works right after the nodes were started.
+            if (!retry || System.nanoTime() - end >= 0) {
                 throw round.failed();
             }
-            Thread.sleep(AGAIN_MILLIS);
+            Thread.sleep(RETRY_MILLIS);
         }
     }
 
-    /** Each node is asked once. */
+    /** One pass over the servers. */
     private static final class Round {
         private final boolean write;
         private final List<String> failures = new ArrayList<>();
@@ -102,7 +103,7 @@ abstract class ClientCommand extends Command {
             Answer get() throws IOException, InterruptedException;
         }
 
-        /** Null if another may be asked instead, or the same once more. */
+        /** Returns the response, or null if the request failed and is safe to retry. */
         @Nullable
         Answer ask(URI server, Asked asked) throws InterruptedException {
             Answer answer;
@@ -149,19 +150,20 @@ abstract class ClientCommand extends Command {
                 }
                 uris.add(uri);
             } catch (IllegalArgumentException e) {
-                throw misused("--server has \"" + server + "\"; write http://host:port");
+                throw misused("--server contains the invalid URL \"" + server + "\"; use http://host:port");
             }
         }
         return uris;
     }
 
-    /** The answer, if it is the success that was asked for. */
+    /** Returns the response if its status is 200, and fails the command otherwise. */
     static Answer expect(Answer answer) {
         if (answer.status() == 412) {
             Object present = answer.json().get("zxid");
             throw new CommandFailed(
                     ExitStatus.FAILED,
-                    "Refused: the key " + (present == null ? "does not exist" : "was last changed at " + present));
+                    "Condition failed: the key "
+                            + (present == null ? "does not exist" : "was last changed at " + present));
         }
         if (answer.status() != 200) {
             throw new CommandFailed(
@@ -172,17 +174,17 @@ abstract class ClientCommand extends Command {
     }
 
     /**
-     * The same text, if it is what was typed: in a locale without Unicode, as cron and containers have it, all letters but the first 128 become one and the same, and so
-     * would keys.
+     * Rejects an argument that the JVM could not decode. In a non-Unicode locale, common under cron and in containers,
+     * every non-ASCII character becomes U+FFFD, so different keys would collide.
      */
     final String readable(String text) {
         if (text.indexOf('\uFFFD') >= 0) {
-            throw misused("\"" + text + "\" holds letters that cannot be read in this locale; set LC_ALL=C.UTF-8");
+            throw misused("\"" + text + "\" contains characters that this locale cannot decode; set LC_ALL=C.UTF-8");
         }
         return text;
     }
 
-    /** The key, if it is one. */
+    /** Returns the key if it is valid, and reports a usage error otherwise. */
     final String checked(String key) {
         try {
             return Keys.checked(readable(key));

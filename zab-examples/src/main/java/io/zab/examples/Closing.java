@@ -9,9 +9,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Closes what a process consists of, one after the other, and waits for none of it longer than it is given, whatever hangs: a disk, a state machine, a caller who
- * does not read. What is given up goes on in a thread that does not keep the process alive; what a node has acknowledged is safe without an orderly
- * end. Any thread may close, once; who comes second waits for the first.
+ * Closes the parts of a process in order, with a time limit for each.
+ *
+ * <p>A part that hangs on a disk, a state machine or a slow client is left running in a daemon thread. That is safe
+ * because acknowledged writes do not depend on a clean shutdown.
+ *
+ * <p>Thread-safe. Only the first {@link #close} has an effect; concurrent calls wait for it.
  */
 final class Closing implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Closing.class);
@@ -21,17 +24,17 @@ final class Closing implements AutoCloseable {
     private final Deque<Part> parts = new ArrayDeque<>();
     private boolean closed;
 
-    /** This is closed before all that was added earlier. */
+    /** Adds a part to close before all parts added so far. */
     synchronized void first(String what, Duration atMost, Runnable close) {
         parts.addFirst(new Part(what, atMost, close));
     }
 
-    /** This is closed behind all that was added earlier. */
+    /** Adds a part to close after all parts added so far. */
     synchronized void last(String what, Duration atMost, Runnable close) {
         parts.addLast(new Part(what, atMost, close));
     }
 
-    /** How long {@link #close} takes, whatever hangs. */
+    /** Returns the longest time that {@link #close} can take. */
     synchronized Duration atMost() {
         return parts.stream().map(Part::atMost).reduce(Duration.ZERO, Duration::plus);
     }
@@ -49,7 +52,7 @@ final class Closing implements AutoCloseable {
             }
         }
         if (!left.isEmpty()) {
-            LOG.warn("did not end in time, the process ends without: {}", String.join(", ", left));
+            LOG.warn("exiting although closing timed out: {}", String.join(", ", left));
         }
     }
 

@@ -4,18 +4,18 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** What all commands have in common. */
+/** Base class with the options that all commands share. */
 @CommandLine.Command(sortOptions = false, usageHelpAutoWidth = true)
 abstract class Command implements Callable<Integer> {
     @CommandLine.Option(
             names = "--json",
-            description = "Print results for machines: the last line of stdout is one JSON object.")
+            description = "Print machine-readable results: the last line of stdout is one JSON object.")
     boolean json;
 
     @CommandLine.Option(
             names = "--log",
             paramLabel = "LEVEL",
-            description = "What to log on stderr: error, warn (default), info, debug or trace.")
+            description = "Log level for stderr: error, warn (default), info, debug or trace.")
     @Nullable
     Level log;
 
@@ -36,7 +36,7 @@ abstract class Command implements Callable<Integer> {
         this.terminal = terminal;
     }
 
-    /** How much is logged. */
+    /** The values of {@code --log}. */
     enum Level {
         ERROR,
         WARN,
@@ -53,14 +53,10 @@ abstract class Command implements Callable<Integer> {
         return run();
     }
 
-    /**
-     * Does it.
-     *
-     * @return the exit status
-     */
+    /** Runs the command and returns its exit status. */
     abstract int run() throws Exception;
 
-    /** A mistake in the command line. */
+    /** Returns the exception for a usage error. */
     final CommandLine.ParameterException misused(String message) {
         return new CommandLine.ParameterException(spec.commandLine(), message);
     }
@@ -69,7 +65,7 @@ abstract class Command implements Callable<Integer> {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            // The JVM is going down already, and the hook is at work.
+            // The JVM is already shutting down, and the hook is running.
         }
     }
 }

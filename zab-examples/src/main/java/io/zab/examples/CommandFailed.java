@@ -1,6 +1,6 @@
 package io.zab.examples;
 
-/** A command ends without success; the message is for the user. */
+/** Thrown when a command fails. The message is shown to the user. */
 final class CommandFailed extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -11,7 +11,7 @@ final class CommandFailed extends RuntimeException {
         this.status = status;
     }
 
-    /** One of {@link ExitStatus}. */
+    /** Returns the {@link ExitStatus} code. */
     int status() {
         return status;
     }

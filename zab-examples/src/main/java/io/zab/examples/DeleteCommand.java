@@ -3,10 +3,10 @@ package io.zab.examples;
 import io.zab.examples.kv.KvClient.Answer;
 import picocli.CommandLine;
 
-/** {@code delete KEY}. */
+/** The {@code delete KEY} command. */
 @CommandLine.Command(
         name = "delete",
-        description = "Remove a key; prints the zxid of the change and whether the key existed.")
+        description = "Delete a key. Prints the zxid of the change and whether the key existed.")
 final class DeleteCommand extends ClientCommand {
     @CommandLine.Parameters(paramLabel = "KEY", description = "1 to 512 bytes of UTF-8.")
     @SuppressWarnings("NullAway.Init") // picocli sets it

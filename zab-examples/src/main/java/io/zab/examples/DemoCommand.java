@@ -12,50 +12,49 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** {@code demo}. */
+/** The {@code demo} command. */
 @CommandLine.Command(
         name = "demo",
         description =
-                "Start nodes as processes of this machine, write through all of them, kill the leader again and again,"
-                        + " and verify that nothing acknowledged is lost, nothing is applied twice, and all states are equal."
-                        + " Exit status 0 only if all that held.")
+                "Start a local cluster of node processes, write through every node and kill the leader repeatedly."
+                        + " Exits with 0 only if no acknowledged write was lost, no write was applied twice and all"
+                        + " nodes have the same state.")
 final class DemoCommand extends Command {
     @CommandLine.Option(
             names = "--nodes",
             paramLabel = "N",
             defaultValue = "3",
-            description = "How many nodes, 3 to 9. Default: ${DEFAULT-VALUE}")
+            description = "Number of nodes, 3 to 9. Default: ${DEFAULT-VALUE}")
     private int nodes;
 
     @CommandLine.Option(
             names = "--kills",
             paramLabel = "N",
-            description = "How often to kill the leader. Default: 3; 0 with --rolling-restarts or --pauses")
+            description = "Number of times to kill the leader. Default: 3; 0 with --rolling-restarts or --pauses")
     private @Nullable Integer kills;
 
     @CommandLine.Option(
             names = "--rolling-restarts",
             paramLabel = "N",
             defaultValue = "0",
-            description = "How often to close a node and to start it again, by turns the leader and another."
-                    + " No request may fail then. Default: ${DEFAULT-VALUE}")
+            description = "Number of graceful restarts, alternating between the leader and a follower."
+                    + " The demo fails if any request fails. Default: ${DEFAULT-VALUE}")
     private int restarts;
 
     @CommandLine.Option(
             names = "--pauses",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Another demo: how often to make the leader stand still for 5 s (kill -STOP) under reads,"
-                    + " writes, compare-and-set and delete of a few keys. What the clients saw is recorded and checked"
-                    + " for linearizability. With --kills the leader is killed after each pause, too. --seconds has no"
-                    + " meaning there")
+            description = "Run the linearizability demo instead: pause the leader N times for 5 s (kill -STOP) while"
+                    + " clients read, write, compare-and-set and delete a few keys, then check the recorded history."
+                    + " With --kills, the leader is also killed after each pause. Ignores --seconds.")
     private int pauses;
 
     @CommandLine.Option(
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "15",
-            description = "How long to write, at least; longer if the kills take longer. Default: ${DEFAULT-VALUE}")
+            description = "Minimum seconds to write; the kills may take longer. Default: ${DEFAULT-VALUE}")
     private int seconds;
 
     DemoCommand(Terminal terminal) {
@@ -65,8 +64,7 @@ final class DemoCommand extends Command {
     @Override
     int run() throws Exception {
         if (nodes < 3 || nodes > 9) {
-            throw misused(
-                    "--nodes is " + nodes + "; it must be from 3 to 9: with fewer nobody survives the leader's death");
+            throw misused("--nodes is " + nodes + "; it must be from 3 to 9, so that a quorum survives the leader");
         }
         int leaderKills = kills != null ? kills : restarts > 0 || pauses > 0 ? 0 : 3;
         if (leaderKills < 0
@@ -83,7 +81,7 @@ final class DemoCommand extends Command {
             throw misused("--pauses is " + pauses + "; it must be from 0 to 1000");
         }
         if (pauses > 0 && restarts > 0) {
-            throw misused("--pauses and --rolling-restarts are different demos; give one of them");
+            throw misused("--pauses and --rolling-restarts cannot be combined; use one of them");
         }
         Path directory = Files.createTempDirectory("zab-demo-");
         try {
@@ -100,7 +98,7 @@ final class DemoCommand extends Command {
         }
     }
 
-    private int end(Path directory, String text, String forMachines, boolean good) throws IOException {
+    private int end(Path directory, String text, String jsonText, boolean good) throws IOException {
         terminal.out().println(text);
         if (good) {
             Folders.delete(directory);
@@ -108,7 +106,7 @@ final class DemoCommand extends Command {
             terminal.err().println(kept(directory));
         }
         if (json) {
-            terminal.out().println(forMachines);
+            terminal.out().println(jsonText);
         }
         return good ? ExitStatus.DONE : ExitStatus.FAILED;
     }

@@ -1,9 +1,9 @@
 package io.zab.examples;
 
-/** What the program's exit status says. */
+/** The program's exit codes. */
 final class ExitStatus {
     static final int DONE = 0;
-    /** Refused or failed. */
+    /** The request was rejected or failed. */
     static final int FAILED = 1;
 
     static final int MISUSED = 2;

@@ -9,7 +9,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
-/** What a failure is to the user: a sentence on stderr and an exit status. A stack trace only for a bug of ours, or with {@code --log debug}. */
+/**
+ * Turns an exception into a message on stderr and an exit status. A stack trace is printed only for an unexpected
+ * exception, or with {@code --log debug}.
+ */
 final class Failures {
     private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
 
@@ -31,11 +34,11 @@ final class Failures {
         }
         String message = thrown.getMessage();
         if (message == null || !expected(thrown)) {
-            terminal.err().println("This is a bug of the program: " + thrown);
+            terminal.err().println("Internal error (this is a bug): " + thrown);
             thrown.printStackTrace(terminal.err());
             return ExitStatus.FAILED;
         }
-        // The message of one from the file system is the name of the file, and no word of what is wrong with it.
+        // A FileSystemException's message may be only the file name; its class says what went wrong.
         terminal.err().println(thrown instanceof FileSystemException ? thrown.toString() : message);
         return status(thrown);
     }
@@ -51,7 +54,7 @@ final class Failures {
         if (thrown instanceof DataDirectoryException) {
             return ExitStatus.DATA_UNUSABLE;
         }
-        // A port in use is nobody's mistake in the command; anything else that keeps a node from starting is.
+        // An I/O failure such as a port in use is not a usage error. Any other start failure is.
         return thrown instanceof StartException && !(thrown.getCause() instanceof IOException)
                 ? ExitStatus.MISUSED
                 : ExitStatus.FAILED;

@@ -6,11 +6,10 @@ import io.zab.examples.kv.KvClient.Answer;
 import java.util.Base64;
 import picocli.CommandLine;
 
-/** {@code get KEY}. */
+/** The {@code get KEY} command. */
 @CommandLine.Command(
         name = "get",
-        description = "Print the value of a key, as of now: nothing acknowledged before is missing. Exit status 1 if"
-                + " there is no such key.")
+        description = "Print the value of a key, using a linearizable read. Exits with 1 if the key does not exist.")
 final class GetCommand extends ClientCommand {
     @CommandLine.Parameters(paramLabel = "KEY", description = "1 to 512 bytes of UTF-8.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -18,10 +17,10 @@ final class GetCommand extends ClientCommand {
 
     @CommandLine.Option(
             names = "--local",
-            description = "What the node has applied so far; may be stale, needs no quorum.")
+            description = "Read the node's local state. Needs no quorum, but may be stale.")
     private boolean local;
 
-    @CommandLine.Option(names = "--raw", description = "Print the bytes of the value and nothing else.")
+    @CommandLine.Option(names = "--raw", description = "Print the value's bytes without a trailing newline.")
     private boolean raw;
 
     GetCommand(Terminal terminal) {

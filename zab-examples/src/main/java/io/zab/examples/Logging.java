@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How much of our own is logged. Where to and how is said by {@code logback.xml} in this jar: warnings, on stderr. */
+/** Sets the level of the {@code io.zab} loggers. By default {@code logback.xml} logs warnings to stderr. */
 final class Logging {
     private Logging() {}
 

@@ -6,15 +6,16 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import picocli.CommandLine;
 
-/** Where the example program starts. */
+/** The entry point of the example program. */
 @CommandLine.Command(
         name = "java -jar zab-examples.jar",
-        description = "A replicated key-value store on zab, and commands to try, check and measure it.",
+        description = "A replicated key-value store built on zab, with commands to try, verify and benchmark it.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
-            "Exit status: 0 done, 1 refused or failed, 2 misused, 3 no quorum in time,",
-            "4 data directory unusable. Results go to stdout, logs to stderr."
+            "Exit status: 0 success, 1 rejected or failed, 2 usage error,",
+            "3 no quorum in time, 4 data directory unusable.",
+            "Results go to stdout, logs to stderr."
         })
 public final class Main implements Runnable {
     @CommandLine.Spec
@@ -47,13 +48,13 @@ public final class Main implements Runnable {
                 .addSubcommand(new BenchCommand(terminal))
                 .addSubcommand(new SimulateCommand(terminal, Worlds.OWN))
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setExpandAtFiles(false) // A key or a value may begin with it.
+                .setExpandAtFiles(false) // A key or value may begin with '@'.
                 .setOut(writer(terminal.out()))
                 .setErr(writer(terminal.err()))
                 .setParameterExceptionHandler((problem, args2) -> Failures.misused(terminal, problem))
                 .setExecutionExceptionHandler((thrown, command, parsed) -> Failures.report(terminal, thrown));
         int status = program.execute(args);
-        // Which flushes it, too.
+        // checkError also flushes the stream.
         if (terminal.out().checkError() && status == ExitStatus.DONE) {
             terminal.err().println("Not all of the output could be written.");
             return ExitStatus.FAILED;
@@ -65,9 +66,9 @@ public final class Main implements Runnable {
         return new PrintWriter(stream, true, StandardCharsets.UTF_8);
     }
 
-    /** Without a command. */
+    /** Called when no command is given. */
     @Override
     public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "Say which command");
+        throw new CommandLine.ParameterException(spec.commandLine(), "Missing command");
     }
 }

@@ -22,13 +22,13 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** {@code node}: one node of the store, until it is told to stop. */
+/** The {@code node} command: runs one node of the store until the process is stopped. */
 @CommandLine.Command(
         name = "node",
-        description = "Run one node of the replicated key-value store until Ctrl-C. Prints every change of its role.",
+        description = "Run one node of the replicated key-value store until Ctrl-C. Prints each role change.",
         footer = {
             "",
-            "Example, the first of three:",
+            "Example (node 1 of 3):",
             "  node --id 1 --data DIR --http 8081 \\",
             "       --cluster 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403"
         })
@@ -40,14 +40,14 @@ final class NodeCommand extends Command {
             names = "--id",
             required = true,
             paramLabel = "N",
-            description = "This node's id, one of the cluster's.")
+            description = "This node's id. Must be listed in --cluster.")
     private int id;
 
     @CommandLine.Option(
             names = "--cluster",
             required = true,
             paramLabel = "ID=HOST:PORT,...",
-            description = "All nodes and where they speak to each other; the same on every node.")
+            description = "The id and peer address of every node. Use the same list on all nodes.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String cluster;
 
@@ -55,7 +55,7 @@ final class NodeCommand extends Command {
             names = "--data",
             required = true,
             paramLabel = "DIR",
-            description = "This node's data directory; made if it does not exist.")
+            description = "This node's data directory. Created if it does not exist.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path data;
 
@@ -63,7 +63,7 @@ final class NodeCommand extends Command {
             names = "--http",
             required = true,
             paramLabel = "[HOST:]PORT",
-            description = "Where to serve HTTP; 127.0.0.1 unless a host is given.")
+            description = "HTTP listen address. The host defaults to 127.0.0.1.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String http;
 
@@ -80,10 +80,10 @@ final class NodeCommand extends Command {
             paramLabel = "N",
             defaultValue = "0",
             description =
-                    "Of equally fresh candidates the one with the higher priority leads. Default: ${DEFAULT-VALUE}")
+                    "Election priority. Among equally up-to-date nodes, the highest wins. Default: ${DEFAULT-VALUE}")
     private int priority;
 
-    /** The demo's nodes must not outlive it, however it ends: they hold its end of a pipe. */
+    /** The demo holds each node's stdin open, so its nodes exit even if the demo itself is killed. */
     @CommandLine.Option(names = "--until-stdin-closes", hidden = true)
     private boolean untilStdinCloses;
 
@@ -96,11 +96,11 @@ final class NodeCommand extends Command {
     @Override
     int run() throws Exception {
         if (data.toString().isEmpty()) {
-            throw misused("--data is empty; name a directory");
+            throw misused("--data is empty; specify a directory");
         }
         InetSocketAddress address = address(http);
         try (Closing closing = new Closing()) {
-            // The port first: in use, nothing else has been touched.
+            // Check the port first, so that nothing else has been touched if it is in use.
             KvServer server = server(address);
             addServer(closing, server::close);
             Transport transport = NettyTransport.plaintext();
@@ -115,11 +115,11 @@ final class NodeCommand extends Command {
                     .stateMachine(store)
                     .priority(priority)
                     .payloadBytesMax(KvCommand.PAYLOAD_BYTES_MAX)
-                    .listener(new Told())
+                    .listener(new EventPrinter())
                     .start();
             addNode(closing, node::close);
             serve(server, node, store, address);
-            say(server.address());
+            printAddress(server.address());
             if (untilStdinCloses) {
                 endWithStdin();
             }
@@ -133,10 +133,13 @@ final class NodeCommand extends Command {
         }
     }
 
-    /** Without memory any thread may have ended, of the HTTP server, too: a process that answers nobody and holds its port is worse than none. */
+    /**
+     * Halts the JVM if a thread dies of {@link OutOfMemoryError}. The HTTP server's threads may be dead too, and a
+     * process that holds its port without responding is worse than one that exits.
+     */
     private void threadEnded(Thread thread, Throwable thrown) {
         try {
-            terminal.err().println("thread " + thread.getName() + " has ended");
+            terminal.err().println("thread " + thread.getName() + " died of an uncaught exception");
             thrown.printStackTrace(terminal.err());
         } finally {
             if (thrown instanceof OutOfMemoryError) {
@@ -145,14 +148,17 @@ final class NodeCommand extends Command {
         }
     }
 
-    // ---- How long each part may take to close: together less than the two seconds that whoever presses Ctrl-C waits
+    // ---- Time limits for closing. They add up to less than two seconds, so that Ctrl-C is prompt.
 
-    /** The node before all else: it finishes what it has taken and hands over, for a second at most, and whoever asks meanwhile is told to ask another. */
+    /**
+     * The node closes first. It takes up to a second to finish accepted requests and transfer leadership. Meanwhile the
+     * HTTP server rejects new requests, so that clients can retry on another node.
+     */
     static void addNode(Closing closing, Runnable close) {
         closing.first("the node", Duration.ofMillis(1_300), close);
     }
 
-    /** It lets callers go for 300 ms. */
+    /** The server drains its connections for up to 300 ms. */
     static void addServer(Closing closing, Runnable close) {
         closing.last("the HTTP server", Duration.ofMillis(400), close);
     }
@@ -180,7 +186,7 @@ final class NodeCommand extends Command {
     private static CommandFailed cannotServe(InetSocketAddress address, IOException e) {
         return new CommandFailed(
                 ExitStatus.FAILED,
-                "Cannot serve HTTP at " + address + ": " + e.getMessage() + ". Choose another --http");
+                "Cannot serve HTTP at " + address + ": " + e.getMessage() + ". Choose another address with --http");
     }
 
     private InetSocketAddress address(String text) {
@@ -190,22 +196,22 @@ final class NodeCommand extends Command {
             int port = Integer.parseInt(text.substring(colon + 1));
             InetSocketAddress address = new InetSocketAddress(host.isEmpty() ? "127.0.0.1" : host, port);
             if (address.isUnresolved()) {
-                throw misused("--http is \"" + text + "\": the host " + host + " is not known");
+                throw misused("--http is \"" + text + "\": cannot resolve the host " + host);
             }
             return address;
         } catch (IllegalArgumentException e) {
-            throw misused("--http is \"" + text + "\"; write a port from 0 to 65535, or host:port");
+            throw misused("--http is \"" + text + "\"; use a port from 0 to 65535, or host:port");
         }
     }
 
-    /** Waits for Ctrl-C, for the end of stdin if that counts, or for a failure of the node; then closes in order. */
+    /** Waits for Ctrl-C, a node failure or, with {@code --until-stdin-closes}, the end of stdin. */
     private int untilEnded(Closing closing) throws InterruptedException {
         Thread hook = new Thread(closing::close, "close");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             return ended.get();
         } catch (ExecutionException e) {
-            throw new AssertionError("Nobody fails it", e);
+            throw new AssertionError("The future never completes exceptionally", e);
         } finally {
             removeHook(hook);
         }
@@ -216,10 +222,10 @@ final class NodeCommand extends Command {
                 () -> {
                     try {
                         while (System.in.read() >= 0) {
-                            // Nothing is expected; only the end counts.
+                            // Discard input until the end of the stream.
                         }
                     } catch (IOException e) {
-                        // As good as the end.
+                        // Treat a read error as the end of the stream.
                     }
                     ended.complete(ExitStatus.DONE);
                 },
@@ -228,13 +234,13 @@ final class NodeCommand extends Command {
         thread.start();
     }
 
-    private void say(InetSocketAddress address) {
+    private void printAddress(InetSocketAddress address) {
         String host = address.getAddress().getHostAddress();
         String url = "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
         if (json) {
             print(Json.write(Json.object("id", id, "cluster", name, "http", url)));
         } else {
-            print("node " + id + " of cluster " + name + " answers at " + url);
+            print("node " + id + " of cluster " + name + " is listening at " + url);
         }
     }
 
@@ -243,8 +249,8 @@ final class NodeCommand extends Command {
         terminal.out().flush();
     }
 
-    /** Prints what happens. */
-    private final class Told implements NodeListener {
+    /** Prints the node's events. */
+    private final class EventPrinter implements NodeListener {
         private volatile boolean dataUnusable;
 
         @Override
@@ -274,14 +280,14 @@ final class NodeCommand extends Command {
         @Override
         public void onReady(boolean ready) {
             if (!json) {
-                print("node " + id + (ready ? " serves" : " does not serve"));
+                print("node " + id + (ready ? " is ready" : " is not ready"));
             }
         }
 
         @Override
         public void onFatalError(@Nullable Throwable cause) {
             terminal.err()
-                    .println(cause == null ? "node " + id + " has stopped: no reason is known" : cause.getMessage());
+                    .println(cause == null ? "node " + id + " stopped for an unknown reason" : cause.getMessage());
             ended.complete(dataUnusable ? ExitStatus.DATA_UNUSABLE : ExitStatus.FAILED);
         }
     }

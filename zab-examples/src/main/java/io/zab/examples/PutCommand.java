@@ -5,24 +5,27 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** {@code put KEY VALUE}. */
-@CommandLine.Command(name = "put", description = "Set a key; prints the zxid of the change.")
+/** The {@code put KEY VALUE} command. */
+@CommandLine.Command(name = "put", description = "Set a key. Prints the zxid of the change.")
 final class PutCommand extends ClientCommand {
     @CommandLine.Parameters(index = "0", paramLabel = "KEY", description = "1 to 512 bytes of UTF-8.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String key;
 
-    @CommandLine.Parameters(index = "1", paramLabel = "VALUE", description = "Up to 1 MiB; - reads stdin.")
+    @CommandLine.Parameters(
+            index = "1",
+            paramLabel = "VALUE",
+            description = "Up to 1 MiB. Use - to read it from stdin.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String value;
 
     @CommandLine.Option(
             names = "--if-match",
             paramLabel = "ZXID",
-            description = "Only if the key's last change has this zxid.")
+            description = "Write only if the key was last changed at this zxid.")
     private @Nullable String ifMatch;
 
-    @CommandLine.Option(names = "--if-absent", description = "Only if the key does not exist.")
+    @CommandLine.Option(names = "--if-absent", description = "Write only if the key does not exist.")
     private boolean ifAbsent;
 
     PutCommand(Terminal terminal) {
@@ -32,7 +35,7 @@ final class PutCommand extends ClientCommand {
     @Override
     int run() throws Exception {
         if (ifMatch != null && ifAbsent) {
-            throw misused("--if-match and --if-absent exclude each other");
+            throw misused("--if-match and --if-absent cannot be combined; use one of them");
         }
         String[] headers = ifMatch != null
                 ? new String[] {"If-Match", ifMatch}

@@ -12,13 +12,13 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** {@code simulate}. */
+/** The {@code simulate} command. */
 @CommandLine.Command(
         name = "simulate",
         description =
-                "Run whole clusters in virtual time under every fault, one seed after the other, and check every promise"
-                        + " after every event. Exit status 1 if one is broken; what happened is then in a file for each failed seed,"
-                        + " reduced to a small run.")
+                "Simulate clusters in virtual time with injected faults, one run per seed, and check all invariants"
+                        + " after every event. Exits with 1 if an invariant is violated, and writes a trace and a"
+                        + " shrunk run to a file for each failed seed.")
 final class SimulateCommand extends Command {
     /** A year, in minutes. */
     private static final double LONGEST = 525_600;
@@ -26,32 +26,32 @@ final class SimulateCommand extends Command {
     @CommandLine.Option(
             names = "--minutes",
             paramLabel = "M",
-            description = "How long. With --seeds until all of them have run, else 1 minute, unless given.")
+            description = "Time limit in minutes. Default: 1, or no limit with --seeds")
     private @Nullable Double minutes;
 
     @CommandLine.Option(
             names = "--threads",
             paramLabel = "N",
-            description = "How many seeds at a time. All processors unless given.")
+            description = "Number of seeds to run in parallel. Default: the number of processors")
     private int threads = Runtime.getRuntime().availableProcessors();
 
     @CommandLine.Option(
             names = "--seed",
             paramLabel = "N",
-            description = "The first seed; others follow. A fresh one unless given.")
+            description = "First seed; later runs count up from it. Default: derived from the clock")
     private @Nullable Long seed;
 
     @CommandLine.Option(
             names = "--seeds",
             paramLabel = "N",
-            description = "How many seeds at most. As many as there is time for unless given.")
+            description = "Maximum number of seeds. Default: as runSeeds as fit in the time limit")
     private @Nullable Long seeds;
 
     @CommandLine.Option(
             names = "--peers",
             paramLabel = "N",
             defaultValue = "0",
-            description = "How many peers, 1 to 7. The seed decides unless given.")
+            description = "Number of peers, 1 to 7. Default: chosen by the seed")
     private int peers;
 
     @CommandLine.Option(
@@ -59,7 +59,7 @@ final class SimulateCommand extends Command {
             paramLabel = "N|FROM..TO",
             defaultValue = "" + Plan.STEPS,
             description =
-                    "Events under faults, before all is healed; of a range as many as the seed decides, as often few as many."
+                    "Number of events to run with faults enabled. Given a range, each seed picks a value log-uniformly."
                             + " Default: ${DEFAULT-VALUE}")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String steps;
@@ -68,18 +68,17 @@ final class SimulateCommand extends Command {
             names = "--dir",
             paramLabel = "DIR",
             defaultValue = "simulate-failures",
-            description = "Where failures are told. Default: ${DEFAULT-VALUE}")
+            description = "Directory for failure reports. Default: ${DEFAULT-VALUE}")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path dir;
 
     @CommandLine.Option(
             names = "--replay",
             paramLabel = "WORDS",
-            description =
-                    "Nothing of the above, but one run again, as a failure says it: \"seed=17 faults=t3 until=99\".")
+            description = "Replay one run from a failure report instead, such as \"seed=17 faults=t3 until=99\".")
     private @Nullable String replay;
 
-    @CommandLine.Option(names = "--trace", description = "With --replay: tell every event.")
+    @CommandLine.Option(names = "--trace", description = "With --replay: print every event.")
     private boolean trace;
 
     private final Worlds worlds;
@@ -92,20 +91,20 @@ final class SimulateCommand extends Command {
     @Override
     int run() throws Exception {
         if (log == null) {
-            // Simulated disks are torn and damaged all the time, and the library says so each time.
+            // The simulator corrupts disks constantly, and the library would log a warning each time.
             Logging.level(Level.ERROR);
         }
-        return replay == null ? many() : again(plan(replay));
+        return replay == null ? runSeeds() : again(plan(replay));
     }
 
-    private int many() throws InterruptedException {
+    private int runSeeds() throws InterruptedException {
         if (minutes != null && !(minutes > 0) || threads < 1 || peers < 0 || peers > 7 || seeds != null && seeds < 1) {
             throw misused("--minutes must be above 0, --threads and --seeds at least 1, --peers from 1 to 7");
         }
         long first = seed == null ? System.nanoTime() & 0xFF_FFFF_FFFFL : seed;
         long last = seeds == null ? Long.MAX_VALUE - 1 : first + seeds - 1;
         double atMost = minutes != null ? minutes : seeds != null ? LONGEST : 1;
-        terminal.err().println("seeds from " + first + " on, " + threads + " at a time");
+        terminal.err().println("first seed " + first + ", " + threads + " at a time");
         LongRun run = LongRun.of(
                 worlds,
                 Plan.of(first).peers(peers),
@@ -123,7 +122,7 @@ final class SimulateCommand extends Command {
         try {
             return Lengths.parse(steps);
         } catch (IllegalArgumentException e) {
-            throw misused("--steps must be a number or a range, as in 300..8000: " + e.getMessage());
+            throw misused("--steps must be a number or a range such as 300..8000: " + e.getMessage());
         }
     }
 
@@ -145,7 +144,7 @@ final class SimulateCommand extends Command {
                 .println(
                         json
                                 ? Json.write(Json.object("plan", plan.words(), "broken", broken))
-                                : broken == null ? "everything held in " + plan : broken);
+                                : broken == null ? "all invariants held in " + plan : broken);
         return failure == null ? ExitStatus.DONE : ExitStatus.FAILED;
     }
 }

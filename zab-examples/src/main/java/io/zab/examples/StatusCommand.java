@@ -7,12 +7,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** {@code status}. */
+/** The {@code status} command. */
 @CommandLine.Command(
         name = "status",
-        description =
-                "Print what a node is, from its own point of view: role, leader, epoch, zxids, peers, last changes"
-                        + " of role with their reasons. Needs no quorum.")
+        description = "Print one node's view of the cluster: role, leader, epoch, zxids, peers and recent role changes."
+                + " Needs no quorum.")
 final class StatusCommand extends ClientCommand {
     StatusCommand(Terminal terminal) {
         super(terminal);
@@ -45,18 +44,16 @@ final class StatusCommand extends ClientCommand {
                 "requests   %s outstanding, %s bytes%n",
                 status.get("outstandingRequests"), status.get("outstandingBytes"));
         if (Boolean.FALSE.equals(status.get("counts"))) {
-            out.println(
-                    "counts     no: its data directory is not the one that the cluster counts for it; it learns, and counts"
-                            + " once the leader has bound it");
+            out.println("voting     no: the node is a learner until the leader registers its data directory");
         }
         if (status.get("quarantine") != null) {
-            out.println("set aside  the files of the directory before this one are in " + status.get("quarantine")
-                    + " of the data directory");
+            out.println(
+                    "quarantine earlier files were moved to " + status.get("quarantine") + " in the data directory");
         }
         if (Boolean.TRUE.equals(status.get("diskLow"))) {
             out.println(
-                    "disk low   it has room for " + status.get("diskUsableBytes")
-                            + " bytes more, and has fallen below its reserve: this node takes no proposals until there is more room; its log says how much");
+                    "disk low   " + status.get("diskUsableBytes") + " bytes free, below the reserve: the node rejects"
+                            + " proposals until space is freed; its log says how much is needed");
         }
         if (status.get("failure") != null) {
             out.println("failure    " + status.get("failure"));
@@ -65,10 +62,10 @@ final class StatusCommand extends ClientCommand {
             out.printf(
                     "peer %-5s %s",
                     peer.get("id"), Boolean.TRUE.equals(peer.get("connected")) ? "connected" : "not connected");
-            tell(out, ", heard of ", peer.get("lastContactMillis"), " ms ago");
-            tell(out, ", holds ", peer.get("acknowledged"), "");
-            tell(out, ": ", peer.get("trouble"), "");
-            out.println(Boolean.FALSE.equals(peer.get("counts")) ? " (does not count in quorums)" : "");
+            printIfPresent(out, ", last contact ", peer.get("lastContactMillis"), " ms ago");
+            printIfPresent(out, ", acknowledged ", peer.get("acknowledged"), "");
+            printIfPresent(out, ": ", peer.get("trouble"), "");
+            out.println(Boolean.FALSE.equals(peer.get("counts")) ? " (learner, not voting)" : "");
         }
         for (Map<?, ?> change : list(status.get("roleChanges"))) {
             out.printf(
@@ -83,7 +80,7 @@ final class StatusCommand extends ClientCommand {
         }
     }
 
-    private static void tell(PrintStream out, String before, @Nullable Object value, String after) {
+    private static void printIfPresent(PrintStream out, String before, @Nullable Object value, String after) {
         if (value != null) {
             out.print(before + value + after);
         }

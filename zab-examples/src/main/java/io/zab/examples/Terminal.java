@@ -3,9 +3,9 @@ package io.zab.examples;
 import java.io.PrintStream;
 
 /**
- * Where a command prints.
+ * The output streams of a command.
  *
- * @param out results
- * @param err complaints
+ * @param out for results
+ * @param err for errors and progress
  */
 record Terminal(PrintStream out, PrintStream err) {}

@@ -8,12 +8,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/** {@code verify}. */
+/** The {@code verify} command. */
 @CommandLine.Command(
         name = "verify",
-        description = "Read a stopped node's data directory, change nothing, and say what is in it and whether all"
-                + " checksums hold. Exit status 4 if it cannot be used, 1 if something"
-                + " is damaged that the next start does not need.")
+        description = "Describe a stopped node's data directory and verify its checksums, without changing it."
+                + " Exits with 4 if the directory is unusable, or with 1 if only data that the next start"
+                + " does not need is corrupt.")
 final class VerifyCommand extends Command {
     @CommandLine.Option(
             names = "--data",
@@ -30,30 +30,30 @@ final class VerifyCommand extends Command {
     @Override
     int run() throws Exception {
         if (!Files.isDirectory(data)) {
-            throw new CommandFailed(ExitStatus.DATA_UNUSABLE, data + " is no directory");
+            throw new CommandFailed(ExitStatus.DATA_UNUSABLE, data + " is not a directory");
         }
         Inspection found = Inspection.of(data);
         terminal.out().println(json ? Json.write(object(found)) : text(found));
         if (!found.isSound() && found.isUsable()) {
             throw new CommandFailed(
                     ExitStatus.FAILED,
-                    data
-                            + " can be used: the next start does not need what is damaged. But look at the disk, and see DAMAGE above");
+                    data + " is usable: the next start does not need the corrupt data (see CORRUPT above)."
+                            + " Check the disk.");
         }
         if (!found.isSound()) {
             throw new CommandFailed(
                     ExitStatus.DATA_UNUSABLE,
                     data
-                            + " cannot be used as it is, see DAMAGE above. At its next start the node sets all files aside in the folder"
-                            + " quarantine, and learns everything from the other nodes");
+                            + " cannot be used (see CORRUPT above). At its next start the node moves all files to"
+                            + " the quarantine folder and recovers from the other nodes.");
         }
         return ExitStatus.DONE;
     }
 
     private String text(Inspection found) {
         StringBuilder text = new StringBuilder(String.format(
-                "%s is of peer %d of cluster %s, storage id %s%n"
-                        + "promise     epoch %d%s%n"
+                "%s belongs to peer %d of cluster %s, storage id %s%n"
+                        + "accepted    epoch %d%s%n"
                         + "log         %d records in %d files, %s to %s, durable at least up to %s%n"
                         + "snapshots   %s%n",
                 data,
@@ -63,22 +63,24 @@ final class VerifyCommand extends Command {
                 found.promise().epoch(),
                 found.promise().leader() == null
                         ? ""
-                        : ", to peer " + found.promise().leader(),
+                        : ", from peer " + found.promise().leader(),
                 found.records(),
                 found.segments(),
                 found.first(),
                 found.last(),
                 found.bound(),
-                found.snapshots().isEmpty() ? "none" : found.snapshots() + ", it starts from " + found.snapshot()));
+                found.snapshots().isEmpty()
+                        ? "none"
+                        : found.snapshots() + ", recovery starts from " + found.snapshot()));
         found.quarantine()
-                .forEach(folder -> text.append("set aside   ").append(folder).append(System.lineSeparator()));
+                .forEach(folder -> text.append("quarantine  ").append(folder).append(System.lineSeparator()));
         found.notes().forEach(note -> text.append("note        ").append(note).append(System.lineSeparator()));
         found.damages()
-                .forEach(damage -> text.append("DAMAGE      ").append(damage).append(System.lineSeparator()));
+                .forEach(damage -> text.append("CORRUPT     ").append(damage).append(System.lineSeparator()));
         return text.append(
                         found.isSound()
-                                ? "all checksums hold"
-                                : found.isUsable() ? "it can be used" : "it cannot be used as it is")
+                                ? "all checksums match"
+                                : found.isUsable() ? "the directory is usable" : "the directory is unusable")
                 .toString();
     }
 

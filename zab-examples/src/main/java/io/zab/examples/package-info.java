@@ -1,17 +1,17 @@
 /**
- * The example program: a replicated key-value store, and the commands to try, check and measure the library.
+ * The example program: a replicated key-value store, with commands to try, verify and benchmark the library.
  *
  * <pre>
- *   Main ──▶ demo     three processes, leaders killed or paused, everything verified   (io.zab.examples.demo)
- *        ──▶ node     one node of the store, with its HTTP interface         (io.zab.examples.kv)
- *        ──▶ put, get, delete, status                                        clients of that interface
- *        ──▶ verify   a stopped node's directory, read only
- *        ──▶ bench    three nodes in this process, measured                  (io.zab.examples.bench)
- *        ──▶ simulate the testkit's simulator, for long                      (io.zab.examples.simulate)
+ *   Main ──▶ demo      kills or pauses leaders and verifies the result  (io.zab.examples.demo)
+ *        ──▶ node      runs one node with its HTTP server               (io.zab.examples.kv)
+ *        ──▶ put, get, delete, status                                   HTTP clients of a node
+ *        ──▶ verify    inspects a stopped node's data directory
+ *        ──▶ bench     benchmarks three nodes in this process           (io.zab.examples.bench)
+ *        ──▶ simulate  runs the testkit's simulator over many seeds     (io.zab.examples.simulate)
  * </pre>
  *
- * Start at {@link io.zab.examples.Main}. Here are only the commands: what they take, what they print, and the exit status. An application, not a
- * library: it may print, exit and choose a logger.
+ * <p>Start at {@link io.zab.examples.Main}. This package holds only the commands: their options, output and exit
+ * status. Unlike the library, it may print, exit and configure logging.
  */
 @NullMarked
 package io.zab.examples;

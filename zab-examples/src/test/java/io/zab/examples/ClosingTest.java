@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How long a process may take to close. No test measures: that the next part is closed although the one before hangs is what bounds it. */
+/** Tests the shutdown time limits without measuring time: a part that hangs must not delay the next one. */
 @Timeout(60)
 class ClosingTest {
     private static final Duration SOON = Duration.ofMillis(20);
@@ -39,9 +39,9 @@ class ClosingTest {
         }
     }
 
-    /** What is promised to whoever presses Ctrl-C, with room for the JVM itself. */
+    /** The limit leaves some of the two seconds for the JVM to exit. */
     @Test
-    void aNodeClosesWithinTwoSecondsWhateverHangs() {
+    void nodeTimeLimitsAddUpToLessThanTwoSeconds() {
         Closing closing = new Closing();
         NodeCommand.addServer(closing, () -> {});
         NodeCommand.addNetwork(closing, () -> {});
@@ -51,7 +51,7 @@ class ClosingTest {
     }
 
     @Test
-    void theNodeIsClosedFirstSinceItStillAnswers() {
+    void closesNodeBeforeHttpServerAndNetwork() {
         Closing closing = new Closing();
         NodeCommand.addServer(closing, () -> closed.add("HTTP"));
         NodeCommand.addNetwork(closing, () -> closed.add("network"));
@@ -64,7 +64,7 @@ class ClosingTest {
     }
 
     @Test
-    void whatHangsOrThrowsHoldsUpNothingElse() {
+    void closesRemainingPartsAfterOneHangsOrThrows() {
         Closing closing = new Closing();
         closing.last("what hangs", SOON, this::hang);
         closing.last("what throws", ENOUGH, () -> {
@@ -78,7 +78,7 @@ class ClosingTest {
     }
 
     @Test
-    void aStateMachineThatDoesNotReturnHoldsUpNothingElse() throws Exception {
+    void closesRemainingPartsWhenStateMachineHangs() throws Exception {
         CountDownLatch applying = new CountDownLatch(1);
         StateMachine stuck = new StateMachine() {
             @Override

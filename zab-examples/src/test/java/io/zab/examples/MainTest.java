@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the commands print and how they exit. */
+/** Tests the output and exit status of the commands. */
 class MainTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
@@ -51,15 +51,15 @@ class MainTest {
     }
 
     @Test
-    void withoutACommandItIsMisused() {
+    void missingCommandIsAUsageError() {
         assertThat(run()).isEqualTo(2);
-        assertThat(err()).contains("Say which command").contains("--help");
+        assertThat(err()).contains("Missing command").contains("--help");
         assertThat(out()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"demo", "node", "put", "get", "delete", "status", "verify", "bench", "simulate"})
-    void everyCommandHelps(String command) {
+    void everyCommandPrintsHelp(String command) {
         assertThat(run(command, "--help")).isZero();
         assertThat(out())
                 .contains("Usage: java -jar zab-examples.jar " + command)
@@ -68,7 +68,7 @@ class MainTest {
     }
 
     @Test
-    void theHelpTellsTheCommandsAndTheExitStatus() {
+    void helpListsCommandsAndExitCodes() {
         assertThat(run("--help")).isZero();
         assertThat(out()).contains("demo", "bench", "3 no quorum in time");
     }
@@ -95,15 +95,15 @@ class MainTest {
                 "verify",
                 "--colour",
             })
-    void aMistakeInTheCommandLineIsExplainedWithoutAStackTrace(String arguments) {
+    void usageErrorIsExplainedWithoutAStackTrace(String arguments) {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err()).isNotBlank().contains("--help").doesNotContain("\tat ");
         assertThat(out()).isEmpty();
     }
 
-    /** A backup onto a full disk, for instance. */
+    /** For example, a backup redirected to a full disk. */
     @Test
-    void whoseOutputCannotBeWrittenHasFailed() {
+    void failsWhenOutputCannotBeWritten() {
         assertThat(run("put", "--server", url, "a", "one")).isZero();
         OutputStream full = new OutputStream() {
             @Override
@@ -147,7 +147,7 @@ class MainTest {
     }
 
     @Test
-    void deleteSaysWhenThereWasNothing() {
+    void deleteReportsMissingKey() {
         assertThat(run("delete", "--server", url, "a")).isZero();
         assertThat(out()).contains("there was no such key");
     }
@@ -175,7 +175,7 @@ class MainTest {
     }
 
     @Test
-    void aTextThatBeginsWithAnAtIsNotTheNameOfAFile(@TempDir Path folder) throws IOException {
+    void argumentStartingWithAtIsNotExpandedAsAFile(@TempDir Path folder) throws IOException {
         Path file = Files.writeString(folder.resolve("home"), "what is in it");
 
         assertThat(run("put", "--server", url, "a", "@" + file)).isZero();
@@ -185,14 +185,14 @@ class MainTest {
     }
 
     @Test
-    void whatTheLocaleCouldNotReadIsRefused() {
+    void rejectsArgumentsThatTheLocaleCouldNotDecode() {
         assertThat(run("put", "--server", url, "schl\uFFFD\uFFFDssel", "one")).isEqualTo(2);
         assertThat(err()).contains("LC_ALL=C.UTF-8");
         assertThat(run("put", "--server", url, "a", "s\uFFFD\uFFFD")).isEqualTo(2);
     }
 
     @Test
-    void aNodeThatIsStillStartingIsAwaited() throws Exception {
+    void retriesUntilAStartingNodeIsReady() throws Exception {
         node.failWith(new OverloadedException("not ready yet"));
         FutureTask<Integer> put = new FutureTask<>(() -> run("put", "--server", url, "--timeout", "20000", "a", "one"));
         new Thread(put).start();
@@ -220,7 +220,7 @@ class MainTest {
 
     @Test
     void theNextServerIsTriedWhenOneIsDown() throws IOException {
-        assertThat(run("put", "--server", nobody() + "," + url, "a", "one")).isZero();
+        assertThat(run("put", "--server", unusedUrl() + "," + url, "a", "one")).isZero();
         assertThat(out()).contains("3:17");
     }
 
@@ -240,9 +240,9 @@ class MainTest {
     }
 
     @Test
-    void whenNobodyCanBeReachedAllAreNamed() throws IOException {
-        String one = nobody();
-        String two = nobody();
+    void listsAllServersWhenNoneIsReachable() throws IOException {
+        String one = unusedUrl();
+        String two = unusedUrl();
 
         assertThat(run("status", "--server", one + "," + two)).isEqualTo(1);
         assertThat(err()).contains(one, two, "cannot be reached").doesNotContain("\tat ");
@@ -256,15 +256,15 @@ class MainTest {
     }
 
     @Test
-    void statusTellsOfADiskThatFillsUp() {
+    void statusReportsLowDiskSpace() {
         node.fillDiskUpTo(999);
 
         assertThat(run("status", "--server", url)).isZero();
-        assertThat(out()).contains("room for 999 bytes more", "takes no proposals");
+        assertThat(out()).contains("999 bytes free", "rejects proposals");
     }
 
     @Test
-    void aPortInUseIsNamedBeforeAnythingIsTouched(@TempDir Path directory) {
+    void reportsPortInUseBeforeCreatingTheDataDirectory(@TempDir Path directory) {
         Path data = directory.resolve("data");
         String port = "" + server.address().getPort();
 
@@ -275,13 +275,13 @@ class MainTest {
     }
 
     @Test
-    void verifyOfWhatIsNoDirectoryExitsWithFour(@TempDir Path directory) {
+    void verifyOfMissingDirectoryExitsWithFour(@TempDir Path directory) {
         assertThat(run("verify", "--data", "" + directory.resolve("nowhere"))).isEqualTo(4);
         assertThat(err()).contains("nowhere");
     }
 
     @Test
-    void theReadmeCallsNoCommandOrOptionThatIsNotThere() throws IOException {
+    void readmeUsesOnlyExistingCommandsAndOptions() throws IOException {
         List<String> commands = Files.readString(Path.of("../README.md"))
                 .lines()
                 .filter(line -> line.startsWith("$J "))
@@ -296,7 +296,7 @@ class MainTest {
         }
     }
 
-    private static String nobody() throws IOException {
+    private static String unusedUrl() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return "http://127.0.0.1:" + socket.getLocalPort();
         }

@@ -34,7 +34,7 @@ class SimulateCommandTest {
     @TempDir
     private Path folder;
 
-    /** Breaks a promise at the third transaction of any process. */
+    /** Violates an invariant at the third transaction of each process. */
     private static final class Broken implements Application {
         private int applied;
 
@@ -82,26 +82,26 @@ class SimulateCommandTest {
             kept);
 
     @Test
-    void itRunsSeedsAndSaysHowMuchThatWas() {
+    void runsSeedsAndReportsTotals() {
         assertThat(run(Worlds.OWN, "--seed", "1", "--seeds", "20", "--threads", "2", "--json", "--dir", "" + folder))
                 .isZero();
 
         assertThat(JsonReader.parseObject(out.toString(StandardCharsets.UTF_8).strip()))
                 .containsEntry("failed", 0L)
                 .containsEntry("runs", 20L);
-        assertThat(err.toString(StandardCharsets.UTF_8)).startsWith("seeds from 1 on");
+        assertThat(err.toString(StandardCharsets.UTF_8)).startsWith("first seed 1,");
         assertThat(folder).isEmptyDirectory();
     }
 
     @Test
-    void ofEachFailureItLeavesTheSmallRunAndHowToRepeatIt() throws IOException {
+    void writesShrunkRunAndReplayCommandForEachFailure() throws IOException {
         assertThat(run(BROKEN, "--seed", "5", "--seeds", "1", "--threads", "1", "--dir", "" + folder))
                 .isEqualTo(1);
 
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("FAILED seed 5: Planted (here): three are too many");
-        String told = Files.readString(folder.resolve("seed-5.txt"));
-        assertThat(told).contains("shrunk: ").contains("as it was found");
-        String words = told.substring(told.indexOf("--replay \"") + 10);
+        String report = Files.readString(folder.resolve("seed-5.txt"));
+        assertThat(report).contains("shrunk: ").contains("original run");
+        String words = report.substring(report.indexOf("--replay \"") + 10);
         words = words.substring(0, words.indexOf('"'));
 
         out.reset();
@@ -117,12 +117,12 @@ class SimulateCommandTest {
         assertThat(run(BROKEN, "--seed", "5", "--seeds", "1", "--threads", "1", "--dir", "" + noFolder))
                 .isEqualTo(1);
 
-        assertThat(err.toString(StandardCharsets.UTF_8)).contains("give another --dir", "shrunk: ", "--replay");
+        assertThat(err.toString(StandardCharsets.UTF_8)).contains("use another --dir", "shrunk: ", "--replay");
         assertThat(out.toString(StandardCharsets.UTF_8)).contains("FAILED seed 5");
     }
 
     @Test
-    void whatCannotBeRunIsRefused() {
+    void rejectsInvalidOptions() {
         for (List<String> options : List.of(
                 List.of("--minutes", "0"),
                 List.of("--threads", "0"),

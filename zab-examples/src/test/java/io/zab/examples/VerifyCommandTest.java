@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code verify} on a directory that a real node has written. */
+/** Runs {@code verify} on a directory written by a real node. */
 @Timeout(60)
 class VerifyCommandTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -30,11 +30,11 @@ class VerifyCommandTest {
     private Path data;
 
     @Test
-    void aSoundDirectoryIsDescribed() throws Exception {
+    void describesAnIntactDirectory() throws Exception {
         write(() -> {});
 
         assertThat(verify()).isZero();
-        assertThat(out()).contains("peer 1 of cluster test", "promise     epoch 1", "all checksums hold");
+        assertThat(out()).contains("peer 1 of cluster test", "accepted    epoch 1", "all checksums match");
         assertThat(err()).isEmpty();
 
         assertThat(verify("--json")).isZero();
@@ -45,7 +45,7 @@ class VerifyCommandTest {
     }
 
     @Test
-    void aDamagedDirectoryExitsWithFourAndNamesFileAndOffset() throws Exception {
+    void corruptDirectoryExitsWithFourAndNamesFileAndOffset() throws Exception {
         write(() -> {});
         Path segment;
         try (Stream<Path> files = Files.list(data.resolve("log"))) {
@@ -59,19 +59,19 @@ class VerifyCommandTest {
         }
 
         assertThat(verify()).isEqualTo(4);
-        assertThat(out()).contains("DAMAGE", segment.getFileName().toString(), "offset");
+        assertThat(out()).contains("CORRUPT", segment.getFileName().toString(), "offset");
         assertThat(err()).contains("cannot be used", "quarantine").doesNotContain("\tat ");
     }
 
     @Test
-    void aDirectoryInUseIsNotLookedAt() throws Exception {
+    void rejectsADirectoryInUse() throws Exception {
         write(() -> assertThat(verify()).isEqualTo(4));
 
         assertThat(err()).contains("in use");
     }
 
     @Test
-    void whatIsNoDataDirectoryIsRefused() {
+    void rejectsAFolderThatIsNotADataDirectory() {
         assertThat(verify()).isEqualTo(4);
         assertThat(err()).contains("not a data directory");
     }

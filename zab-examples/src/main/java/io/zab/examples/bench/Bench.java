@@ -7,19 +7,19 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeoutException;
 
-/** Measures three nodes under a closed loop. */
+/** Benchmarks three nodes under closed-loop load. */
 public final class Bench {
     private Bench() {}
 
     /**
-     * Runs to the end.
+     * Runs the benchmark and returns its result.
      *
-     * @param directory where the three logs are written; a real disk, or the figures mean nothing
-     * @param outstanding requests at a time
-     * @param payloadBytes of each
-     * @param warmupSeconds before measuring
-     * @param seconds of measuring
-     * @throws TimeoutException if the nodes do not come to serve
+     * @param directory where the three logs are written; the figures are meaningful only on a real disk
+     * @param outstanding the number of concurrent requests
+     * @param payloadBytes the size of each request
+     * @param warmupSeconds how long to run before measuring
+     * @param seconds how long to measure
+     * @throws TimeoutException if the nodes do not become ready
      */
     public static BenchResult run(Path directory, int outstanding, int payloadBytes, int warmupSeconds, int seconds)
             throws IOException, InterruptedException, TimeoutException {
@@ -38,7 +38,7 @@ public final class Bench {
             loop.stop();
             double elapsed = (after.nanos - before.nanos) / 1e9;
             double cpu = (after.cpuNanos - before.cpuNanos) / 1e9;
-            // NaN, and null in JSON, for what has no value without a single request.
+            // Without a committed request the per-request figures are undefined.
             double committed = loop.committed() == 0 ? Double.NaN : loop.committed();
             return new BenchResult(
                     outstanding,

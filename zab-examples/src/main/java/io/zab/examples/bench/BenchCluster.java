@@ -32,11 +32,11 @@ final class BenchCluster implements AutoCloseable {
     private BenchCluster() {}
 
     /**
-     * Starts them and waits until all serve.
+     * Starts the nodes and waits until all are ready.
      *
-     * @param directory their folders in it, {@code node-1} and so on, are emptied first
-     * @param outstanding how many requests one node must be able to take at once
-     * @param payloadBytes of each
+     * @param directory holds the data directories {@code node-1} to {@code node-3}, which are deleted first
+     * @param outstanding the number of concurrent requests that a node must accept
+     * @param payloadBytes the size of each request
      */
     static BenchCluster start(Path directory, int outstanding, int payloadBytes)
             throws IOException, InterruptedException, TimeoutException {
@@ -68,7 +68,7 @@ final class BenchCluster implements AutoCloseable {
                     .stateMachine(new Sink())
                     .payloadBytesMax(Math.max(1 << 20, payloadBytes))
                     .outstandingMax(Math.max(16_384, outstanding), Math.max(64L << 20, 2L * outstanding * payloadBytes))
-                    .listener(new Follow(id))
+                    .listener(new LeaderTracker(id))
                     .start());
         }
         for (ZabNode node : nodes) {
@@ -76,12 +76,12 @@ final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /** Proposes at the node that leads, as far as known. */
+    /** Proposes at the last known leader. */
     CompletableFuture<Applied> propose(byte[] payload) {
         return nodes.get(leader - 1).propose(payload);
     }
 
-    /** Syncs of all three disks since the start. */
+    /** Returns the total number of fsyncs on all three nodes. */
     long syncs() {
         return nodes.stream().mapToLong(node -> node.status().syncs()).sum();
     }
@@ -92,11 +92,11 @@ final class BenchCluster implements AutoCloseable {
         transport.close();
     }
 
-    /** Goes where the leader goes. */
-    private final class Follow implements NodeListener {
+    /** Tracks which node is the leader. */
+    private final class LeaderTracker implements NodeListener {
         private final int id;
 
-        Follow(int id) {
+        LeaderTracker(int id) {
             this.id = id;
         }
 

@@ -4,20 +4,20 @@ import io.zab.examples.json.Json;
 import java.util.Locale;
 
 /**
- * What was measured.
+ * The result of a benchmark run. Latency is the time from submitting a request until its future completes.
  *
- * @param outstanding requests at a time
- * @param payloadBytes of each
- * @param operationsPerSecond committed
- * @param p50Micros from submitting to the completed future, median
- * @param p99Micros 99th percentile
- * @param p999Micros 99.9th percentile
- * @param maxMicros the slowest
- * @param cpuSecondsPer1000 user and system time of the whole process for 1000 requests
- * @param cores used on average
- * @param syncsPerOperation of all three disks together
- * @param fdatasyncMicros one sync of the same disk, measured just before
- * @param errors requests that failed
+ * @param outstanding the number of concurrent requests
+ * @param payloadBytes the size of each request
+ * @param operationsPerSecond committed requests per second
+ * @param p50Micros the median latency
+ * @param p99Micros the 99th percentile latency
+ * @param p999Micros the 99.9th percentile latency
+ * @param maxMicros the highest latency
+ * @param cpuSecondsPer1000 user and system time of the whole process per 1000 requests
+ * @param cores the average number of busy cores
+ * @param syncsPerOperation fsyncs per request, summed over the three nodes
+ * @param fdatasyncMicros the median fdatasync time of the disk, measured just before the run
+ * @param errors the number of failed requests
  */
 public record BenchResult(
         int outstanding,
@@ -32,7 +32,7 @@ public record BenchResult(
         double syncsPerOperation,
         long fdatasyncMicros,
         long errors) {
-    /** For people. */
+    /** Formats the result as readable text. */
     public String text() {
         return String.format(
                 Locale.ROOT,
@@ -55,7 +55,7 @@ public record BenchResult(
                 errors);
     }
 
-    /** For machines, on one line. */
+    /** Formats the result as one line of JSON. */
     public String json() {
         return Json.write(Json.object(
                 "system", "zab",

@@ -5,14 +5,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.AtomicHistogram;
 
-/** The load: one thread that submits, as many requests outstanding as asked for, the next one when one has ended. */
+/** Generates load from one thread, keeping a fixed number of requests in flight. */
 final class ClosedLoop {
     private static final long LATENCY_MAX_MICROS = 60_000_000;
 
     private final BenchCluster cluster;
     private final int outstanding;
     private final byte[] payload;
-    private final Semaphore room;
+    private final Semaphore permits;
     private final AtomicHistogram micros = new AtomicHistogram(LATENCY_MAX_MICROS, 3);
     private final LongAdder committed = new LongAdder();
     private final LongAdder errors = new LongAdder();
@@ -24,30 +24,30 @@ final class ClosedLoop {
         this.cluster = cluster;
         this.outstanding = outstanding;
         this.payload = payload;
-        this.room = new Semaphore(outstanding);
+        this.permits = new Semaphore(outstanding);
     }
 
     void start() {
         thread.start();
     }
 
-    /** Only what ends while measuring counts. */
+    /** Turns measuring on or off. Only requests that complete while it is on are recorded. */
     void measure(boolean on) {
         measuring = on;
     }
 
-    /** Submits no more, and waits for what is outstanding. */
+    /** Stops submitting and waits for the requests in flight. */
     void stop() throws InterruptedException {
         stopped = true;
         thread.join();
-        if (!room.tryAcquire(outstanding, 20, TimeUnit.SECONDS)) {
+        if (!permits.tryAcquire(outstanding, 20, TimeUnit.SECONDS)) {
             errors.increment();
         }
     }
 
     private void submit() {
         while (!stopped) {
-            room.acquireUninterruptibly();
+            permits.acquireUninterruptibly();
             long begun = System.nanoTime();
             var unused = cluster.propose(payload).whenComplete((applied, thrown) -> ended(begun, thrown == null));
         }
@@ -60,14 +60,14 @@ final class ClosedLoop {
             micros.recordValue(Math.min(LATENCY_MAX_MICROS, (System.nanoTime() - begun) / 1_000));
             committed.increment();
         }
-        room.release();
+        permits.release();
     }
 
     long committed() {
         return committed.sum();
     }
 
-    /** Requests that failed, while measuring or not. */
+    /** Returns the number of failed requests, including those during warm-up. */
     long errors() {
         return errors.sum();
     }

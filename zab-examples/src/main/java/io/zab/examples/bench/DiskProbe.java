@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.HdrHistogram.Histogram;
 
-/** How long one fdatasync takes here: of a record of 1 KiB in a file whose blocks are there already, as in a log segment. */
+/** Measures fdatasync latency for 1 KiB writes to a preallocated file, like those to a log segment. */
 final class DiskProbe {
     private static final int RECORD_BYTES = 1_024;
     private static final int RECORDS = 1_024;
@@ -16,7 +16,7 @@ final class DiskProbe {
 
     private DiskProbe() {}
 
-    /** The median in microseconds, of at most a second of syncs. */
+    /** Returns the median latency in microseconds, sampling for at most one second. */
     static long fdatasyncMicros(Path directory) throws IOException {
         Files.createDirectories(directory);
         Path file = directory.resolve("fdatasync-probe");

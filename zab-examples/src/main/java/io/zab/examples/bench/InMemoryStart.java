@@ -7,16 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 
-/** How soon a test has a cluster: three nodes in one JVM, without ports and files. */
+/** Measures the startup time of a test cluster: three nodes in one JVM, without sockets or files. */
 public final class InMemoryStart {
     private static final String PEERS = "1=localhost:1,2=localhost:2,3=localhost:3";
 
     private InMemoryStart() {}
 
     /**
-     * Starts such a cluster again and again, and closes it.
+     * Starts and closes a cluster repeatedly.
      *
-     * @return for each, the milliseconds from the last {@code start()} to the first committed write; the first one is cold
+     * @return for each run, the milliseconds from the last {@code start()} to the first committed write; the first run
+     *     is cold
      */
     public static List<Double> run(int times) throws InterruptedException, ExecutionException {
         List<Double> millis = new ArrayList<>();

@@ -6,7 +6,7 @@ import io.zab.Transaction;
 import java.io.DataInputStream;
 import java.io.IOException;
 
-/** A state machine that costs nothing, so that the log is measured and not the application: it counts. */
+/** A state machine that only counts transactions, so that the benchmark measures replication alone. */
 final class Sink implements StateMachine {
     private static final byte[] NOTHING = {};
 

@@ -1,13 +1,14 @@
 /**
- * Measurements: how many requests a cluster of three commits, and how soon one is there.
+ * Benchmarks of a three-node cluster: throughput, latency and startup time.
  *
  * <pre>
- *   Bench ──▶ DiskProbe       one sync of this disk, just before
- *     └─────▶ ClosedLoop ──W outstanding──▶ BenchCluster (three nodes in this process, real sockets, real files)
- *   InMemoryStart             from the last start() to the first committed write, without sockets and files
+ *   Bench ──▶ DiskProbe       measures fdatasync latency before the run
+ *     └─────▶ ClosedLoop ──requests──▶ BenchCluster (three nodes in this process, real sockets and files)
+ *   InMemoryStart             time from the last start() to the first committed write, all in memory
  * </pre>
  *
- * Start at {@link io.zab.examples.bench.Bench}. Compare figures of one machine and one hour only.
+ * <p>Start at {@link io.zab.examples.bench.Bench}. Compare only figures taken on the same machine at about the same
+ * time.
  */
 @NullMarked
 package io.zab.examples.bench;

@@ -2,9 +2,9 @@ package io.zab.examples.demo;
 
 import java.io.IOException;
 
-/** A way in which a node can be away for a while, without ending and without knowing it. */
+/** A fault that makes a node temporarily unavailable without ending its process or notifying it. */
 interface Absence {
-    /** Its process stands still. */
+    /** Pauses the process with SIGSTOP. */
     Absence PAUSED = new Absence() {
         @Override
         public void begin(NodeProcess node) throws IOException, InterruptedException {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Runs the demo and tells what happens while it happens. One thread. */
+/** Runs the failover demo and prints its progress. Not thread-safe. */
 public final class Demo {
     private static final Duration READY = Duration.ofSeconds(60);
     private static final int WRITERS_PER_NODE = 2;
@@ -44,16 +44,16 @@ public final class Demo {
     }
 
     /**
-     * Runs it to its end, and ends all processes that it started.
+     * Runs the demo, then kills every process that it started.
      *
-     * @param out is told the story
-     * @param directory an empty one for data and logs
-     * @param nodes how many, at least 3
-     * @param seconds how long to write, at least; longer if the kills take longer
-     * @param kills how often to kill the leader
-     * @param restarts how often, then, to close a node and to start it again
-     * @throws DemoFailed if the cluster does not start, or does not come back after a kill
-     * @throws IOException if a process cannot be started, or does not answer at the end
+     * @param out receives the progress output
+     * @param directory an empty directory for data and logs
+     * @param nodes the number of nodes, at least 3
+     * @param seconds the minimum time to write; the kills may take longer
+     * @param kills the number of times to kill the leader
+     * @param restarts the number of graceful restarts after the kills
+     * @throws DemoFailed if the cluster does not start, or does not recover after a kill
+     * @throws IOException if a process cannot be started, or does not respond at the end
      */
     public static Summary run(PrintStream out, Path directory, int nodes, int seconds, int kills, int restarts)
             throws IOException, InterruptedException {
@@ -63,7 +63,7 @@ public final class Demo {
         try (StopWithProgram unused = new StopWithProgram(cluster, directory)) {
             return demo.run();
         } catch (DemoFailed e) {
-            // Ctrl-C reaches the nodes as well as this process: that they end then is no failure to be told.
+            // Ctrl-C also stops the nodes. Wait, so that the JVM exits before this is reported as a failure.
             Thread.sleep(INTERRUPTED_MILLIS);
             throw e;
         } finally {
@@ -75,14 +75,14 @@ public final class Demo {
     }
 
     private Summary run() throws IOException, InterruptedException {
-        say("starting " + cluster.nodes().size() + " nodes, each a process of its own");
+        say("starting " + cluster.nodes().size() + " nodes, each in its own process");
         for (NodeProcess node : cluster.nodes()) {
             node.start();
         }
         NodeView leader = cluster.awaitAllReady(READY);
-        say("all nodes serve; node " + leader.id() + " leads epoch " + leader.epoch());
+        say("all nodes are ready; node " + leader.id() + " leads epoch " + leader.epoch());
         startWriters();
-        say(writers.size() + " writers write through all nodes, without pause");
+        say(writers.size() + " writers are writing continuously through all nodes");
         long written = System.nanoTime();
         int all = kills + restarts;
         for (int event = 1; event <= all; event++) {
@@ -95,7 +95,7 @@ public final class Demo {
         }
         sleepUntil(written + Duration.ofSeconds(seconds).toNanos());
         stopWriters();
-        say("writing has ended: " + ledger.acknowledged().size() + " writes acknowledged; comparing all nodes");
+        say("writers stopped: " + ledger.acknowledged().size() + " writes acknowledged; comparing all nodes");
         Verdict verdict = Verifier.verify(ledger, settledStates());
         verdict.findings().forEach(this::say);
         Unknowns unknowns = ledger.unknowns();
@@ -147,23 +147,23 @@ public final class Demo {
         }
         long millis = Math.round((first.nanos() - nanos) / 1e6);
         failoverMillis.add(millis);
-        // What the survivors say is asked for afterwards: asking costs them time that would count.
+        // Query the surviving nodes only now, because status requests would slow down the failover.
         Story.tell(cluster.views(), killed).forEach(out::println);
-        say("node " + first.node() + " acknowledged a write again, " + first.zxid() + ": failover took " + millis
+        say("node " + first.node() + " acknowledged the next write, " + first.zxid() + ": failover took " + millis
                 + " ms");
-        comeBack(victim);
+        restart(victim);
     }
 
-    private void comeBack(NodeProcess victim) throws IOException, InterruptedException {
+    private void restart(NodeProcess victim) throws IOException, InterruptedException {
         Instant restarted = Instant.now();
         victim.start();
         NodeView leader = cluster.awaitAllReady(READY);
         long millis = Duration.between(restarted, Instant.now()).toMillis();
-        say("node " + victim.id() + " is started again, and serves after " + millis + " ms"
-                + meansOfSync(victim, leader, restarted));
+        say("node " + victim.id() + " restarted and was ready after " + millis + " ms"
+                + describeSync(victim, leader, restarted));
     }
 
-    private static String meansOfSync(NodeProcess victim, NodeView leader, Instant since) {
+    private static String describeSync(NodeProcess victim, NodeView leader, Instant since) {
         Optional<NodeView.Step> sync = leader.steps().stream()
                 .filter(step -> step.kind().equals("SYNCHRONISING"))
                 .filter(step -> step.peer() != null
@@ -174,10 +174,10 @@ public final class Demo {
                 .orElse("");
     }
 
-    /** The states of all nodes, once each has applied what had been proposed anywhere. */
+    /** Returns the state of every node, once all nodes have applied every write. */
     private List<NodeState> settledStates() throws IOException, InterruptedException {
         cluster.awaitAllReady(READY);
-        // Through each node something that changes nothing: its own requests before it have then been decided.
+        // Send a no-op write through each node. When it completes, that node's earlier requests are decided.
         for (NodeProcess node : cluster.nodes()) {
             client.delete(node.http(), "no such key", Duration.ofSeconds(10));
         }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** All the nodes of the demo, seen from outside: as processes, and by what they answer. */
+/** The demo's node processes, observed through their HTTP status. */
 final class DemoCluster {
     private static final Duration ASK = Duration.ofSeconds(2);
     private static final long POLL_MILLIS = 10;
@@ -24,7 +24,7 @@ final class DemoCluster {
         this.client = client;
     }
 
-    /** Chooses ports; starts nothing yet. */
+    /** Chooses ports for the nodes without starting them. */
     static DemoCluster prepare(int count, Path directory, KvClient client) throws IOException {
         List<Integer> ports = FreePorts.find(2 * count);
         String cluster = IntStream.rangeClosed(1, count)
@@ -45,7 +45,7 @@ final class DemoCluster {
         return nodes.get(id - 1);
     }
 
-    /** What the nodes that answer say now. */
+    /** Returns the current status of each node that responds. */
     List<NodeView> views() throws InterruptedException {
         List<NodeView> views = new ArrayList<>();
         for (NodeProcess node : nodes) {
@@ -64,10 +64,10 @@ final class DemoCluster {
     }
 
     /**
-     * Waits until every node serves and one leads.
+     * Waits until every node is ready and one is the leader.
      *
-     * @return that one
-     * @throws DemoFailed if that takes longer; it tells what is missing, and the last words of a node that is gone
+     * @return the leader
+     * @throws DemoFailed if a node exits or the timeout expires
      */
     NodeView awaitAllReady(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -81,12 +81,12 @@ final class DemoCluster {
             }
             for (NodeProcess node : nodes) {
                 if (!node.alive()) {
-                    throw new DemoFailed("Node " + node.id() + " has ended by itself. Its last words:"
+                    throw new DemoFailed("Node " + node.id() + " exited unexpectedly. The end of its log:"
                             + System.lineSeparator() + node.lastWords());
                 }
             }
             if (System.nanoTime() > deadline) {
-                throw new DemoFailed("Not all nodes serve after " + timeout.toSeconds() + " s: " + missing(views));
+                throw new DemoFailed("Not all nodes are ready after " + timeout.toSeconds() + " s: " + missing(views));
             }
             Thread.sleep(POLL_MILLIS);
         }
@@ -94,7 +94,7 @@ final class DemoCluster {
 
     private static String missing(List<NodeView> views) {
         return views.stream()
-                .map(view -> "node " + view.id() + ": " + (view.ready() ? "serves" : view.missing()))
+                .map(view -> "node " + view.id() + ": " + (view.ready() ? "ready" : view.missing()))
                 .collect(Collectors.joining("; "));
     }
 }

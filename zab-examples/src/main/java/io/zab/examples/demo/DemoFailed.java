@@ -1,6 +1,6 @@
 package io.zab.examples.demo;
 
-/** The demo could not go on; the message is for the user. */
+/** Thrown when the demo cannot continue. The message is shown to the user. */
 public final class DemoFailed extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -8,16 +8,18 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for the first write that is acknowledged in a later epoch than that of the killed leader: one of its own epoch may have been committed
- * before it died, and only its answer came late. Told by all writers.
+ * Waits for the first acknowledged write of an epoch after the killed leader's. A write of the old epoch does not end
+ * the failover: it may have committed before the kill and been answered late.
+ *
+ * <p>All writer threads report to one instance.
  */
 final class FailoverWatch {
     /**
-     * That write.
+     * The first write after a failover.
      *
-     * @param node which node acknowledged it
-     * @param zxid where it stands
-     * @param nanos when the answer was there, by {@link System#nanoTime()}
+     * @param node the node that acknowledged it
+     * @param zxid its zxid
+     * @param nanos when the response arrived, from {@link System#nanoTime()}
      */
     record FirstWrite(int node, Zxid zxid, long nanos) {}
 
@@ -25,12 +27,12 @@ final class FailoverWatch {
 
     private volatile @Nullable Wanted wanted;
 
-    /** From now on, wait for a write of a later epoch than this. */
+    /** Starts watching for a write of an epoch after the given one. */
     void expectAfter(long epoch) {
         wanted = new Wanted(epoch, new CompletableFuture<>());
     }
 
-    /** A write was acknowledged, just now. */
+    /** Reports a write that was just acknowledged. */
     void acknowledged(int node, Zxid zxid) {
         Wanted now = wanted;
         if (now != null && zxid.epoch() > now.afterEpoch && !now.first.isDone()) {
@@ -38,19 +40,19 @@ final class FailoverWatch {
         }
     }
 
-    /** The write that was expected, or null if it does not come in time. */
+    /** Returns the expected write, or null on timeout. */
     @Nullable
     FirstWrite await(long millis) throws InterruptedException {
         Wanted now = wanted;
         if (now == null) {
-            throw new IllegalStateException("expectAfter comes first");
+            throw new IllegalStateException("Call expectAfter before await");
         }
         try {
             return now.first.get(millis, TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             return null;
         } catch (ExecutionException e) {
-            throw new AssertionError("Nobody fails it", e);
+            throw new AssertionError("The future never completes exceptionally", e);
         }
     }
 }

@@ -17,9 +17,10 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Pauses leaders and kills them under reads and writes, and checks that what the clients saw is linearizable. In each round other keys are used; the
- * leader stands still, and while it does, requests are sent to it that it finds when it wakes up, still believing that it leads; then it is killed. One
- * thread.
+ * Pauses and kills leaders under a read and write load, then checks that the client history is linearizable.
+ *
+ * <p>Each round uses new keys. It pauses the leader and sends it requests, which the leader receives when it resumes
+ * and still believes that it leads. The round then kills the current leader. Not thread-safe.
  */
 public final class HistoryDemo {
     private static final Duration READY = Duration.ofSeconds(60);
@@ -39,13 +40,13 @@ public final class HistoryDemo {
     private final Traffic traffic;
 
     /**
-     * What is to happen.
+     * The faults to inject.
      *
-     * @param nodes how many, at least 3
-     * @param pauses how often the leader is paused
-     * @param pause for how long
-     * @param kills how often the leader is killed and started again
-     * @param localReads whether reads may be stale: for a test of the checker
+     * @param nodes the number of nodes, at least 3
+     * @param pauses the number of times to pause the leader
+     * @param pause the length of each pause
+     * @param kills the number of times to kill and restart the leader
+     * @param localReads whether to use local reads, which may be stale; used to test the checker
      */
     public record Plan(int nodes, int pauses, Duration pause, int kills, boolean localReads) {
         public Plan(int nodes, int pauses, int kills) {
@@ -62,12 +63,12 @@ public final class HistoryDemo {
     }
 
     /**
-     * Runs it to its end, and ends all processes that it started.
+     * Runs the demo, then kills every process that it started.
      *
-     * @param out is told the story
-     * @param directory an empty one for data and logs, and for the history if it is not as it should be
-     * @param plan what is to happen
-     * @throws DemoFailed if the cluster does not start, or does not come back
+     * @param out receives the progress output
+     * @param directory an empty directory for data and logs, and for the history if a check fails
+     * @param plan the faults to inject
+     * @throws DemoFailed if the cluster does not start or does not recover
      * @throws IOException if a process cannot be started or paused
      */
     public static HistorySummary run(PrintStream out, Path directory, Plan plan)
@@ -75,7 +76,7 @@ public final class HistoryDemo {
         return run(out, directory, plan, Absence.PAUSED, DemoCluster.prepare(plan.nodes, directory, new KvClient()));
     }
 
-    /** The same on nodes that somebody else has prepared, with leaders that are away in another way. */
+    /** Runs the demo on the given cluster, using {@code absence} to make the leader unavailable. */
     static HistorySummary run(PrintStream out, Path directory, Plan plan, Absence absence, DemoCluster cluster)
             throws IOException, InterruptedException {
         HistoryDemo demo = new HistoryDemo(out, plan, absence, cluster);
@@ -98,15 +99,15 @@ public final class HistoryDemo {
     }
 
     private void run() throws IOException, InterruptedException {
-        say("starting " + plan.nodes + " nodes, each a process of its own");
+        say("starting " + plan.nodes + " nodes, each in its own process");
         for (NodeProcess node : cluster.nodes()) {
             node.start();
         }
         NodeView leader = cluster.awaitAllReady(READY);
         traffic.useKeysOf(1);
         traffic.start(cluster.nodes(), CLIENTS_PER_NODE);
-        say("all nodes serve, node " + leader.id() + " leads epoch " + leader.epoch() + "; " + CLIENTS_PER_NODE
-                + " clients of each read and write, every answer is recorded");
+        say("all nodes are ready, node " + leader.id() + " leads epoch " + leader.epoch() + "; " + CLIENTS_PER_NODE
+                + " clients per node read and write, and every response is recorded");
         awaitAnswers();
         for (int round = 1; round <= Math.max(plan.pauses, plan.kills); round++) {
             if (round > 1) {
@@ -136,7 +137,7 @@ public final class HistoryDemo {
         long downtime;
         try {
             downtime = awaitWrite(stopped);
-            // Now that others lead, whatever it answers from what it knew is too old.
+            // Another node leads now, so any response from the old leader's own state would be stale.
             List<Thread> waiting = traffic.askAll(away, ASKED_PER_KEY);
             asked = waiting.size();
             sleepUntil(stopped + plan.pause.toNanos());
@@ -157,8 +158,8 @@ public final class HistoryDemo {
         pauses.add(new HistorySummary.Pause(leader.id(), downtime, asked, stale, report.verdict()));
         say(String.format(
                 Locale.ROOT,
-                "node %d was away for %.1f s and serves again: downtime of writes %d ms, requests that waited for it"
-                        + " %d, stale reads=%d, verdict %s",
+                "node %d was unavailable for %.1f s and is ready again: write downtime %d ms, %d requests queued at it,"
+                        + " stale reads=%d, verdict %s",
                 leader.id(),
                 plan.pause.toMillis() / 1e3,
                 downtime,
@@ -179,8 +180,7 @@ public final class HistoryDemo {
         awaitAnswers();
         victim.start();
         cluster.awaitAllReady(READY);
-        say("a write was acknowledged again after " + killMillis.get(killMillis.size() - 1) + " ms; node " + victim.id()
-                + " is back");
+        say("writes resumed after " + killMillis.get(killMillis.size() - 1) + " ms; node " + victim.id() + " is back");
     }
 
     private long awaitWrite(long since) throws InterruptedException {
@@ -194,7 +194,7 @@ public final class HistoryDemo {
     private void awaitAnswers() throws InterruptedException {
         if (!traffic.awaitAnswers(ANSWERS_BETWEEN, READY)) {
             throw new DemoFailed(
-                    "Not even " + ANSWERS_BETWEEN + " answers in " + READY.toSeconds() + " s. " + cluster.views());
+                    "Fewer than " + ANSWERS_BETWEEN + " responses in " + READY.toSeconds() + " s. " + cluster.views());
         }
     }
 

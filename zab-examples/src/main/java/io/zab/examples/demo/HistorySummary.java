@@ -6,33 +6,33 @@ import io.zab.testkit.history.Verdict;
 import java.util.List;
 
 /**
- * How a demo whose history was checked has ended.
+ * The result of the linearizability demo.
  *
- * @param report what the checker of linearizability found
- * @param unknown the writes whose outcome is open
- * @param pauses what happened at each pause of the leader
- * @param killMillis for each killed leader, from the kill to the next acknowledged write
- * @param staleReads reads that went behind what somebody had been told before
+ * @param report the linearizability checker's report
+ * @param unknown the writes with an unknown outcome
+ * @param pauses the result of each leader pause
+ * @param killMillis for each killed leader, the time from the kill to the next acknowledged write
+ * @param staleReads the number of reads that returned an older version than a client had already seen
  */
 public record HistorySummary(
         HistoryReport report, Unknowns unknown, List<Pause> pauses, List<Long> killMillis, int staleReads) {
     /**
-     * A leader that stood still.
+     * The result of one leader pause.
      *
-     * @param node which
-     * @param downtimeMillis from SIGSTOP to the next acknowledged write
-     * @param asked reads and writes that were sent to it while it stood still
-     * @param staleReads in the whole history until then
-     * @param verdict on the keys that were used meanwhile
+     * @param node the paused node
+     * @param downtimeMillis the time from SIGSTOP to the next acknowledged write
+     * @param asked the number of requests sent to the node while it was paused
+     * @param staleReads the number of stale reads in the whole history so far
+     * @param verdict the verdict for this round's keys
      */
     public record Pause(int node, long downtimeMillis, int asked, int staleReads, Verdict verdict) {}
 
-    /** Whether everything that is promised held. What could not be decided is no pass. */
+    /** Returns whether all checks passed. An undecided verdict is a failure. */
     public boolean good() {
         return report.verdict() == Verdict.LINEARIZABLE && unknown.good() && staleReads == 0;
     }
 
-    /** One line for people. */
+    /** Formats the summary as one readable line. */
     public String text() {
         return "operations=" + report.operations() + " " + unknown.text() + " pauses=" + pauses.size()
                 + " downtimeMillis(median/max)=" + downtimes().text() + " leaderKills=" + killMillis.size()
@@ -41,7 +41,7 @@ public record HistorySummary(
                 + report.count(Verdict.UNDECIDED) + " verdict=" + report.verdict();
     }
 
-    /** One line for machines. */
+    /** Formats the summary as one line of JSON. */
     public String json() {
         return Json.write(Json.object(
                 "operations",

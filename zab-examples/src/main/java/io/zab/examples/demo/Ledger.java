@@ -7,7 +7,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What became of every write, as the one who wrote was told. Keys are unique, and each key's value is the key. Any thread. */
+/**
+ * Records the outcome of every write as its client saw it. Keys are unique, and each value equals its key. Thread-safe.
+ */
 final class Ledger {
     private final LongAdder writes = new LongAdder();
     private final LongAdder sentElsewhere = new LongAdder();
@@ -20,19 +22,19 @@ final class Ledger {
         acknowledged.put(key, zxid);
     }
 
-    /** A node vouched that it was not applied and never will be. */
+    /** Records a write that a node reported as definitely not applied. */
     void refused(String key) {
         writes.increment();
         refused.add(key);
     }
 
-    /** As {@link #refused}, by a node that closes; it is sent to another at once, under the same key. */
+    /** Records a write that a closing node rejected and that is retried on another node with the same key. */
     void sentElsewhere() {
         writes.increment();
         sentElsewhere.increment();
     }
 
-    /** Nobody can say what became of it: which may be only if its node was killed. */
+    /** Records a write with an unknown outcome, which is acceptable only if its node was killed. */
     void unknown(Unknown write) {
         writes.increment();
         unknown.put(write.key(), write);
@@ -46,7 +48,7 @@ final class Ledger {
         return sentElsewhere.sum();
     }
 
-    /** How many were neither acknowledged, nor sent to another node at once, nor cut off by a kill. */
+    /** Returns the number of failed writes, excluding those retried on another node or interrupted by a kill. */
     int failed() {
         return refused.size() + unknowns().notKilled().size();
     }

@@ -6,17 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Some durations, and what is said of them.
+ * Summarises durations by their median and maximum.
  *
- * @param values in milliseconds; may be empty
+ * @param values the durations in milliseconds; may be empty
  */
 record Millis(List<Long> values) {
-    /** For people: {@code median/max}. */
+    /** Formats them as {@code median/max}. */
     String text() {
         return values.isEmpty() ? "-/-" : median() + "/" + max();
     }
 
-    /** For machines. */
     Map<String, @Nullable Object> json() {
         return Json.object("median", median(), "max", max());
     }

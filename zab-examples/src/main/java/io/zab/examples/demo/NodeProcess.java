@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** One node in a process of its own; may be killed and started again. Started and killed by one thread, looked at by any. */
+/** A node in its own process, which can be killed and restarted. One thread controls it; any thread may query it. */
 final class NodeProcess {
     private static final long CLOSE_SECONDS = 10;
 
@@ -28,7 +28,11 @@ final class NodeProcess {
         this(id, cluster, directory, URI.create("http://127.0.0.1:" + httpPort), List.of());
     }
 
-    /** @param wrapper a command that becomes the one which is appended to it: to run the node somewhere else */
+    /**
+     * Creates a node without starting it.
+     *
+     * @param wrapper a command prefix that execs the node's command line, such as {@code ip netns exec NAME}
+     */
     NodeProcess(int id, String cluster, Path directory, URI http, List<String> wrapper) {
         this.id = id;
         this.cluster = cluster;
@@ -45,15 +49,15 @@ final class NodeProcess {
         return http;
     }
 
-    /** Changes with each kill, and again when it is started after one. */
+    /** Returns a counter that changes on each kill and on the restart that follows. */
     int kills() {
         return kills.get();
     }
 
     /**
-     * Whether it was killed since then, or is about to be.
+     * Returns whether the node has been killed, or is about to be, since a request was sent.
      *
-     * @param before what {@link #kills} was when a request was sent
+     * @param before the value of {@link #kills} when the request was sent
      */
     boolean killedSince(int before) {
         return doomed || kills.get() != before;
@@ -69,7 +73,7 @@ final class NodeProcess {
         List<String> command = new ArrayList<>(wrapper);
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                // A small heap and the plainest collector: several such processes share a small machine here.
+                // Use a small heap and the serial collector, because several nodes share one machine.
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
                 "-cp",
@@ -90,7 +94,7 @@ final class NodeProcess {
         }
     }
 
-    /** SIGKILL where there are signals: the process gets no chance to write or say anything more. Waits until it is gone. */
+    /** Kills the process (SIGKILL on Unix) and waits for it to exit. */
     void kill() throws InterruptedException {
         doomed = true;
         kills.incrementAndGet();
@@ -101,40 +105,41 @@ final class NodeProcess {
     }
 
     /**
-     * SIGTERM where there are signals: the node finishes what it has taken, hands over if it leads, and ends. Waits until it is gone.
+     * Shuts the node down gracefully (SIGTERM on Unix) and waits for it to exit. The node finishes its accepted
+     * requests and, if it leads, transfers leadership.
      *
-     * @throws DemoFailed if it does not end
+     * @throws DemoFailed if the process does not exit in time
      */
     void close() throws InterruptedException {
         closing = true;
         Process running = process;
-        // Not the process itself: that would end its stdin as well, which counts as another wish to end it.
+        // Process.destroy() would also close stdin, which the node takes as a second request to stop.
         if (running != null && running.toHandle().destroy() && !running.waitFor(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-            throw new DemoFailed("Node " + id + " has not ended " + CLOSE_SECONDS + " s after SIGTERM. Its last words:"
-                    + System.lineSeparator() + lastWords());
+            throw new DemoFailed("Node " + id + " is still running " + CLOSE_SECONDS
+                    + " s after SIGTERM. The end of its log:" + System.lineSeparator() + lastWords());
         }
     }
 
-    /** Whether it was told to close and does not serve again yet. */
+    /** Returns whether the node was asked to close and is not ready again yet. */
     boolean closing() {
         return closing;
     }
 
-    /** It serves again. */
+    /** Records that the node is ready again. */
     void serves() {
         closing = false;
     }
 
     /**
-     * SIGSTOP: it stands still, its memory and connections as they are, until {@link #resume}.
+     * Pauses the process with SIGSTOP until {@link #resume}. Its connections stay open.
      *
-     * @throws IOException if there is no such thing on this machine
+     * @throws IOException if the {@code kill} command is missing or fails
      */
     void pause() throws IOException, InterruptedException {
         signal("STOP");
     }
 
-    /** SIGCONT: it goes on as if no time had passed. */
+    /** Resumes the process with SIGCONT. */
     void resume() throws IOException, InterruptedException {
         signal("CONT");
     }
@@ -154,7 +159,7 @@ final class NodeProcess {
         }
     }
 
-    /** Waits until its process has ended by itself; its exit status, null if it runs on after {@code millis}. */
+    /** Waits for the process to exit and returns its exit status, or null if it still runs after {@code millis}. */
     @Nullable
     Integer awaitEnd(long millis) throws InterruptedException {
         Process running = process;
@@ -166,7 +171,7 @@ final class NodeProcess {
         return running != null && running.isAlive();
     }
 
-    /** The end of what it printed and logged, for a person who has to find out what went wrong. */
+    /** Returns the last lines of the node's log, for failure messages. */
     String lastWords() {
         try {
             List<String> lines = Files.readAllLines(directory.resolve("node.log"));

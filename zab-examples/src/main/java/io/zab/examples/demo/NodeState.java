@@ -12,23 +12,23 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The whole state of one node.
+ * The full state of one node.
  *
- * @param node which
- * @param zxid the last transaction in it
- * @param sha256 its digest, as the node computed it
- * @param entries every key
+ * @param node the node's id
+ * @param zxid the last applied transaction
+ * @param sha256 the digest that the node computed
+ * @param entries all entries by key
  */
 record NodeState(int node, Zxid zxid, String sha256, Map<String, Entry> entries) {
     /**
-     * What a key has.
+     * The entry of one key.
      *
-     * @param zxid of its last change
-     * @param value as text
+     * @param zxid the zxid of the key's last change
+     * @param value the value as text
      */
     record Entry(Zxid zxid, String value) {}
 
-    /** Reads it from a node that is not being written to. */
+    /** Fetches the state of a node. There must be no concurrent writes. */
     static NodeState of(NodeProcess node, KvClient client) throws IOException, InterruptedException {
         Duration timeout = Duration.ofSeconds(20);
         Map<String, @Nullable Object> dump =
@@ -54,7 +54,7 @@ record NodeState(int node, Zxid zxid, String sha256, Map<String, Entry> entries)
             throws IOException, InterruptedException {
         KvClient.Answer answer = client.get(node.http(), path, timeout);
         if (answer.status() != 200) {
-            throw new IOException("Node " + node.id() + " does not answer " + path + ": " + answer.error());
+            throw new IOException("Node " + node.id() + " returned an error for " + path + ": " + answer.error());
         }
         return answer;
     }

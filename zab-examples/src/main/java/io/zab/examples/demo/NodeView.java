@@ -8,14 +8,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node says of itself in {@code /status}, as far as the demo wants to know.
+ * The fields of a node's {@code /status} that the demo uses.
  *
- * @param id which node
- * @param leads whether it leads and serves
- * @param ready whether it serves
- * @param epoch the epoch it leads or follows in
- * @param missing what is missing until it serves, null if nothing is
- * @param steps of its last failovers, oldest first
+ * @param id the node's id
+ * @param leads whether the node is the leader and is ready
+ * @param ready whether the node is ready
+ * @param epoch the epoch in which the node leads or follows
+ * @param missing why the node is not ready, or null
+ * @param steps the steps of its recent failovers, oldest first
  */
 record NodeView(
         int id,
@@ -27,12 +27,12 @@ record NodeView(
     /**
      * One step of a failover.
      *
-     * @param at when
-     * @param kind what, as the library names it
-     * @param peer the other node it concerns, null if none
-     * @param epoch the epoch it belongs to
-     * @param zxid a place in the log
-     * @param detail more for people
+     * @param at when it happened
+     * @param kind the name of its {@link io.zab.FailoverStep.Kind}
+     * @param peer the other node involved, or null
+     * @param epoch the epoch that it belongs to
+     * @param zxid the log position that it refers to
+     * @param detail further readable detail
      */
     record Step(Instant at, String kind, @Nullable Long peer, long epoch, String zxid, String detail) {
         static Step of(Map<?, ?> json) {
@@ -46,7 +46,7 @@ record NodeView(
         }
     }
 
-    /** The node that leads and serves; of two that both believe so, the one of the later epoch. */
+    /** Returns the ready leader. If two nodes claim to lead, returns the one with the higher epoch. */
     static Optional<NodeView> leaderAmong(List<NodeView> views) {
         return views.stream().filter(NodeView::leads).max(Comparator.comparingLong(NodeView::epoch));
     }
@@ -72,6 +72,6 @@ record NodeView(
         if (json.get(name) instanceof Long number) {
             return number;
         }
-        throw new IllegalArgumentException("The status has no number " + name + ": " + json);
+        throw new IllegalArgumentException("The status has no numeric field " + name + ": " + json);
     }
 }

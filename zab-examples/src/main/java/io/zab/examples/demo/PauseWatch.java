@@ -2,34 +2,34 @@ package io.zab.examples.demo;
 
 import java.util.concurrent.TimeUnit;
 
-/** Measures for how long no write was acknowledged, by any node. Told by all writers. */
+/** Measures the longest gap between acknowledged writes across all nodes. All writers report to one instance. */
 final class PauseWatch {
     private boolean on;
     private long lastNanos;
     private long longestNanos;
 
-    /** From now on. */
+    /** Starts measuring. */
     synchronized void begin() {
         on = true;
         lastNanos = System.nanoTime();
         longestNanos = 0;
     }
 
-    /** A write was acknowledged, just now. */
+    /** Reports a write that was just acknowledged. */
     synchronized void acknowledged() {
         if (on) {
-            look();
+            recordGap();
         }
     }
 
-    /** The longest time without one since {@link #begin()}, in milliseconds. */
+    /** Stops measuring and returns the longest gap since {@link #begin()}, in milliseconds. */
     synchronized long endMillis() {
-        look();
+        recordGap();
         on = false;
         return TimeUnit.NANOSECONDS.toMillis(longestNanos);
     }
 
-    private void look() {
+    private void recordGap() {
         long now = System.nanoTime();
         longestNanos = Math.max(longestNanos, now - lastNanos);
         lastNanos = now;

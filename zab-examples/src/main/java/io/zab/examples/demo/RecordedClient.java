@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** One client of one node, whose every operation is recorded: what it asked, and what it was told. One thread. */
+/** A client of one node that records every request and response. Not thread-safe. */
 final class RecordedClient {
-    // Longer than a node stands still: what was asked before is answered afterwards, and that is what may be stale.
+    // Longer than a pause, so that a resumed node still answers earlier requests. Those responses might be stale.
     private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final int number;
@@ -25,10 +25,12 @@ final class RecordedClient {
     private final Consumer<Unknown> unknown;
 
     /**
-     * @param number of this client
-     * @param node the one that it asks
-     * @param local whether its reads may be stale
-     * @param unknown is told of each write whose outcome is open
+     * Creates a client.
+     *
+     * @param number the client's number in the history
+     * @param node the node to send requests to
+     * @param local whether to use local reads, which may be stale
+     * @param unknown receives each write with an unknown outcome
      */
     RecordedClient(
             int number,
@@ -45,7 +47,7 @@ final class RecordedClient {
         this.unknown = unknown;
     }
 
-    /** What the node answered; null if it gave no answer that says anything. */
+    /** Reads a key. Returns null if the read failed. */
     @Nullable
     KeyValueOutput<String> read(String key) throws InterruptedException {
         var call = recorder.call(number, key, KeyValueInput.get());
@@ -59,7 +61,7 @@ final class RecordedClient {
                 output = new KeyValueOutput.Missing<>();
             }
         } catch (IOException e) {
-            // No answer to a read: nothing was learned, and nothing changed.
+            // A failed read has no effect on the history.
         }
         if (output == null) {
             call.noEffect();
@@ -69,7 +71,7 @@ final class RecordedClient {
         return output;
     }
 
-    /** A put, with a condition or without, or a delete without. What the node answered; null if it gave no answer that says anything. */
+    /** Sends a put, which may be conditional, or an unconditional delete. Returns null if the request failed. */
     @Nullable
     KeyValueOutput<String> change(String key, KeyValueInput<String> input) throws InterruptedException {
         var call = recorder.call(number, key, input);
@@ -90,8 +92,7 @@ final class RecordedClient {
                 call.noEffect();
             } else {
                 call.unknown();
-                unknown.accept(
-                        new Unknown(key, node.id(), false, "it said " + answer.status() + ": " + answer.error()));
+                unknown.accept(new Unknown(key, node.id(), false, "HTTP " + answer.status() + ": " + answer.error()));
             }
             return output;
         } catch (KvClient.NotConnectedException e) {

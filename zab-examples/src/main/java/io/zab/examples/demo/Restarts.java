@@ -6,13 +6,13 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the restarts went.
+ * The result of the rolling restarts. A pause is the longest gap between acknowledged writes.
  *
- * @param leaderPauseMillis for each leader that was closed, for how long no write was acknowledged until it had ended
- * @param otherPauseMillis the same for each other node that was closed
- * @param startPauseMillis the same for each start, until the node served: mostly the work of a JVM that starts on the same machine
- * @param failed writes that were neither acknowledged nor sent to another node at once
- * @param sentElsewhere writes that a closing node refused as not applied, and that were sent to another node at once
+ * @param leaderPauseMillis the pause during each shutdown of a leader
+ * @param otherPauseMillis the pause during each shutdown of a follower
+ * @param startPauseMillis the pause during each start, mostly caused by the new JVM competing for the CPU
+ * @param failed the number of writes that were neither acknowledged nor retried on another node
+ * @param sentElsewhere the number of writes that a closing node rejected and that were retried on another node
  */
 public record Restarts(
         List<Long> leaderPauseMillis,
@@ -20,7 +20,7 @@ public record Restarts(
         List<Long> startPauseMillis,
         int failed,
         long sentElsewhere) {
-    /** Whether nobody was failed. */
+    /** Returns whether no write failed. */
     public boolean good() {
         return failed == 0;
     }

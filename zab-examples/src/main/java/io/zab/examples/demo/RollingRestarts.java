@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Closes and starts nodes, one after the other, as one does to bring in a new version: by turns the leader, and each of the others. One thread. */
+/** Restarts nodes one at a time as in a rolling upgrade, alternating leader and followers. Not thread-safe. */
 final class RollingRestarts {
     private final DemoCluster cluster;
     private final PauseWatch pause;
@@ -27,8 +27,8 @@ final class RollingRestarts {
     /**
      * Restarts one node.
      *
-     * @param number from 1
-     * @param of how many there will be
+     * @param number the number of this restart, starting at 1
+     * @param of the total number of restarts
      */
     void restart(int number, int of) throws IOException, InterruptedException {
         NodeView leader = cluster.awaitAllReady(ready);
@@ -45,7 +45,7 @@ final class RollingRestarts {
         if (ofLeader) {
             Story.tell(cluster.views(), began).forEach(out);
         }
-        out.accept("node " + node.id() + " ended within " + ended + " ms; writes paused for " + paused + " ms");
+        out.accept("node " + node.id() + " exited within " + ended + " ms; writes paused for " + paused + " ms");
         start(node);
     }
 
@@ -57,7 +57,7 @@ final class RollingRestarts {
         long paused = pause.endMillis();
         node.serves();
         startPauses.add(paused);
-        out.accept("node " + node.id() + " is started again, and serves after "
+        out.accept("node " + node.id() + " restarted and was ready after "
                 + Duration.between(began, Instant.now()).toMillis() + " ms; writes paused for " + paused + " ms");
     }
 

@@ -13,8 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads that answered with a version of a key although somebody had been told of a later one before they were asked. The simplest question one can put
- * to a history, besides the one that the checker of linearizability answers; it does not see a key that is missing where there is one.
+ * Finds reads that returned an older version of a key than some client had seen before the read began.
+ *
+ * <p>This is a simple cross-check of the linearizability checker. It does not detect a read that wrongly finds no key.
  */
 final class StaleReads {
     private StaleReads() {}
@@ -30,17 +31,17 @@ final class StaleReads {
                 .sorted(Comparator.comparingLong(Operation::called))
                 .toList();
         List<Operation<KeyValueInput<String>, KeyValueOutput<String>>> stale = new ArrayList<>();
-        Map<String, Zxid> told = new HashMap<>();
+        Map<String, Zxid> newestSeen = new HashMap<>();
         int returned = 0;
         for (Operation<KeyValueInput<String>, KeyValueOutput<String>> read : reads) {
             for (; returned < byReturn.size() && byReturn.get(returned).returned() < read.called(); returned++) {
                 Zxid version = version(byReturn.get(returned));
                 if (version != null) {
-                    told.merge(byReturn.get(returned).key(), version, (a, b) -> a.compareTo(b) > 0 ? a : b);
+                    newestSeen.merge(byReturn.get(returned).key(), version, (a, b) -> a.compareTo(b) > 0 ? a : b);
                 }
             }
             Zxid version = version(read);
-            if (version != null && version.compareTo(told.getOrDefault(read.key(), Zxid.NONE)) < 0) {
+            if (version != null && version.compareTo(newestSeen.getOrDefault(read.key(), Zxid.NONE)) < 0) {
                 stale.add(read);
             }
         }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Until it is closed: if this program is ended, by Ctrl-C for example, it leaves no nodes and no directory behind. */
+/** While open, kills the nodes and deletes their directory if this program is stopped, for example by Ctrl-C. */
 final class StopWithProgram implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StopWithProgram.class);
 
@@ -27,7 +27,7 @@ final class StopWithProgram implements AutoCloseable {
             }
             Folders.delete(directory);
         } catch (IOException e) {
-            LOG.warn("{} is left behind: {}", directory, e.toString());
+            LOG.warn("could not delete {}: {}", directory, e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
@@ -38,7 +38,7 @@ final class StopWithProgram implements AutoCloseable {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
-            LOG.debug("the hook is at work already", e);
+            LOG.debug("the shutdown hook is already running", e);
         }
     }
 }

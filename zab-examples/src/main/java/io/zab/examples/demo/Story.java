@@ -7,16 +7,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
-/** What the nodes say of a failover, merged by time and put in plain words. */
+/** Merges the failover steps of all nodes into one readable timeline. */
 final class Story {
     private Story() {}
 
     private record Line(int node, NodeView.Step step) {}
 
     /**
-     * A line for each step since {@code from}.
+     * Returns a line for each step since {@code from}.
      *
-     * @param from the moment that the times count from; the nodes are processes of one machine, so their clocks agree
+     * @param from the origin of the printed times; the nodes run on one machine, so their clocks agree
      */
     static List<String> tell(List<NodeView> views, Instant from) {
         List<Line> lines = new ArrayList<>();
@@ -39,27 +39,27 @@ final class Story {
     static String words(int node, NodeView.Step step) {
         String detail = step.detail().isEmpty() ? "" : " (" + step.detail() + ")";
         String words = switch (step.kind()) {
-            case "HANDING_OVER" -> "takes nothing new until node " + step.peer() + ", its successor, has everything";
-            case "HAND_OVER_GIVEN_UP" -> "goes on: node " + step.peer() + " cannot take over";
-            case "HANDED_OVER" -> "hands over";
+            case "HANDING_OVER" -> "holds back new writes until transfer target " + step.peer() + " catches up";
+            case "HAND_OVER_GIVEN_UP" -> "stays leader: node " + step.peer() + " cannot take over";
+            case "HANDED_OVER" -> "transfers leadership";
             case "LOOKING" ->
                 step.peer() == null
-                        ? "has no leader any more and looks for one"
+                        ? "has no leader and starts an election"
                         : step.peer() == node
-                                ? "is told that it leads next"
-                                : "is told that node " + step.peer() + " leads next";
-            case "LOG_SETTLED" -> "has everything it logged on disk: the election may begin";
+                                ? "is named the next leader"
+                                : "learns that node " + step.peer() + " is the next leader";
+            case "LOG_SETTLED" -> "has synced its log and can vote";
             case "VOTED" -> "votes for node " + step.peer();
             case "ELECTED" -> "has the votes of a quorum";
             case "FOLLOWING" -> "follows node " + step.peer();
             case "EPOCH_CHOSEN" -> "chooses epoch " + step.epoch();
-            case "EPOCH_PROMISED" -> "has promised epoch " + step.epoch() + ", on disk";
-            case "ADOPTING" -> "takes over a better history from node " + step.peer();
+            case "EPOCH_PROMISED" -> "has durably accepted epoch " + step.epoch();
+            case "ADOPTING" -> "adopts a newer history from node " + step.peer();
             case "HISTORY_FIXED" -> "begins epoch " + step.epoch() + " with the history up to " + step.zxid();
             case "SYNCHRONISING" -> "synchronises node " + step.peer();
-            case "ESTABLISHED" -> "leads: a quorum holds the record of epoch " + step.epoch() + " on disk";
+            case "ESTABLISHED" -> "is the established leader: a quorum has stored the record of epoch " + step.epoch();
             case "UP_TO_DATE" -> "is synchronised";
-            case "READY" -> "serves";
+            case "READY" -> "is ready";
             case "FIRST_WRITE" -> "has applied the first write of epoch " + step.epoch() + ", " + step.zxid();
             default -> step.kind();
         };

@@ -5,15 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the demo ended.
+ * The result of the failover demo.
  *
- * @param writes requests sent
- * @param acknowledged of them
- * @param unknown of them: nobody could say what became of it
- * @param leaderKills how often the leader was killed
- * @param failoverMillis for each, from the kill to the next acknowledged write
- * @param restarts how the rolling restarts went; null without any
- * @param verdict what the comparison found
+ * @param writes the number of writes sent
+ * @param acknowledged the number of writes acknowledged
+ * @param unknown the writes with an unknown outcome
+ * @param leaderKills the number of times the leader was killed
+ * @param failoverMillis for each kill, the time until the next acknowledged write
+ * @param restarts the result of the rolling restarts, or null if there were none
+ * @param verdict the result of comparing the writes with the nodes' states
  */
 public record Summary(
         long writes,
@@ -23,12 +23,12 @@ public record Summary(
         List<Long> failoverMillis,
         @Nullable Restarts restarts,
         Verdict verdict) {
-    /** Whether everything that is promised held. */
+    /** Returns whether all checks passed. */
     public boolean good() {
         return verdict.good() && unknown.good() && (restarts == null || restarts.good());
     }
 
-    /** One line for people. */
+    /** Formats the summary as one readable line. */
     public String text() {
         return "writes=" + writes + " acknowledged=" + acknowledged + " " + unknown.text() + " lost=" + verdict.lost()
                 + " duplicated="
@@ -38,7 +38,7 @@ public record Summary(
                 + verdict.statesEqual();
     }
 
-    /** One line for machines. */
+    /** Formats the summary as one line of JSON. */
     public String json() {
         return Json.write(Json.object(
                 "writes",

@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that read, write, compare and set, and delete a few keys through all nodes without pause; every operation is recorded. Started and stopped by
- * one thread.
+ * Clients that continuously read, write, compare-and-set and delete a few keys through all nodes, recording every
+ * operation. One thread starts and stops them.
  */
 final class Traffic {
     private static final int KEYS = 4;
@@ -38,8 +38,10 @@ final class Traffic {
     private int clients;
 
     /**
-     * @param watch is told of every acknowledged write
-     * @param local whether reads may be stale
+     * Creates the traffic without starting it.
+     *
+     * @param watch receives every acknowledged write
+     * @param local whether to use local reads, which may be stale
      */
     Traffic(FailoverWatch watch, boolean local) {
         this.watch = watch;
@@ -54,7 +56,7 @@ final class Traffic {
         return new Unknowns(List.copyOf(unknown));
     }
 
-    /** From now on use other keys: what remains unknown of the former ones need not be borne in mind for ever. */
+    /** Switches to new keys, so that the checker need not carry earlier unknown outcomes through later rounds. */
     void useKeysOf(int round) {
         keys = IntStream.range(0, KEYS).mapToObj(i -> keyPrefix(round) + i).toList();
     }
@@ -71,7 +73,7 @@ final class Traffic {
         }
     }
 
-    /** Ends after the operations under way. */
+    /** Stops the clients and waits for their operations in flight. */
     void stop() throws InterruptedException {
         stopped = true;
         for (Thread thread : threads) {
@@ -80,10 +82,10 @@ final class Traffic {
     }
 
     /**
-     * Reads and writes of new clients, sent to one node all at once: those that are waiting there when it wakes up.
+     * Sends concurrent requests from new clients to an unavailable node, which finds them queued when it returns.
      *
-     * @param perKey how many reads of each key; and one write
-     * @return the threads that wait for the answers
+     * @param perKey the number of reads per key; each key also gets one write
+     * @return the threads that wait for the responses
      */
     List<Thread> askAll(NodeProcess node, int perKey) {
         List<Thread> asking = new ArrayList<>();
@@ -104,7 +106,7 @@ final class Traffic {
         return asking;
     }
 
-    /** Waits until so many more operations were answered; false if that takes too long. */
+    /** Waits for {@code more} further responses. Returns false on timeout. */
     boolean awaitAnswers(int more, Duration atMost) throws InterruptedException {
         long deadline = System.nanoTime() + atMost.toNanos();
         synchronized (progress) {
@@ -140,7 +142,7 @@ final class Traffic {
         return thread;
     }
 
-    /** One client. */
+    /** The loop of one client. */
     private final class Loop implements Client {
         private final int number;
         private final NodeProcess node;
@@ -159,14 +161,14 @@ final class Traffic {
         public void run() throws InterruptedException {
             while (!stopped) {
                 List<String> now = keys;
-                boolean told = operate(now.get(random.nextInt(now.size())));
-                if (told) {
+                boolean responded = operate(now.get(random.nextInt(now.size())));
+                if (responded) {
                     synchronized (progress) {
                         answered++;
                         progress.notifyAll();
                     }
                 }
-                Thread.sleep(told ? THINK_MILLIS : BACK_OFF_MILLIS);
+                Thread.sleep(responded ? THINK_MILLIS : BACK_OFF_MILLIS);
             }
         }
 

@@ -1,12 +1,12 @@
 package io.zab.examples.demo;
 
 /**
- * A write whose outcome is open.
+ * A write with an unknown outcome.
  *
- * @param key what was written
- * @param node where the write was sent
- * @param killed whether that node was killed while the write was under way: nothing else may leave an outcome open
- * @param why what the client was told, or saw
+ * @param key the key written
+ * @param node the node that the write was sent to
+ * @param killed whether that node was killed while the write was in flight, the only acceptable cause
+ * @param why the response or error that the client saw
  */
 record Unknown(String key, int node, boolean killed, String why) {
     @Override

@@ -7,14 +7,17 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The writes whose outcome is open, and what is said of them.
+ * The writes with an unknown outcome.
  *
- * @param all may be empty
+ * @param all the writes; may be empty
  */
 record Unknowns(List<Unknown> all) {
     private static final int LISTED_MAX = 50;
 
-    /** Whether each was sent to a node that was killed before it answered. For as long as a process lives, it knows what became of its requests. */
+    /**
+     * Returns whether each write went to a node that was killed before it responded. A node that stays up should always
+     * learn the outcome of its requests.
+     */
     boolean good() {
         return notKilled().isEmpty();
     }
@@ -23,7 +26,7 @@ record Unknowns(List<Unknown> all) {
         return all.stream().filter(unknown -> !unknown.killed()).toList();
     }
 
-    /** Tells of each that must not be. */
+    /** Prints the writes whose node was not killed. */
     void list(Consumer<String> out) {
         List<Unknown> bad = notKilled();
         bad.stream().limit(LISTED_MAX).forEach(unknown -> out.accept(unknown.toString()));
@@ -32,7 +35,7 @@ record Unknowns(List<Unknown> all) {
         }
     }
 
-    /** For people, with the nodes that they were sent to. */
+    /** Formats the counts by node as readable text. */
     String text() {
         if (all.isEmpty()) {
             return "unknown=0";
@@ -50,7 +53,7 @@ record Unknowns(List<Unknown> all) {
                 .collect(Collectors.joining(", "));
     }
 
-    /** How many were sent to each node. */
+    /** Returns the number of writes sent to each node. */
     Map<Integer, Long> byNode() {
         return counts(all);
     }

@@ -3,13 +3,13 @@ package io.zab.examples.demo;
 import java.util.List;
 
 /**
- * What the comparison has found.
+ * The result of comparing the ledger with the nodes' states.
  *
- * @param lost acknowledged writes that some node does not have
- * @param duplicated writes that some node has with another zxid than the acknowledged one: they were applied again
- * @param invented keys that some node has though they were refused, or were never written
- * @param statesEqual whether the digests of all nodes are equal
- * @param findings the first of them, each as a sentence
+ * @param lost the number of acknowledged writes missing on some node
+ * @param duplicated the number of writes applied twice, which shows as a zxid other than the acknowledged one
+ * @param invented the number of keys present on some node although they were rejected or never written
+ * @param statesEqual whether all nodes have the same digest and zxid
+ * @param findings descriptions of the first few problems
  */
 record Verdict(int lost, int duplicated, int invented, boolean statesEqual, List<String> findings) {
     boolean good() {

@@ -8,8 +8,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Compares what was acknowledged with what is there. Every key was written once and its value is the key; so a write that was applied twice shows in
- * a zxid that is not the acknowledged one. Of a write with unknown outcome either is right, if it is the same on all nodes.
+ * Compares the acknowledged writes with the state of each node.
+ *
+ * <p>Every key is written once, with the key as its value, so a write applied twice has a zxid other than the
+ * acknowledged one. A write with an unknown outcome may be present or absent, as long as all nodes agree.
  */
 final class Verifier {
     private static final int FINDINGS_MAX = 10;

@@ -8,8 +8,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Writes without pause, one request at a time, each under a key of its own, and enters in the ledger what became of it. Through one node; while that is
- * closed and started again, through the next.
+ * Writes unique keys continuously, one at a time, and records each outcome in the ledger. Uses the next node while its
+ * home node is restarting.
  */
 final class Writer implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -18,7 +18,7 @@ final class Writer implements Runnable {
     private enum Outcome {
         ACKNOWLEDGED,
         NOT_ACKNOWLEDGED,
-        /** A node that closes has not taken it: another may have it at once. */
+        /** A closing node did not accept the write, so it is safe to retry on another node. */
         NOT_TAKEN
     }
 
@@ -28,10 +28,10 @@ final class Writer implements Runnable {
     private final Ledger ledger;
     private final FailoverWatch watch;
     private final PauseWatch pause;
-    /** Where among the nodes it writes. */
+    /** The index in {@code nodes} of the node that this writer normally uses. */
     private final int home;
 
-    /** Whether its own node has refused it, and is not back. */
+    /** Whether the home node has rejected a write while closing and is not ready again yet. */
     private boolean away;
 
     private volatile boolean stopped;
@@ -53,7 +53,7 @@ final class Writer implements Runnable {
         this.pause = pause;
     }
 
-    /** Ends after the write under way. */
+    /** Stops after the write in flight. */
     void stop() {
         stopped = true;
     }
@@ -99,12 +99,11 @@ final class Writer implements Runnable {
             if (answer.notApplied()) {
                 ledger.refused(key);
             } else {
-                // It answered, so it lived; that it was killed afterwards is no excuse.
-                ledger.unknown(
-                        new Unknown(key, node.id(), false, "it said " + answer.status() + ": " + answer.error()));
+                // The node responded, so a later kill does not explain the unknown outcome.
+                ledger.unknown(new Unknown(key, node.id(), false, "HTTP " + answer.status() + ": " + answer.error()));
             }
         } catch (KvClient.NotConnectedException e) {
-            // Nothing was sent: as if it had never been tried.
+            // Nothing was sent, so there is nothing to record.
             return node.closing() ? Outcome.NOT_TAKEN : Outcome.NOT_ACKNOWLEDGED;
         } catch (IOException e) {
             ledger.unknown(new Unknown(key, node.id(), node.killedSince(kills), "no answer: " + e));

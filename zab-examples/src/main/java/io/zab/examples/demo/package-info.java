@@ -1,21 +1,21 @@
 /**
- * The demo: nodes as separate processes, writes without pause, leaders killed, and at the end everything compared.
+ * The demos: they run nodes as separate processes, kill or pause leaders under load, and verify the results.
  *
  * <pre>
  *   Demo ──starts, kills──▶ DemoCluster ──▶ NodeProcess (one JVM each)
- *     ├──▶ Writer (several per node) ──what became of each write──▶ Ledger ──▶ Unknowns: none but at killed nodes
- *     │         └──acknowledged──▶ FailoverWatch   from SIGKILL to the next acknowledged write
- *     ├──▶ Story     what the nodes say of a failover, in plain words
- *     └──▶ Verifier  Ledger against the states of all nodes ──▶ Verdict ──▶ Summary
+ *     ├──▶ Writer (several per node) ──outcomes──▶ Ledger ──▶ Unknowns (allowed only at killed nodes)
+ *     │         └──acknowledged──▶ FailoverWatch   time from SIGKILL to the next acknowledged write
+ *     ├──▶ Story     readable timeline of a failover
+ *     └──▶ Verifier  compares the Ledger with all nodes' states ──▶ Verdict ──▶ Summary
  *
  *   HistoryDemo ──starts, pauses, kills──▶ DemoCluster
- *     ├──▶ Absence   how a leader is away: paused, or cut off
- *     ├──▶ Traffic ──▶ RecordedClient ──calls, answers──▶ HistoryRecorder (of the testkit)
+ *     ├──▶ Absence   pauses or partitions the leader
+ *     ├──▶ Traffic ──▶ RecordedClient ──requests, responses──▶ HistoryRecorder (testkit)
  *     └──▶ LinearizabilityChecker, StaleReads ──▶ HistorySummary
  * </pre>
  *
- * Start at {@link io.zab.examples.demo.Demo}, then {@link io.zab.examples.demo.HistoryDemo}. {@link io.zab.examples.demo.Verifier} is pure and tested with states that are wrong: a check that
- * cannot fail proves nothing.
+ * <p>Start at {@link io.zab.examples.demo.Demo}, then {@link io.zab.examples.demo.HistoryDemo}.
+ * {@link io.zab.examples.demo.Verifier} is pure, and its tests feed it wrong states to show that it can fail.
  */
 @NullMarked
 package io.zab.examples.demo;

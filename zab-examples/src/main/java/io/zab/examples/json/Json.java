@@ -4,18 +4,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes JSON, and builds what is to be written. */
+/** Builds and writes JSON values. */
 public final class Json {
     private Json() {}
 
     /**
-     * An object whose members keep their order.
+     * Returns an object whose members keep their order.
      *
-     * @param namesAndValues name, value, name, value, …
+     * @param namesAndValues alternating names and values
      */
     public static Map<String, @Nullable Object> object(@Nullable Object... namesAndValues) {
         if (namesAndValues.length % 2 != 0) {
-            throw new IllegalArgumentException("A name without a value");
+            throw new IllegalArgumentException("The last name has no value");
         }
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -25,9 +25,10 @@ public final class Json {
     }
 
     /**
-     * The text of a value, on one line.
+     * Formats a value as one line of JSON.
      *
-     * @param value null, a boolean, a finite number, a map, an iterable, or anything else: its {@code toString()} as a string
+     * @param value null, a boolean, a number, a map or an iterable; any other object is written as its
+     *     {@code toString()}
      */
     public static String write(@Nullable Object value) {
         StringBuilder out = new StringBuilder();
@@ -40,7 +41,7 @@ public final class Json {
             out.append(value);
         } else if (value instanceof Number number) {
             double d = number.doubleValue();
-            // JSON has no word for what was not measured.
+            // JSON cannot represent NaN or infinity.
             out.append(Double.isNaN(d) || Double.isInfinite(d) ? "null" : number.toString());
         } else if (value instanceof Map<?, ?> map) {
             char before = '{';
@@ -76,7 +77,7 @@ public final class Json {
                 case '\r' -> out.append("\\r");
                 case '\t' -> out.append("\\t");
                 default -> {
-                    if (c < ' ' || c > '~') { // Also what the terminal's encoding may not have.
+                    if (c < ' ' || c > '~') { // Escape non-ASCII too: the terminal may not support it.
                         out.append(String.format("\\u%04x", (int) c));
                     } else {
                         out.append(c);

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Reads one JSON value: objects become maps, arrays lists, whole numbers {@code Long}, others {@code Double}. */
+/** Parses JSON. Objects become maps, arrays become lists, integers {@code Long} and other numbers {@code Double}. */
 public final class JsonReader {
     private static final int DEPTH_MAX = 64;
 
@@ -18,26 +18,26 @@ public final class JsonReader {
     }
 
     /**
-     * The value that {@code text} holds.
+     * Parses one JSON value.
      *
-     * @throws IllegalArgumentException if it is not JSON; the message names the place
+     * @throws IllegalArgumentException if the text is not valid JSON; the message gives the position
      */
     public static @Nullable Object parse(String text) {
         JsonReader reader = new JsonReader(text);
         Object value = reader.value(0);
         reader.space();
         if (reader.at != text.length()) {
-            throw reader.wrong("more after the value");
+            throw reader.wrong("unexpected text after the value");
         }
         return value;
     }
 
     /**
-     * The object that {@code text} holds.
+     * Parses one JSON object.
      *
-     * @throws IllegalArgumentException if it is not a JSON object
+     * @throws IllegalArgumentException if the text is not a JSON object
      */
-    @SuppressWarnings("unchecked") // value() makes objects of this type only
+    @SuppressWarnings("unchecked") // value() creates only maps of this type
     public static Map<String, @Nullable Object> parseObject(String text) {
         Object value = parse(text);
         if (value instanceof Map<?, ?> map) {
@@ -105,7 +105,7 @@ public final class JsonReader {
             }
             out.append(c == '\\' ? escaped() : c);
         }
-        throw wrong("the string has no end");
+        throw wrong("unterminated string");
     }
 
     private char escaped() {

@@ -1,11 +1,7 @@
 /**
- * As much JSON as the example program speaks: maps, lists, strings, numbers, booleans and null, to text and back.
+ * A minimal JSON writer and parser for maps, lists, strings, numbers, booleans and null.
  *
- * <pre>
- *   Map, List, String, Number, Boolean, null ──Json.write──▶ text ──JsonReader.parse──▶ the same
- * </pre>
- *
- * Written by hand so that the example jar carries no library for it. No state; any thread.
+ * <p>It saves the example jar a dependency. The static methods are thread-safe.
  */
 @NullMarked
 package io.zab.examples.json;

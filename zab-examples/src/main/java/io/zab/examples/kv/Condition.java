@@ -3,9 +3,9 @@ package io.zab.examples.kv;
 import io.zab.Zxid;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold of a key for a change to be made. Decided at apply, in the one order, so alike on every peer. */
+/** The precondition of a write. It is evaluated when the write is applied, so every node gets the same result. */
 public sealed interface Condition {
-    /** Whether it holds. */
+    /** Returns whether the condition holds for the key's current entry, which is null if the key does not exist. */
     boolean holds(@Nullable KvEntry present);
 
     /** No condition. */

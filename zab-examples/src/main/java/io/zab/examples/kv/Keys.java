@@ -8,17 +8,17 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 
-/** What a key may be, and how it stands in the path of a URL. */
+/** Validates keys and converts them to and from URL paths. */
 public final class Keys {
-    /** The longest key, in bytes of UTF-8. */
+    /** The maximum key length, in bytes of UTF-8. */
     public static final int BYTES_MAX = 512;
 
     private Keys() {}
 
     /**
-     * The same key, if it is one.
+     * Validates a key and returns it.
      *
-     * @throws IllegalArgumentException if it is empty, too long, or not text
+     * @throws IllegalArgumentException if the key is empty, too long or not valid Unicode
      */
     public static String checked(String key) {
         try {
@@ -29,7 +29,7 @@ public final class Keys {
                     .remaining();
             if (bytes < 1 || bytes > BYTES_MAX) {
                 throw new IllegalArgumentException(
-                        "A key has 1 to " + BYTES_MAX + " bytes of UTF-8; this one has " + bytes);
+                        "A key must have 1 to " + BYTES_MAX + " bytes of UTF-8; this one has " + bytes);
             }
             return key;
         } catch (CharacterCodingException e) {
@@ -37,15 +37,15 @@ public final class Keys {
         }
     }
 
-    /** The key as the last part of a URL's path. */
+    /** Percent-encodes a key as one URL path segment. */
     public static String encode(String key) {
         return URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /**
-     * The key that stands percent-encoded in a path; a plus sign is a plus sign there.
+     * Decodes a percent-encoded key. A plus sign is not decoded to a space.
      *
-     * @throws IllegalArgumentException if it is no key
+     * @throws IllegalArgumentException if the encoding or the key is invalid
      */
     public static String decode(String encoded) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -57,7 +57,7 @@ public final class Keys {
             } else if (c < 128) {
                 bytes.write(c);
             } else {
-                throw new IllegalArgumentException("Percent-encode the key: it holds '" + c + "' as it is");
+                throw new IllegalArgumentException("The key contains a raw '" + c + "'; percent-encode it");
             }
         }
         try {
@@ -68,8 +68,7 @@ public final class Keys {
                     .toString();
             return checked(key);
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException(
-                    "The key is not UTF-8 once its percent signs are decoded: " + encoded, e);
+            throw new IllegalArgumentException("The key is not valid UTF-8 after percent-decoding: " + encoded, e);
         }
     }
 
@@ -77,7 +76,7 @@ public final class Keys {
         int digit = at < encoded.length() ? Character.digit(encoded.charAt(at), 16) : -1;
         if (digit < 0) {
             throw new IllegalArgumentException(
-                    "A percent sign in a key is followed by two hexadecimal digits: " + encoded);
+                    "A percent sign in a key must be followed by two hexadecimal digits: " + encoded);
         }
         return digit;
     }

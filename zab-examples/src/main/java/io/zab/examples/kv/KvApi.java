@@ -9,8 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * What each request means: a write is a command proposed through the node; a read is linearizable, unless it is content with the local state. Any
- * thread; never blocks, so that {@code /status} is answered while writes wait for a quorum.
+ * Maps HTTP requests to node calls. A write is a proposal, and a read is linearizable unless {@code local=true}.
+ *
+ * <p>Thread-safe and non-blocking, so {@code /status} responds while writes wait for a quorum.
  */
 final class KvApi {
     private static final String KV = "/kv/";
@@ -19,14 +20,18 @@ final class KvApi {
     private final KvStore store;
     private final Executor threads;
 
-    /** @param threads for what takes longer: the node completes futures on a thread of its own, and others wait there */
+    /**
+     * Creates the API of one node.
+     *
+     * @param threads runs slow work, which must not block the node's thread that completes futures
+     */
     KvApi(ZabNode node, KvStore store, Executor threads) {
         this.node = node;
         this.store = store;
         this.threads = threads;
     }
 
-    /** Completes with the answer, never exceptionally. */
+    /** Handles a request. The future never completes exceptionally. */
     CompletableFuture<KvReply> handle(KvRequest request) {
         boolean write = request.method().equals("PUT") || request.method().equals("DELETE");
         try {
@@ -51,7 +56,7 @@ final class KvApi {
                 && !request.path().equals("/dump")
                 && !request.path().equals("/entries")) {
             return now(KvReply.error(
-                    404, "There is no " + request.path() + "; there are /kv/{key}, /status, /dump and /entries"));
+                    404, "Unknown path " + request.path() + "; use /kv/{key}, /status, /dump or /entries"));
         }
         if (!request.method().equals("GET")) {
             return now(KvReply.wrongMethod(request.method(), "GET"));
@@ -74,7 +79,7 @@ final class KvApi {
         Condition condition = Preconditions.of(request);
         Duration timeout = request.timeout();
         if (request.body().length > KvCommand.VALUE_BYTES_MAX) {
-            return now(KvReply.refusedWrite(413, "A value has at most " + KvCommand.VALUE_BYTES_MAX + " bytes"));
+            return now(KvReply.refusedWrite(413, "A value may have at most " + KvCommand.VALUE_BYTES_MAX + " bytes"));
         }
         return propose(new KvCommand.Put(key, request.body(), condition), timeout)
                 .thenApply(applied -> {
@@ -100,8 +105,8 @@ final class KvApi {
     }
 
     /**
-     * The state to answer from: it holds everything that was acknowledged anywhere before this call, unless the request is content with what this node has. It is
-     * immutable, so only the reference is taken between two transactions, and looked at elsewhere.
+     * Returns the state to read from: the local state if requested, otherwise one that includes every write
+     * acknowledged before this call. The state is immutable, so the apply thread only has to fetch a reference.
      */
     private CompletableFuture<KvState> state(KvRequest request) {
         Duration timeout = request.timeout();

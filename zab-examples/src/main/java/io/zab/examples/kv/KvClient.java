@@ -14,9 +14,9 @@ import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Speaks to the HTTP interface of one node or several. Any number of threads may use one client. */
+/** An HTTP client for the store, usable with any number of nodes. Thread-safe. */
 public final class KvClient {
-    /** What the answer may take beyond the time that the node was given. */
+    /** How much longer than the request's timeout to wait for the node's response. */
     private static final Duration GRACE = Duration.ofSeconds(2);
 
     private final HttpClient http = HttpClient.newBuilder()
@@ -25,18 +25,18 @@ public final class KvClient {
             .build();
 
     /**
-     * An answer.
+     * An HTTP response.
      *
-     * @param status the code
-     * @param etag the header of that name without its quotes, null if there is none
-     * @param body as it came
+     * @param status the status code
+     * @param etag the {@code ETag} header without quotes, or null
+     * @param body the raw body
      */
     public record Answer(int status, @Nullable String etag, byte[] body) {
         public String text() {
             return new String(body, StandardCharsets.UTF_8);
         }
 
-        /** The body as a JSON object; empty if it is none. */
+        /** Returns the body as a JSON object, or an empty map if it is not one. */
         public Map<String, @Nullable Object> json() {
             try {
                 return JsonReader.parseObject(text());
@@ -45,19 +45,19 @@ public final class KvClient {
             }
         }
 
-        /** What the node says went wrong. */
+        /** Returns the node's error message, or the status code if there is none. */
         public String error() {
             Object error = json().get("error");
             return error == null ? "status " + status : error.toString();
         }
 
-        /** Whether the node vouches that a write was not applied and never will be. */
+        /** Returns whether the node guarantees that the write was not applied and never will be. */
         public boolean notApplied() {
             return "not_applied".equals(json().get("outcome"));
         }
     }
 
-    /** There was no connection, so nothing was sent. */
+    /** Thrown when connecting failed, so the request was not sent. */
     public static final class NotConnectedException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -68,14 +68,14 @@ public final class KvClient {
         private static String why(IOException cause) {
             for (Throwable each = cause; each != null; each = each.getCause()) {
                 if (each instanceof UnresolvedAddressException) {
-                    return "its host is not known";
+                    return "unknown host";
                 }
             }
             return cause.getMessage() == null ? "connection refused" : cause.getMessage();
         }
     }
 
-    /** Asks for something that changes nothing. */
+    /** Sends a GET request. */
     public Answer get(URI server, String path, Duration timeout) throws IOException, InterruptedException {
         return send(server, HttpRequest.newBuilder(server.resolve(path)).GET(), timeout);
     }
@@ -83,7 +83,7 @@ public final class KvClient {
     /**
      * Sets a key.
      *
-     * @param headers name, value, …; may be empty
+     * @param headers alternating header names and values; may be empty
      */
     public Answer put(URI server, String key, byte[] value, Duration timeout, String... headers)
             throws IOException, InterruptedException {

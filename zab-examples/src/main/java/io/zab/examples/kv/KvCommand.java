@@ -4,12 +4,12 @@ import io.zab.Zxid;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** What is proposed: the payload of a transaction. */
+/** A write to the store, proposed as the payload of a transaction. */
 public sealed interface KvCommand {
-    /** The longest value, in bytes. */
+    /** The maximum value length, in bytes. */
     int VALUE_BYTES_MAX = 1 << 20;
 
-    /** The longest payload: a put of the longest value under the longest key. */
+    /** The maximum payload length, enough for a put with the longest key and value. */
     int PAYLOAD_BYTES_MAX = VALUE_BYTES_MAX + Keys.BYTES_MAX + 64;
 
     /** Sets a key. */
@@ -18,7 +18,7 @@ public sealed interface KvCommand {
     /** Removes a key. */
     record Delete(String key, Condition condition) implements KvCommand {}
 
-    /** One byte of kind, a condition, the key with its length, and for put the value up to the end. */
+    /** Encodes a kind byte, the condition, the length-prefixed key and, for a put, the value. */
     default byte[] encode() {
         if (this instanceof Put put) {
             ByteBuffer out = header('P', put.key, put.condition, put.value.length);
@@ -40,9 +40,9 @@ public sealed interface KvCommand {
     }
 
     /**
-     * What {@link #encode} wrote.
+     * Decodes the output of {@link #encode}.
      *
-     * @throws IllegalArgumentException for anything else
+     * @throws IllegalArgumentException if the command or condition kind is unknown
      */
     static KvCommand decode(ByteBuffer in) {
         byte kind = in.get();

@@ -17,26 +17,26 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer over HTTP.
+ * An HTTP response.
  *
- * @param status the code
- * @param contentType of the body
- * @param headers more of them
- * @param body written when it is sent
+ * @param status the status code
+ * @param contentType the media type of the body
+ * @param headers additional headers
+ * @param body the body, produced when the response is sent
  */
 record KvReply(int status, String contentType, Map<String, String> headers, Body body) {
-    /** What is sent behind the head. */
+    /** A response body. */
     interface Body {
-        /** In bytes, as the JDK's server wants it told: -1 if there are none, 0 if that is not known beforehand. */
+        /** Returns the length in bytes, in the JDK server's convention: -1 if empty, 0 if unknown. */
         long length();
 
         void writeTo(OutputStream out) throws IOException;
     }
 
     /**
-     * In slices, since the JDK keeps a copy outside of the heap of whatever is written at once, for each thread.
+     * A body written in slices, because the JDK keeps a per-thread off-heap buffer as large as the largest write.
      *
-     * @param bytes not to be changed any more
+     * @param bytes the body; must not be modified
      */
     private record Bytes(byte[] bytes) implements Body {
         private static final int SLICE = 16 * 1024;
@@ -54,7 +54,7 @@ record KvReply(int status, String contentType, Map<String, String> headers, Body
         }
     }
 
-    /** A line for each entry, in the order of the keys: for programs that compare what they know with what is there. Never all of them in memory. */
+    /** Streams one JSON line per entry in key order, without holding the whole body in memory. */
     private record Lines(KvState state) implements Body {
         @Override
         public long length() {
@@ -94,21 +94,21 @@ record KvReply(int status, String contentType, Map<String, String> headers, Body
         return json(status, Json.object("error", error));
     }
 
-    /** The caller's mistake in a write: nothing was proposed. */
+    /** Rejects an invalid write before it is proposed. */
     static KvReply refusedWrite(int status, String error) {
         return json(status, Json.object("error", error, "outcome", "not_applied"));
     }
 
-    /** 405: the path is right, the method is not. */
+    /** Returns 405 Method Not Allowed. */
     static KvReply wrongMethod(String method, String allowed) {
-        KvReply reply = error(405, "Method " + method + " is not possible here; possible: " + allowed);
+        KvReply reply = error(405, "Method " + method + " is not allowed here; allowed: " + allowed);
         return new KvReply(reply.status, reply.contentType, Map.of("Allow", allowed), reply.body);
     }
 
     /**
-     * What a failed proposal is to the caller: 503 refused, 504 no answer in time; for a write with what is known of its fate.
+     * Maps a failed request to a response, such as 503 if it was rejected or 504 if it timed out.
      *
-     * @param write whether the caller wanted to change something
+     * @param write whether the request was a write; if so, the response includes its outcome
      */
     static KvReply failure(Throwable thrown, boolean write) {
         Throwable cause =
@@ -128,7 +128,7 @@ record KvReply(int status, String contentType, Map<String, String> headers, Body
         if (cause instanceof PayloadTooLargeException) {
             return 413;
         }
-        // Applied perhaps, but with what result was not seen: to a caller that is the same as no answer in time.
+        // To the client, a lost result is the same as a timeout.
         if (cause instanceof DeadlinePassedException
                 || cause instanceof OutcomeUnknownException
                 || cause instanceof ResultLostException) {

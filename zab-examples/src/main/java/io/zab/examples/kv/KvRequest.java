@@ -6,14 +6,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request over HTTP, apart from the server that received it.
+ * An HTTP request, independent of the server implementation.
  *
- * @param method in capitals
- * @param path as it came, percent-encoded
- * @param query the parameters; of two with the same name the later one
- * @param ifMatch the header of that name, null if there is none
- * @param ifNoneMatch the header of that name, null if there is none
- * @param body what was sent, at most one byte more than a value may have
+ * @param method the method, in upper case
+ * @param path the raw, percent-encoded path
+ * @param query the query parameters; the last of a repeated name wins
+ * @param ifMatch the {@code If-Match} header, or null
+ * @param ifNoneMatch the {@code If-None-Match} header, or null
+ * @param body the body, truncated to one byte more than the maximum value length
  */
 record KvRequest(
         String method,
@@ -36,11 +36,11 @@ record KvRequest(
         return parameters;
     }
 
-    /** Whether what this node has applied so far is good enough. */
+    /** Returns whether the request asks for a local read. */
     boolean local() {
         String local = query.getOrDefault("local", "false");
         if (!local.equals("true") && !local.equals("false")) {
-            throw new IllegalArgumentException("local is \"" + local + "\"; write local=true or local=false");
+            throw new IllegalArgumentException("local is \"" + local + "\"; use local=true or local=false");
         }
         return local.equals("true");
     }
@@ -56,9 +56,9 @@ record KvRequest(
                 return Duration.ofMillis(millis);
             }
         } catch (NumberFormatException e) {
-            // Told below, like a number out of range.
+            // Reported below, like a number out of range.
         }
         throw new IllegalArgumentException(
-                "timeout is \"" + timeout + "\"; write milliseconds from 1 to " + TIMEOUT_MAX_MILLIS);
+                "timeout is \"" + timeout + "\"; use milliseconds from 1 to " + TIMEOUT_MAX_MILLIS);
     }
 }

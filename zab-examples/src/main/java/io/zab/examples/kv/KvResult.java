@@ -5,10 +5,10 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the store answers to a command, on the peer where it was proposed.
+ * The result of applying a command, returned on the node that proposed it.
  *
  * @param done whether the condition held and the change was made
- * @param before the zxid of the key's last change before this one; null if the key did not exist
+ * @param before the zxid of the key's previous change, or null if the key did not exist
  */
 record KvResult(boolean done, @Nullable Zxid before) {
     byte[] encode() {

@@ -19,17 +19,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP interface of one node, on the JDK's own server. Threads are used to read requests and to write answers, never to wait for the cluster.
+ * The HTTP server of one node, built on the JDK's server. Its threads read requests and write responses, but never wait
+ * for the cluster.
  */
 public final class KvServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(KvServer.class);
     private static final int THREADS_MAX = 32;
 
     static {
-        // The JDK's server writes head and body apart; with Nagle's algorithm on, the second waits 40 ms for the first
-        // to be acknowledged.
+        // The JDK's server writes headers and body separately. With Nagle's algorithm the body would wait 40 ms for a
+        // delayed ACK.
         setUnlessSet("sun.net.httpserver.nodelay", "true");
-        // In seconds. Whoever vanishes in the middle of a request would keep a thread for ever.
+        // In seconds. Without a limit, a client that vanishes mid-request would hold a thread forever.
         setUnlessSet("sun.net.httpserver.maxReqTime", "10");
     }
 
@@ -41,9 +42,9 @@ public final class KvServer implements AutoCloseable {
 
     private static final long LINGER_MAX_MILLIS = 300;
     private static final long QUIET_MILLIS = 50;
-    private static final long LOOK_MILLIS = 5;
+    private static final long POLL_MILLIS = 5;
 
-    private final AtomicInteger underWay = new AtomicInteger();
+    private final AtomicInteger inFlight = new AtomicInteger();
     private volatile boolean closing;
     private volatile boolean asked;
     private volatile long askedNanos;
@@ -66,18 +67,21 @@ public final class KvServer implements AutoCloseable {
     }
 
     /**
-     * Finds out whether the port is free, before a node is started; and does not listen yet, since what is asked before the node is there would be carried out long after the caller has
-     * given up.
+     * Checks that the port is free and creates a server that does not listen yet. Otherwise a request queued before the
+     * node has started could be executed long after its client gave up.
      *
-     * @param address where to listen; port 0 takes any free one
-     * @throws IOException if it cannot listen there
+     * @param address the address to listen on; port 0 picks a free port
+     * @throws IOException if the address cannot be bound
      */
     public static KvServer at(InetSocketAddress address) throws IOException {
         requireFree(address);
         return new KvServer(HttpServer.create(), address);
     }
 
-    /** Not with a server socket: whoever called in that moment would be let in and cut off, and not know what became of a write. */
+    /**
+     * Binds without listening. A server socket could accept and then drop a client, leaving the outcome of its write
+     * unknown.
+     */
     static void requireFree(InetSocketAddress address) throws IOException {
         try (Socket probe = new Socket()) {
             probe.setReuseAddress(true);
@@ -86,9 +90,9 @@ public final class KvServer implements AutoCloseable {
     }
 
     /**
-     * Listens and answers.
+     * Starts listening and serving requests.
      *
-     * @throws IOException if somebody has taken the port meanwhile
+     * @throws IOException if the port has been taken since {@link #at}
      */
     public void serve(ZabNode node, KvStore store) throws IOException {
         http.bind(at, 0);
@@ -97,13 +101,13 @@ public final class KvServer implements AutoCloseable {
         http.start();
     }
 
-    /** Where it listens, once it serves. */
+    /** Returns the listen address. Valid after {@link #serve}. */
     public InetSocketAddress address() {
         return http.getAddress();
     }
 
     private void handle(KvApi api, HttpExchange exchange) throws IOException {
-        underWay.incrementAndGet();
+        inFlight.incrementAndGet();
         askedNanos = System.nanoTime();
         asked = true;
         try {
@@ -111,14 +115,14 @@ public final class KvServer implements AutoCloseable {
             CompletableFuture<Void> unused = api.handle(request)
                     .thenAcceptAsync(reply -> send(exchange, reply), threads)
                     .exceptionally(thrown -> {
-                        LOG.debug("no answer to {} {}", request.method(), request.path(), thrown);
+                        LOG.debug("could not respond to {} {}", request.method(), request.path(), thrown);
                         exchange.close();
                         return null;
                     })
-                    .thenRun(underWay::decrementAndGet);
+                    .thenRun(inFlight::decrementAndGet);
         } catch (IOException | RuntimeException e) {
-            // The caller went away in the middle of its request, for instance; the JDK's server closes the connection.
-            underWay.decrementAndGet();
+            // For example, the client disconnected mid-request. The JDK's server closes the connection.
+            inFlight.decrementAndGet();
             throw e;
         }
     }
@@ -133,22 +137,25 @@ public final class KvServer implements AutoCloseable {
                 body(exchange.getRequestBody()));
     }
 
-    /** How many requests have no answer yet. */
-    int underWay() {
-        return underWay.get();
+    /** Returns the number of requests not yet answered. */
+    int inFlight() {
+        return inFlight.get();
     }
 
-    /** The body; of one that is too long only as much as shows that, but all is read: else the caller would not come to see the answer. */
+    /**
+     * Reads the body, keeping at most one byte more than the limit. The rest is drained, because otherwise the client
+     * might not receive the response.
+     */
     private static byte[] body(InputStream in) throws IOException {
         byte[] body = in.readNBytes(KvCommand.VALUE_BYTES_MAX + 1);
         if (body.length > KvCommand.VALUE_BYTES_MAX) {
-            // Not skip(): that of the JDK's server goes to the socket beneath and waits for bytes that never come.
+            // Avoid skip(): in the JDK's server it reads the underlying socket and waits for bytes that never come.
             in.transferTo(OutputStream.nullOutputStream());
         }
         return body;
     }
 
-    private boolean wasAskedLately() {
+    private boolean hadRecentRequest() {
         return asked && System.nanoTime() - askedNanos < TimeUnit.MILLISECONDS.toNanos(QUIET_MILLIS);
     }
 
@@ -167,21 +174,24 @@ public final class KvServer implements AutoCloseable {
                 reply.body().writeTo(exchange.getResponseBody());
             }
         } catch (IOException | UncheckedIOException e) {
-            LOG.debug("the caller of {} went away", exchange.getRequestURI(), e);
+            LOG.debug("the client of {} disconnected", exchange.getRequestURI(), e);
         }
     }
 
     /**
-     * Stops once all that is under way has its answer and nobody has asked for a moment: whoever keeps a connection open is told to close it, and so never sends
-     * into one that breaks. After {@value #LINGER_MAX_MILLIS} ms what is left is broken off. To be called when the node is closed and refuses.
+     * Stops the server once all requests are answered and none has arrived for a moment. Call this after closing the
+     * node.
+     *
+     * <p>Meanwhile responses carry {@code Connection: close}, so that keep-alive clients do not send on a connection
+     * that is about to close. Requests still in flight after {@value #LINGER_MAX_MILLIS} ms are aborted.
      */
     @Override
     public void close() {
         closing = true;
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LINGER_MAX_MILLIS);
         try {
-            while (System.nanoTime() - end < 0 && (underWay.get() > 0 || wasAskedLately())) {
-                Thread.sleep(LOOK_MILLIS);
+            while (System.nanoTime() - end < 0 && (inFlight.get() > 0 || hadRecentRequest())) {
+                Thread.sleep(POLL_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -9,7 +9,7 @@ import java.util.HexFormat;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The whole store at one moment. Immutable, so any thread may read it for as long as it likes. */
+/** An immutable view of the whole store at one zxid. Any thread may keep and read it. */
 public final class KvState {
     static final KvState EMPTY = new KvState(Zxid.NONE, SortedTree.EMPTY);
 
@@ -21,7 +21,7 @@ public final class KvState {
         this.tree = tree;
     }
 
-    /** The last transaction it holds. */
+    /** Returns the zxid of the last applied transaction. */
     public Zxid zxid() {
         return zxid;
     }
@@ -34,7 +34,7 @@ public final class KvState {
         return tree.get(key);
     }
 
-    /** In the order of the keys. */
+    /** Visits the entries in key order. */
     public void forEach(Consumer<KvEntry> action) {
         tree.forEach(action);
     }
@@ -51,7 +51,7 @@ public final class KvState {
         return new KvState(now, tree);
     }
 
-    /** A digest over all keys, zxids and values in order: equal on two peers if and only if their entries are. */
+    /** Returns a digest of all keys, zxids and values, for comparing the entries of two nodes. */
     public String sha256() {
         MessageDigest digest;
         try {
@@ -62,7 +62,7 @@ public final class KvState {
         ByteBuffer header = ByteBuffer.allocate(16);
         tree.forEach(entry -> {
             byte[] key = entry.key().getBytes(StandardCharsets.UTF_8);
-            // Lengths first: else "ab"+"c" and "a"+"bc" would be alike.
+            // Include the lengths, so that "ab"+"c" and "a"+"bc" differ.
             header.clear()
                     .putInt(key.length)
                     .putInt(entry.value().length)

@@ -11,15 +11,15 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The key-value store as a deterministic state machine: the state after a transaction depends on the state before it and on the transaction, and
- * on nothing else. Changed by the node's apply thread; {@link #state()} may be asked by any thread.
+ * The key-value store as a deterministic state machine. Only the node's apply thread changes it; any thread may call
+ * {@link #state()}.
  */
 public final class KvStore implements StateMachine {
     private static final int FORMAT = 1;
 
     private volatile KvState state = KvState.EMPTY;
 
-    /** The store as it is now. */
+    /** Returns the current state. */
     public KvState state() {
         return state;
     }
@@ -55,7 +55,7 @@ public final class KvStore implements StateMachine {
         return new KvResult(true, present == null ? null : present.zxid()).encode();
     }
 
-    /** Costs one reference: the state is immutable, whatever is applied while it is being written. */
+    /** Takes constant time: the state is immutable, so later transactions do not affect the snapshot. */
     @Override
     public Snapshot snapshot() {
         KvState view = state;

@@ -2,20 +2,24 @@ package io.zab.examples.kv;
 
 import io.zab.Zxid;
 
-/** The condition that the headers of a request put: {@code If-Match: 3:12}, or {@code If-None-Match: *}, or none. */
+/** Parses a write's condition from its headers: {@code If-Match: 3:12}, {@code If-None-Match: *} or neither. */
 final class Preconditions {
     private Preconditions() {}
 
-    /** @throws IllegalArgumentException if the headers ask for something else */
+    /**
+     * Returns the request's condition.
+     *
+     * @throws IllegalArgumentException if the headers specify an unsupported condition
+     */
     static Condition of(KvRequest request) {
         String ifMatch = request.ifMatch();
         String ifNoneMatch = request.ifNoneMatch();
         if (ifMatch != null && ifNoneMatch != null) {
-            throw new IllegalArgumentException("If-Match and If-None-Match exclude each other; send one of them");
+            throw new IllegalArgumentException("If-Match and If-None-Match cannot be combined; send one of them");
         }
         if (ifNoneMatch != null) {
             if (!ifNoneMatch.trim().equals("*")) {
-                throw new IllegalArgumentException("If-None-Match is \"" + ifNoneMatch + "\"; only * is possible");
+                throw new IllegalArgumentException("If-None-Match is \"" + ifNoneMatch + "\"; only * is supported");
             }
             return new Condition.Absent();
         }
@@ -26,7 +30,8 @@ final class Preconditions {
         boolean quoted = text.length() >= 2 && text.startsWith("\"") && text.endsWith("\"");
         Zxid zxid = Zxid.parse(quoted ? text.substring(1, text.length() - 1) : text);
         if (zxid.counter() == 0) {
-            throw new IllegalArgumentException("If-Match is " + zxid + ", which no change of a key ever has");
+            throw new IllegalArgumentException(
+                    "If-Match is " + zxid + ", but the counter of a write's zxid is never 0");
         }
         return zxid;
     }

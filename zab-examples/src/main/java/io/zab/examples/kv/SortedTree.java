@@ -4,11 +4,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable sorted map. A change makes a new map that shares all but the path to the changed key with the old one, so that a view of the state
- * as it is now costs one reference, at any size, while changes go on.
+ * An immutable sorted map. An update copies only the path to the changed key, so keeping an old version is cheap at any
+ * size.
  *
- * <p>A treap: a search tree by key that is at the same time a heap by a number computed from the key, which keeps it balanced in expectation and
- * makes its shape the same on every peer.
+ * <p>The map is a treap: a search tree by key and a heap by a hash of the key. That keeps it balanced in expectation
+ * and gives it the same shape on every node.
  */
 final class SortedTree {
     static final SortedTree EMPTY = new SortedTree(null);
@@ -63,7 +63,7 @@ final class SortedTree {
         return get(key) == null ? this : new SortedTree(remove(root, key));
     }
 
-    /** In the order of the keys. */
+    /** Visits the entries in key order. */
     void forEach(Consumer<KvEntry> action) {
         forEach(root, action);
     }
@@ -103,7 +103,7 @@ final class SortedTree {
         return order < 0 ? node.withLeft(remove(node.left, key)) : node.withRight(remove(node.right, key));
     }
 
-    /** Every key of {@code left} is before every key of {@code right}. */
+    /** Joins two trees. Every key of {@code left} must sort before every key of {@code right}. */
     private static @Nullable Node merge(@Nullable Node left, @Nullable Node right) {
         if (left == null || right == null) {
             return left == null ? right : left;
@@ -113,7 +113,7 @@ final class SortedTree {
                 : right.withLeft(merge(left, right.left));
     }
 
-    /** The longest way from the root, for the test that it stays short. */
+    /** Returns the height of the tree, for tests. */
     int depth() {
         return depth(root);
     }
@@ -127,8 +127,8 @@ final class SortedTree {
     }
 
     /**
-     * Spreads every character over all bits: keys that differ in one get unrelated weights. Not {@link String#hashCode}, to which a caller finds thousands of
-     * keys with one value ("Aa" and "BB"): of equal weights the tree becomes a list, and the way down it exhausts the stack of every peer.
+     * Hashes a key so that similar keys get unrelated weights. {@link String#hashCode} is too easy to collide ("Aa" and
+     * "BB"): equal weights would turn the tree into a list, and recursion would overflow the stack on every node.
      */
     private static int weightOf(String key) {
         int h = key.length();

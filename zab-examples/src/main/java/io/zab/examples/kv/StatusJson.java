@@ -8,7 +8,7 @@ import io.zab.examples.json.Json;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** A node's status as JSON. Zxids are strings, {@code epoch:counter}; times are ISO 8601, UTC. */
+/** Converts a node's status to JSON. Zxids are {@code epoch:counter} strings, and times are ISO 8601 in UTC. */
 final class StatusJson {
     private StatusJson() {}
 

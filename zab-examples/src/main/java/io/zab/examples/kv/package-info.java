@@ -1,13 +1,14 @@
 /**
- * A replicated key-value store: the state machine, its HTTP interface, and a client of that.
+ * A replicated key-value store: the state machine, its HTTP server and a client.
  *
  * <pre>
- *   KvClient ──HTTP──▶ KvServer ──KvCommand──▶ ZabNode.propose ──log──▶ KvStore.apply ──KvResult──▶ KvServer ──HTTP──▶ KvClient
- *                         └────────────────── KvState (an immutable view) ◀──┘
+ *   KvClient ◀──HTTP──▶ KvServer ──KvCommand──▶ ZabNode.propose ──log──▶ KvStore.apply
+ *                          ▲                                                  │
+ *                          └────── KvResult, KvState (an immutable view) ─────┘
  * </pre>
  *
- * Start at {@link io.zab.examples.kv.KvStore}, then {@link io.zab.examples.kv.KvServer}. The store is changed by the apply thread alone and
- * read by the threads of the HTTP server, through one immutable state at a time.
+ * <p>Start at {@link io.zab.examples.kv.KvStore}, then {@link io.zab.examples.kv.KvServer}. Only the apply thread
+ * changes the store. The HTTP threads read immutable views of it.
  */
 @NullMarked
 package io.zab.examples.kv;

@@ -8,11 +8,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What the JDK cannot do with a folder in one call. */
+/** Directory utilities. */
 public final class Folders {
     private Folders() {}
 
-    /** Deletes it with all that is in it, if it exists. */
+    /** Deletes a folder recursively, if it exists. */
     public static void delete(Path folder) throws IOException {
         if (!Files.exists(folder)) {
             return;

@@ -7,19 +7,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Finds ports that nobody listens on. */
+/** Finds free TCP ports on the loopback interface. */
 public final class FreePorts {
-    // Below what Linux, macOS and Windows hand out to outgoing connections: else, while a node is dead, a peer that
-    // dials it could be given the very same port as its own and take the node's place.
+    // Stay below the ephemeral range of Linux, macOS and Windows. Otherwise a peer that connects to a stopped node
+    // could be given that node's port as its source port and block the restart.
     private static final int FROM = 20_000;
     private static final int TO = 32_000;
 
     private FreePorts() {}
 
     /**
-     * Different ports, free at this moment.
+     * Returns {@code count} distinct ports that are currently free.
      *
-     * @throws IOException if so many are not to be found
+     * @throws IOException if not enough free ports are found
      */
     public static List<Integer> find(int count) throws IOException {
         Random random = new Random();

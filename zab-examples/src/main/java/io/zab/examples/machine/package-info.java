@@ -1,10 +1,4 @@
-/**
- * What the program needs of the machine it runs on: folders to delete, ports that are free. No state; any thread.
- *
- * <pre>
- *   demo, bench ──▶ FreePorts, Folders ──▶ java.net, java.nio.file
- * </pre>
- */
+/** Stateless helpers that the demo and the benchmark use to find free ports and delete folders. */
 @NullMarked
 package io.zab.examples.machine;
 

@@ -17,11 +17,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Failed runs, each as a file from the moment it is found: first as it was, later with the smaller run in front, which a thread of its own looks for. So
- * nothing is lost if the program is ended.
+ * Writes a report file for each failed run as soon as it is found, so that stopping the program loses nothing. A
+ * background thread then shrinks the run and puts the shrunk version at the top of the file.
  */
 final class Failures {
-    /** Later ones are seldom anything new. */
+    /** Only this many failures are shrunk; later ones usually repeat the same bug. */
     private static final int REDUCED_MAX = 20;
 
     private static final int LINES = 200;
@@ -38,13 +38,17 @@ final class Failures {
     });
 
     /**
-     * A failure and where it is told.
+     * A failure and its report file.
      *
-     * @param broken what was, with its values
+     * @param broken the description of the violated invariant
      */
     record Kept(long seed, String broken, String replay, Path file) {}
 
-    /** @param instead gets what cannot be written to the folder: a failure that took hours to find is not to be lost for that */
+    /**
+     * Creates an empty collection.
+     *
+     * @param instead receives any report that cannot be written to the folder, since it may have taken hours to find
+     */
     Failures(Worlds worlds, Path folder, Duration shrinkFor, PrintStream instead) {
         this.instead = instead;
         this.worlds = worlds;
@@ -52,25 +56,25 @@ final class Failures {
         this.shrinkFor = shrinkFor;
     }
 
-    /** One more. */
+    /** Writes the report of a failure and schedules its shrinking. */
     synchronized void add(Failure failure) {
         Path file = folder.resolve("seed-" + failure.plan().seed() + ".txt");
         String whole = failure.story(worlds, LINES) + failure.message() + " at event " + failure.events()
                 + "\nreplay with: " + replay(failure.exactly()) + "\n";
         write(file, whole);
         kept.add(new Kept(failure.plan().seed(), failure.message(), replay(failure.exactly()), file));
-        int place = kept.size() - 1;
-        if (place < REDUCED_MAX) {
-            reducer.execute(() -> reduce(place, failure, file, whole));
+        int index = kept.size() - 1;
+        if (index < REDUCED_MAX) {
+            reducer.execute(() -> reduce(index, failure, file, whole));
         }
     }
 
-    private void reduce(int place, Failure failure, Path file, String whole) {
+    private void reduce(int index, Failure failure, Path file, String whole) {
         Shrunk shrunk = Shrinker.shrink(worlds, failure, shrinkFor);
-        write(file, shrunk.told(worlds, Failures::replay) + "\n\n---- as it was found ----\n\n" + whole);
+        write(file, shrunk.told(worlds, Failures::replay) + "\n\n---- original run ----\n\n" + whole);
         synchronized (this) {
             kept.set(
-                    place,
+                    index,
                     new Kept(
                             failure.plan().seed(),
                             failure.message(),
@@ -79,11 +83,11 @@ final class Failures {
         }
     }
 
-    /** All of them, once all that are to be reduced have been. */
+    /** Waits for shrinking to finish and returns all failures. */
     List<Kept> await() throws InterruptedException {
         reducer.shutdown();
         while (!reducer.awaitTermination(1, TimeUnit.MINUTES)) {
-            // Each takes its time, and not more.
+            // Each shrink has its own time limit.
         }
         synchronized (this) {
             return List.copyOf(kept);
@@ -99,7 +103,7 @@ final class Failures {
             Files.createDirectories(folder);
             Files.writeString(file, text);
         } catch (IOException e) {
-            instead.println("Cannot write " + file + " (" + e + "); give another --dir. It would say:\n" + text);
+            instead.println("Cannot write " + file + " (" + e + "); use another --dir. The report follows:\n" + text);
         }
     }
 }

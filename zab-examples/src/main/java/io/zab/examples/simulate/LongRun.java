@@ -19,37 +19,37 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Seeds for a while.
+ * The result of simulating a range of seeds.
  *
- * @param firstSeed where they began
- * @param all how much it was
- * @param coverage what happened in it: the rarest branches, and the faults
- * @param healTimes how long the healed took
- * @param failures one for each run that failed
+ * @param firstSeed the first seed
+ * @param all the totals of all runs
+ * @param coverage how often the rare branches and the faults occurred
+ * @param healTimes how long the clusters took to recover once the faults stopped
+ * @param failures the failed runs
  */
 public record LongRun(
         long firstSeed, Campaign.Progress all, Coverage coverage, HealTimes healTimes, List<Failed> failures) {
-    private static final int TOLD_EVERY_SECONDS = 10;
-    /** Seeds and minutes are what the command line says; a failure is reduced for so long. */
+    private static final int PROGRESS_SECONDS = 10;
+    /** The time limit for shrinking one failure, in addition to the limit of the run itself. */
     private static final Duration SHRINKING = Duration.ofSeconds(50);
 
     /**
-     * A run that failed.
+     * A failed run.
      *
-     * @param broken what was, with its values
-     * @param replay the command that repeats it
-     * @param file the story, and the smaller run
+     * @param broken the description of the violated invariant
+     * @param replay the command that reproduces it
+     * @param file the report, with the trace and the shrunk run
      */
     public record Failed(long seed, String broken, String replay, Path file) {}
 
     /**
-     * Runs them, and reduces what failed.
+     * Runs the seeds and shrinks the failures.
      *
-     * @param plan of the first seed
-     * @param lengths of them all
-     * @param last the last seed, however much time is left
-     * @param folder where failures are kept; made at the first one
-     * @param progress gets a line every ten seconds, and what cannot be kept in the folder
+     * @param plan the plan of the first seed
+     * @param lengths the range of run lengths
+     * @param last the last seed to run if time allows
+     * @param folder the directory for failure reports, created at the first failure
+     * @param progress receives a line every ten seconds, and any report that cannot be written to the folder
      */
     public static LongRun of(
             Worlds worlds,
@@ -73,18 +73,18 @@ public record LongRun(
             }
         });
         CountDownLatch over = new CountDownLatch(1);
-        Thread teller = new Thread(() -> tell(campaign, over, threads, progress), "simulation-progress");
-        teller.setDaemon(true);
-        teller.start();
+        Thread reporter = new Thread(() -> reportProgress(campaign, over, threads, progress), "simulation-progress");
+        reporter.setDaemon(true);
+        reporter.start();
         Campaign.Progress all;
         try {
             all = campaign.lengths(lengths).run(threads);
         } finally {
             over.countDown();
-            teller.join();
+            reporter.join();
         }
         if (all.failures() > 0) {
-            progress.println("reducing what failed");
+            progress.println("shrinking the failed runs");
         }
         List<Failed> failed = failures.await().stream()
                 .map(one -> new Failed(one.seed(), one.broken(), one.replay(), one.file()))
@@ -92,9 +92,9 @@ public record LongRun(
         return new LongRun(plan.seed(), all, coverage, healTimes, failed);
     }
 
-    private static void tell(Campaign campaign, CountDownLatch over, int threads, PrintStream progress) {
+    private static void reportProgress(Campaign campaign, CountDownLatch over, int threads, PrintStream progress) {
         try {
-            while (!over.await(TOLD_EVERY_SECONDS, TimeUnit.SECONDS)) {
+            while (!over.await(PROGRESS_SECONDS, TimeUnit.SECONDS)) {
                 progress.println(figures(campaign.progress(), threads));
             }
         } catch (InterruptedException e) {
@@ -102,37 +102,38 @@ public record LongRun(
         }
     }
 
-    private static String figures(Campaign.Progress so, int threads) {
+    private static String figures(Campaign.Progress totals, int threads) {
         return String.format(
                 Locale.ROOT,
-                "%6.0f s: %d runs (%.0f a second), %d events (%.0f a second and thread), %.1f h of virtual time, %d failed",
-                so.seconds(),
-                so.runs(),
-                so.runs() / so.seconds(),
-                so.steps(),
-                so.steps() / so.seconds() / threads,
-                so.virtualSeconds() / 3600,
-                so.failures());
+                "%6.0f s: %d runs (%.0f/s), %d events (%.0f/s per thread), %.1f h of virtual time, %d failed",
+                totals.seconds(),
+                totals.runs(),
+                totals.runs() / totals.seconds(),
+                totals.steps(),
+                totals.steps() / totals.seconds() / threads,
+                totals.virtualSeconds() / 3600,
+                totals.failures());
     }
 
-    /** For people. */
+    /** Formats the result as readable text. */
     public String text(int threads) {
         StringBuilder text = new StringBuilder();
         failures.forEach(one -> text.append("FAILED seed ")
                 .append(one.seed)
                 .append(": ")
                 .append(one.broken)
-                .append("\n  told in ")
-                .append(Files.exists(one.file) ? one.file : "the lines above")
+                .append("\n  report: ")
+                .append(Files.exists(one.file) ? one.file : "printed above")
                 .append("\n  replay with: ")
                 .append(one.replay)
                 .append('\n'));
-        text.append(coverage).append("once healed, in follower timeouts:\n").append(healTimes);
-        return text + "seeds from " + firstSeed + " on, "
-                + figures(all, threads).strip() + "\n" + all.speed();
+        text.append(coverage)
+                .append("recovery time after the faults stop, in follower timeouts:\n")
+                .append(healTimes);
+        return text + "first seed " + firstSeed + ", " + figures(all, threads).strip() + "\n" + all.speed();
     }
 
-    /** For machines: one line. */
+    /** Formats the result as one line of JSON. */
     public String json() {
         List<Map<String, @Nullable Object>> failed = failures.stream()
                 .map(one -> Json.object(

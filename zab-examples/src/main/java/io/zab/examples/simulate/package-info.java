@@ -1,12 +1,13 @@
 /**
- * The simulator of the testkit, run for long: progress while it runs, and of each failure what one needs to look at it the next morning.
+ * Long runs of the testkit's simulator, with progress output and a report for each failure.
  *
  * <pre>
- *   LongRun ──▶ Campaign (testkit: many seeds, threads) ──▶ Failures ──▶ one file per failed seed: story, smaller run, replay command
- *      └─ every so often a line on stderr
+ *   LongRun ──▶ Campaign (testkit) ──▶ Failures ──▶ a file per failed seed: trace, shrunk run, replay command
+ *      └─ periodic progress on stderr
  * </pre>
  *
- * Start at {@link io.zab.examples.simulate.LongRun}. Threads: those of the campaign, one that tells progress, one that reduces failures; all end with the run.
+ * <p>Start at {@link io.zab.examples.simulate.LongRun}. Besides the campaign's threads, one thread reports progress and
+ * one shrinks failures. All end with the run.
  */
 @NullMarked
 package io.zab.examples.simulate;

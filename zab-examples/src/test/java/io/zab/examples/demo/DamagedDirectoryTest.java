@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes and disks: one byte of a directory rots between SIGKILL and the next start; the node comes back by itself, and votes. */
+/** Corrupts a file of a killed node, using real processes and disks. The node must recover and vote again. */
 @Timeout(120)
 @Tag("long")
 class DamagedDirectoryTest {
@@ -20,26 +20,27 @@ class DamagedDirectoryTest {
     Path directory;
 
     @Test
-    void oneAfterTheOtherIsDamagedInAnotherFileAndVotesAgain() throws Exception {
+    void eachNodeVotesAgainAfterADifferentFileIsCorrupted() throws Exception {
         try (RealNodes nodes = RealNodes.start(directory)) {
             for (int i = 0; i < 20; i++) {
                 nodes.put(1, "before-" + i);
             }
-            damaged(nodes, 2, 3, "log", 100);
-            damaged(nodes, 3, 1, "identity", 40);
-            damaged(nodes, 1, 2, "meta", 20, 276, 4116, 4372);
+            corruptAndRestart(nodes, 2, 3, "log", 100);
+            corruptAndRestart(nodes, 3, 1, "identity", 40);
+            corruptAndRestart(nodes, 1, 2, "meta", 20, 276, 4116, 4372);
             nodes.node(3).kill();
-            // Without the new directories the two that are left would be no quorum.
+            // The two remaining nodes are a quorum only if their new directories are voting members.
             nodes.put(1, "with two");
             assertThat(nodes.local(1, "before-7")).isEqualTo("before-7");
         }
     }
 
-    private static void damaged(RealNodes nodes, int id, int other, String file, long... offsets) throws Exception {
+    private static void corruptAndRestart(RealNodes nodes, int id, int other, String file, long... offsets)
+            throws Exception {
         nodes.node(id).kill();
         nodes.put(other, "meanwhile-" + id);
         Path data = nodes.data(id);
-        rot(file.equals("log") ? oldestIn(data.resolve(file)) : data.resolve(file), offsets);
+        flipBits(file.equals("log") ? oldestIn(data.resolve(file)) : data.resolve(file), offsets);
         nodes.node(id).start();
         assertThat(nodes.awaitCounting(id).get("quarantine")).isEqualTo("quarantine/1");
         assertThat(data.resolve("quarantine/1/meta")).exists();
@@ -52,7 +53,7 @@ class DamagedDirectoryTest {
         }
     }
 
-    private static void rot(Path file, long... offsets) throws IOException {
+    private static void flipBits(Path file, long... offsets) throws IOException {
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
             for (long offset : offsets) {
                 bytes.seek(offset);

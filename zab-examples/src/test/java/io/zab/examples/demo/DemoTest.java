@@ -11,42 +11,42 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The demo with real processes, sockets and disks, as short as it can be. */
+/** Runs a minimal demo with real processes, sockets and disks. */
 @Timeout(120)
 class DemoTest {
     @Test
-    void aKilledLeaderCostsNothingThatWasAcknowledged(@TempDir Path directory) throws Exception {
-        ByteArrayOutputStream told = new ByteArrayOutputStream();
-        Summary summary = Demo.run(new PrintStream(told, true, StandardCharsets.UTF_8), directory, 3, 3, 1, 0);
+    void killingTheLeaderLosesNoAcknowledgedWrite(@TempDir Path directory) throws Exception {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        Summary summary = Demo.run(new PrintStream(printed, true, StandardCharsets.UTF_8), directory, 3, 3, 1, 0);
 
-        String story = told.toString(StandardCharsets.UTF_8);
-        assertThat(summary.good()).as(summary.text() + "\n" + story).isTrue();
+        String output = printed.toString(StandardCharsets.UTF_8);
+        assertThat(summary.good()).as(summary.text() + "\n" + output).isTrue();
         assertThat(summary.leaderKills()).isEqualTo(1);
         assertThat(summary.failoverMillis()).hasSize(1);
         assertThat(summary.acknowledged()).isGreaterThan(10);
-        assertThat(story)
+        assertThat(output)
                 .contains(
                         "SIGKILL",
-                        "has no leader any more",
+                        "has no leader and starts an election",
                         "votes for node",
                         "chooses epoch",
-                        "serves",
+                        "is ready",
                         "failover took");
     }
 
     @Test
     @Tag("long")
     void aRollingRestartFailsNoRequest(@TempDir Path directory) throws Exception {
-        ByteArrayOutputStream told = new ByteArrayOutputStream();
-        Summary summary = Demo.run(new PrintStream(told, true, StandardCharsets.UTF_8), directory, 3, 3, 0, 3);
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
+        Summary summary = Demo.run(new PrintStream(printed, true, StandardCharsets.UTF_8), directory, 3, 3, 0, 3);
 
-        String story = told.toString(StandardCharsets.UTF_8);
-        assertThat(summary.good()).as(summary.text() + "\n" + story).isTrue();
+        String output = printed.toString(StandardCharsets.UTF_8);
+        assertThat(summary.good()).as(summary.text() + "\n" + output).isTrue();
         assertThat(summary.restarts().failed()).isZero();
         assertThat(summary.restarts().leaderPauseMillis()).hasSize(2);
         assertThat(summary.restarts().otherPauseMillis()).hasSize(1);
-        assertThat(story)
-                .contains("SIGTERM", "is told that it leads next", "writes paused for")
+        assertThat(output)
+                .contains("SIGTERM", "is named the next leader", "writes paused for")
                 .doesNotContain("has the votes");
     }
 }

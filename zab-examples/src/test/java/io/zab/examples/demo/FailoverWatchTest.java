@@ -9,7 +9,7 @@ class FailoverWatchTest {
     private final FailoverWatch watch = new FailoverWatch();
 
     @Test
-    void aLateAnswerOfTheDeadLeadersEpochDoesNotEndTheFailover() throws InterruptedException {
+    void lateAcknowledgementOfTheOldEpochDoesNotEndTheFailover() throws InterruptedException {
         watch.expectAfter(4);
         watch.acknowledged(2, Zxid.of(4, 17));
 
@@ -17,7 +17,7 @@ class FailoverWatchTest {
     }
 
     @Test
-    void theFirstWriteOfALaterEpochDoes() throws InterruptedException {
+    void firstWriteOfALaterEpochEndsTheFailover() throws InterruptedException {
         watch.acknowledged(1, Zxid.of(5, 1));
         watch.expectAfter(4);
         watch.acknowledged(2, Zxid.of(5, 2));

@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What people do with folders. */
+/** Copies and deletes folders recursively, as an operator would. */
 final class Folders {
     private Folders() {}
 

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes, one of them on a small disk of its own that somebody else fills to the last byte. Skipped, and told so, where that cannot be had. */
+/**
+ * Runs real processes, one of them on a small file system that the test fills completely. Skipped with a message if
+ * tmpfs cannot be mounted.
+ */
 @Timeout(120)
 @Tag("long")
 class FullDiskTest {
@@ -23,7 +26,7 @@ class FullDiskTest {
     Path directory;
 
     @Test
-    void aNodeWithoutRoomEndsWithWordsTheOthersGoOnAndWithRoomItVotesAgain() throws Exception {
+    void nodeWithFullDiskExitsAndVotesAgainOnceSpaceIsFreed() throws Exception {
         Path data = directory.resolve("node-" + VICTIM).resolve("data");
         try (SmallDisk disk = new SmallDisk(data);
                 RealNodes nodes = RealNodes.start(directory)) {
@@ -34,7 +37,7 @@ class FullDiskTest {
                 nodes.put(1, "more-" + written++);
             }
             assertThat(nodes.node(VICTIM).awaitEnd(0))
-                    .as("exit status; its last words: %s", nodes.node(VICTIM).lastWords())
+                    .as("exit status; end of its log: %s", nodes.node(VICTIM).lastWords())
                     .isEqualTo(4);
             assertThat(Files.readString(nodes.log(VICTIM)))
                     .contains("reason=STORAGE_FAILED", "No space left on device");
@@ -44,14 +47,14 @@ class FullDiskTest {
             nodes.node(VICTIM).start();
             nodes.awaitCounting(VICTIM);
 
-            // Without it the one that is left would be no quorum.
+            // After this kill a quorum needs the restarted node.
             nodes.node(2).kill();
             nodes.put(1, "with two");
             assertThat(nodes.local(VICTIM, "without-it")).isEqualTo("without-it");
         }
     }
 
-    /** Memory that is a file system for as long as this is open. Linux, as root. */
+    /** A tmpfs that is mounted until closed. Needs Linux and root. */
     private static final class SmallDisk implements AutoCloseable {
         private final Path folder;
 
@@ -64,9 +67,9 @@ class FullDiskTest {
             }
         }
 
-        /** Returns the file that takes all the room there is. */
+        /** Fills the disk and returns the file that takes up the space. */
         Path fill() throws IOException {
-            Path file = folder.resolve("somebody-elses");
+            Path file = folder.resolve("filler");
             try (OutputStream out = Files.newOutputStream(file)) {
                 while (true) {
                     out.write(new byte[4096]);
@@ -82,7 +85,7 @@ class FullDiskTest {
             assertThat(run("umount", folder.toString())).isNull();
         }
 
-        /** Null, or what the command said when it failed. */
+        /** Runs a command. Returns null on success, otherwise its output. */
         private static String run(String... command) throws IOException, InterruptedException {
             Process process;
             try {

@@ -15,43 +15,43 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader that stands still, and is killed, as real processes: short forms of {@code demo --pauses N --kills N}. */
+/** Short runs of {@code demo --pauses N --kills N} with real processes. */
 @Timeout(180)
 @Tag("processes")
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "SKIPPED(SIGSTOP)")
 @Tag("long")
 class HistoryDemoTest {
-    private final ByteArrayOutputStream told = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
 
     @Test
-    void whatClientsSeeOfAPausedAndOfAKilledLeaderIsLinearizable(@TempDir Path directory) throws Exception {
+    void historyIsLinearizableWithPausedAndKilledLeaders(@TempDir Path directory) throws Exception {
         HistorySummary summary = run(directory, new HistoryDemo.Plan(3, 1, 1));
 
-        assertThat(summary.good()).as(summary.text() + "\n" + told()).isTrue();
+        assertThat(summary.good()).as(summary.text() + "\n" + output()).isTrue();
         assertThat(summary.pauses()).hasSize(1);
         assertThat(summary.pauses().get(0).asked()).isGreaterThan(10);
         assertThat(summary.killMillis()).hasSize(1);
         assertThat(summary.report().operations()).isGreaterThan(500);
-        assertThat(told()).contains("SIGSTOP", "stale reads=0, verdict LINEARIZABLE", "SIGKILL");
+        assertThat(output()).contains("SIGSTOP", "stale reads=0, verdict LINEARIZABLE", "SIGKILL");
     }
 
-    /** A check that cannot fail proves nothing: the same with reads that are content with what the node has applied. */
+    /** Shows that the check can fail, by using local reads. */
     @Test
-    void readsThatMayBeStaleAreFoundToBe(@TempDir Path directory) throws Exception {
+    void detectsStaleLocalReads(@TempDir Path directory) throws Exception {
         HistorySummary summary = run(directory, new HistoryDemo.Plan(3, 1, Duration.ofSeconds(1), 0, true));
 
-        assertThat(summary.report().verdict()).as(told()).isEqualTo(Verdict.NOT_LINEARIZABLE);
+        assertThat(summary.report().verdict()).as(output()).isEqualTo(Verdict.NOT_LINEARIZABLE);
         assertThat(summary.staleReads()).isPositive();
         assertThat(summary.good()).isFalse();
-        assertThat(told()).contains("==>", "no order of these operations explains");
+        assertThat(output()).contains("==>", "no order of these operations explains");
         assertThat(directory.resolve("history.txt")).content().contains("get -> ");
     }
 
     private HistorySummary run(Path directory, HistoryDemo.Plan plan) throws Exception {
-        return HistoryDemo.run(new PrintStream(told, true, StandardCharsets.UTF_8), directory, plan);
+        return HistoryDemo.run(new PrintStream(output, true, StandardCharsets.UTF_8), directory, plan);
     }
 
-    private String told() {
-        return told.toString(StandardCharsets.UTF_8);
+    private String output() {
+        return output.toString(StandardCharsets.UTF_8);
     }
 }

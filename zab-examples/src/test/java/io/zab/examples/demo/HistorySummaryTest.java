@@ -12,7 +12,7 @@ class HistorySummaryTest {
     private static final Unknowns NONE = new Unknowns(List.of());
 
     @Test
-    void theLineForPeopleAndTheObjectForMachines() {
+    void formatsAsTextAndJson() {
         HistorySummary summary = new HistorySummary(
                 report(Verdict.LINEARIZABLE),
                 new Unknowns(List.of(new Unknown("a", 2, true, "no answer"))),
@@ -35,7 +35,7 @@ class HistorySummaryTest {
     }
 
     @Test
-    void whatCouldNotBeDecidedIsNoPass() {
+    void failsIfUndecidedNotLinearizableOrStale() {
         assertThat(new HistorySummary(report(Verdict.UNDECIDED), NONE, List.of(), List.of(), 0).good())
                 .isFalse();
         assertThat(new HistorySummary(report(Verdict.NOT_LINEARIZABLE), NONE, List.of(), List.of(), 0).good())
@@ -45,8 +45,8 @@ class HistorySummaryTest {
     }
 
     @Test
-    void anUnknownOutcomeAtANodeThatWasNotKilledIsNone() {
-        Unknowns unknown = new Unknowns(List.of(new Unknown("a", 2, false, "it said 504: too late")));
+    void failsOnUnknownOutcomeAtANodeThatWasNotKilled() {
+        Unknowns unknown = new Unknowns(List.of(new Unknown("a", 2, false, "HTTP 504: too late")));
 
         assertThat(new HistorySummary(report(Verdict.LINEARIZABLE), unknown, List.of(), List.of(), 0).good())
                 .isFalse();

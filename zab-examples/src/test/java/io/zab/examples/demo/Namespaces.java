@@ -6,15 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Machines within this one: network namespaces, each with a cable to the nodes' switch and another to ours, so that a node can be cut off from the other
- * nodes while its clients still reach it. Linux, as root.
+ * Runs each node in a network namespace with one link to the nodes' bridge and one to the clients' bridge. A node can
+ * then be partitioned from its peers while clients still reach it. Needs Linux and root.
  *
  * <pre>
- *   this process ── 198.19.0.254 ──[ clients' switch ]── 198.19.0.N ── node N ── 198.18.0.N ──[ nodes' switch ]
+ *   this process ── 198.19.0.254 ──[ clients' bridge ]── 198.19.0.N ── node N ── 198.18.0.N ──[ nodes' bridge ]
  * </pre>
  */
 final class Namespaces implements AutoCloseable {
-    /** This machine lets us have no network namespaces, or no cables between them. */
+    /** Thrown when this machine does not allow creating network namespaces or links. */
     static final class Missing extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -30,7 +30,11 @@ final class Namespaces implements AutoCloseable {
         this.count = count;
     }
 
-    /** @throws Missing with the first command that failed; nothing is left behind then */
+    /**
+     * Creates the namespaces.
+     *
+     * @throws Missing with the first command that failed, after cleaning up
+     */
     static Namespaces create(int count) throws Missing, InterruptedException {
         Namespaces namespaces = new Namespaces(count);
         try {
@@ -63,22 +67,22 @@ final class Namespaces implements AutoCloseable {
         ip("-n " + namespace(id) + " link set " + network + "0 up");
     }
 
-    /** Where node {@code id} speaks to the others. */
+    /** Returns the address that node {@code id} uses for its peers. */
     String nodeHost(int id) {
         return "198.18.0." + id;
     }
 
-    /** Where node {@code id} can be asked, from here. */
+    /** Returns the address at which this process reaches node {@code id}. */
     String clientHost(int id) {
         return "198.19.0." + id;
     }
 
-    /** Runs what follows in the namespace of node {@code id}. */
+    /** Returns a command prefix that runs a command in the namespace of node {@code id}. */
     List<String> wrapper(int id) {
         return List.of("ip", "netns", "exec", namespace(id));
     }
 
-    /** Nothing of it reaches the other nodes any more, and nothing of theirs reaches it; nobody is told. */
+    /** Silently drops all packets between the node and its peers. */
     void unplug(int id) throws IOException, InterruptedException {
         ip("link set " + plug("n", id) + " nomaster");
     }
@@ -87,7 +91,7 @@ final class Namespaces implements AutoCloseable {
         ip("link set " + plug("n", id) + " master " + bridge("n"));
     }
 
-    /** Whatever runs in them has to be ended before. */
+    /** Deletes the namespaces. Stop the processes in them first. */
     @Override
     public void close() throws InterruptedException {
         for (int id = 1; id <= count; id++) {
@@ -111,12 +115,12 @@ final class Namespaces implements AutoCloseable {
         return name + network + id;
     }
 
-    /** Part of it may never have been made. */
+    /** Ignores failure, because the device may never have been created. */
     private static void quietly(String arguments) throws InterruptedException {
         try {
             ip(arguments);
         } catch (IOException e) {
-            // As good as gone.
+            // Nothing to delete.
         }
     }
 

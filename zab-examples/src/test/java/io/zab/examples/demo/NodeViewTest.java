@@ -11,7 +11,7 @@ class NodeViewTest {
     private static final NodeView LEADER = new NodeView(3, true, true, 4, null, List.of());
 
     @Test
-    void ofTwoThatBelieveThatTheyLeadItIsTheOneOfTheLaterEpoch() {
+    void picksTheHigherEpochWhenTwoNodesClaimToLead() {
         assertThat(NodeView.leaderAmong(List.of(FOLLOWER, DEPOSED, LEADER))).contains(LEADER);
         assertThat(NodeView.leaderAmong(List.of(FOLLOWER))).isEmpty();
     }

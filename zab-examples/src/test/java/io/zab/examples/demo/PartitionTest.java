@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes in networks of their own, and one whose cable to the others is pulled. Skipped, and told so, where that cannot be had. */
+/** Partitions real processes using network namespaces. Skipped with a message if those are unavailable. */
 @Timeout(180)
 @Tag("processes")
 @Tag("long")
@@ -28,19 +28,19 @@ class PartitionTest {
     private static final int NODES = 3;
 
     @Test
-    void aLeaderThatIsCutOffAnswersNothingStaleAndTheOthersGoOn(@TempDir Path directory) throws Exception {
-        ByteArrayOutputStream told = new ByteArrayOutputStream();
+    void partitionedLeaderServesNoStaleReadsWhileTheOthersContinue(@TempDir Path directory) throws Exception {
+        ByteArrayOutputStream printed = new ByteArrayOutputStream();
         try (Namespaces namespaces = Namespaces.create(NODES)) {
             HistorySummary summary = HistoryDemo.run(
-                    new PrintStream(told, true, StandardCharsets.UTF_8),
+                    new PrintStream(printed, true, StandardCharsets.UTF_8),
                     directory,
                     new HistoryDemo.Plan(NODES, 1, Duration.ofSeconds(3), 0, false),
                     new Unplugged(namespaces),
                     cluster(namespaces, directory));
 
-            String story = told.toString(StandardCharsets.UTF_8);
+            String output = printed.toString(StandardCharsets.UTF_8);
             assertThat(summary.report().verdict())
-                    .as(summary.text() + "\n" + story)
+                    .as(summary.text() + "\n" + output)
                     .isEqualTo(Verdict.LINEARIZABLE);
             assertThat(summary.staleReads()).isZero();
             assertThat(summary.pauses()).hasSize(1);
@@ -50,8 +50,7 @@ class PartitionTest {
     }
 
     @Test
-    void aFollowerWhoseCableIsPulledTimeAndAgainLeavesLeaderAndEpochAsTheyAre(@TempDir Path directory)
-            throws Exception {
+    void repeatedlyPartitionedFollowerChangesNeitherLeaderNorEpoch(@TempDir Path directory) throws Exception {
         try (Namespaces namespaces = Namespaces.create(NODES)) {
             DemoCluster cluster = cluster(namespaces, directory);
             try {
@@ -122,7 +121,7 @@ class PartitionTest {
 
         @Override
         public String toString() {
-            return "pulled the cable of";
+            return "partitioning";
         }
     }
 }

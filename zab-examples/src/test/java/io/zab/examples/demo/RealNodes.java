@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Three nodes in processes of their own, all serving, for tests of what becomes of their directories while they are down. */
+/** A cluster of three node processes, for tests that alter a stopped node's data directory. */
 final class RealNodes implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -43,22 +43,21 @@ final class RealNodes implements AutoCloseable {
         return cluster.node(id);
     }
 
-    /** The id of the one that leads, once all serve. */
+    /** Waits until all nodes are ready and returns the leader's id. */
     int leader() throws InterruptedException {
         return cluster.awaitAllReady(PATIENCE).id();
     }
 
-    /** The data directory of a node. */
     Path data(int id) {
         return directory.resolve("node-" + id).resolve("data");
     }
 
-    /** What a node has printed and logged. */
+    /** Returns the file with a node's output and log. */
     Path log(int id) {
         return directory.resolve("node-" + id).resolve("node.log");
     }
 
-    /** Writes through a node, again until it has succeeded. */
+    /** Writes through a node, retrying until the write succeeds. */
     void put(int at, String key) throws Exception {
         long until = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
@@ -70,18 +69,18 @@ final class RealNodes implements AutoCloseable {
         }
     }
 
-    /** What this node itself has under a key. */
+    /** Reads a key from the node's local state. */
     String local(int at, String key) throws Exception {
         return client.get(node(at).http(), "/kv/" + key + "?local=true", ANSWER).text();
     }
 
-    /** Waits until a node serves and its directory counts; returns its status. */
+    /** Waits until a node is ready and is a voting member, and returns its status. */
     Map<String, ?> awaitCounting(int id) throws Exception {
         long until = System.nanoTime() + PATIENCE.toNanos();
         Map<String, ?> status = Map.of();
         while (!Stream.of("ready", "formed", "counts").map(status::get).allMatch(Boolean.TRUE::equals)) {
             assertThat(System.nanoTime())
-                    .as("node %s says %s; its last words: %s", id, status, node(id).lastWords())
+                    .as("node %s reports %s; end of its log: %s", id, status, node(id).lastWords())
                     .isLessThan(until);
             try {
                 status = client.get(node(id).http(), "/status", Duration.ofSeconds(2))

@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes and disks: somebody puts a directory back from a copy. It is found out; the node ends, and its next start comes back by itself, and votes. */
+/**
+ * Restores a data directory from an old copy, using real processes and disks. The node must detect the rollback and
+ * exit, then recover and vote again after its next start.
+ */
 @Timeout(180)
 @Tag("long")
 class RolledBackDirectoryTest {
@@ -17,7 +20,7 @@ class RolledBackDirectoryTest {
     Path directory;
 
     @Test
-    void aNodeWhoseDirectoryWasPutBackFromACopyEndsWithWordsAndVotesAgainAfterTheNextStart() throws Exception {
+    void rolledBackNodeExitsAndVotesAgainAfterRestart() throws Exception {
         try (RealNodes nodes = RealNodes.start(directory)) {
             nodes.put(1, "before");
             int leader = nodes.leader();
@@ -30,7 +33,7 @@ class RolledBackDirectoryTest {
             nodes.node(victim).start();
             nodes.awaitCounting(victim);
 
-            // Without this third one nothing is committed that the victim has not acknowledged to the leader.
+            // With the third node down, the next write cannot commit without the victim's acknowledgement.
             nodes.node(other).kill();
             nodes.put(leader, "acknowledged");
             nodes.node(other).start();
@@ -41,7 +44,7 @@ class RolledBackDirectoryTest {
             Folders.copy(copy, nodes.data(victim));
             nodes.node(victim).start();
             assertThat(nodes.node(victim).awaitEnd(RealNodes.PATIENCE.toMillis()))
-                    .as("exit status; its last words: %s", nodes.node(victim).lastWords())
+                    .as("exit status; end of its log: %s", nodes.node(victim).lastWords())
                     .isEqualTo(4);
             assertThat(Files.readString(nodes.log(victim)))
                     .contains("reason=ROLLED_BACK", "its data directory is older than it was", "and now shows")
@@ -53,7 +56,7 @@ class RolledBackDirectoryTest {
             assertThat(nodes.data(victim).resolve("quarantine/1/condemned")).exists();
             assertThat(nodes.data(victim).resolve("condemned")).doesNotExist();
 
-            // Without the new directory the two that are left would be no quorum.
+            // The two remaining nodes are a quorum only if the new directory is a voting member.
             nodes.node(other).kill();
             nodes.put(victim, "with two");
             assertThat(nodes.local(victim, "acknowledged")).isEqualTo("acknowledged");

@@ -15,7 +15,7 @@ class StaleReadsTest {
     private final List<Operation<KeyValueInput<String>, KeyValueOutput<String>>> history = new ArrayList<>();
 
     @Test
-    void aReadBehindAnAcknowledgedWriteIsStale() {
+    void readOlderThanAnAcknowledgedWriteIsStale() {
         wrote("a", 0, 1, 7);
         wrote("a", 2, 3, 8);
         read("a", 4, 5, 7);
@@ -23,14 +23,14 @@ class StaleReadsTest {
     }
 
     @Test
-    void aReadBehindAnotherReadIsStale() {
+    void readOlderThanAnEarlierReadIsStale() {
         read("a", 0, 1, 8);
         read("a", 2, 3, 7);
         assertThat(StaleReads.in(history)).containsExactly(history.get(1));
     }
 
     @Test
-    void whatOverlapsMayBeSeenOrNot() {
+    void readMayMissAConcurrentWrite() {
         wrote("a", 0, 1, 7);
         wrote("a", 2, 5, 8);
         read("a", 4, 6, 7);
@@ -38,14 +38,14 @@ class StaleReadsTest {
     }
 
     @Test
-    void otherKeysSayNothing() {
+    void writesToOtherKeysDoNotMakeAReadStale() {
         wrote("a", 0, 1, 8);
         read("b", 2, 3, 7);
         assertThat(StaleReads.in(history)).isEmpty();
     }
 
     @Test
-    void aDeleteCountsAsAChange() {
+    void readOlderThanAnAcknowledgedDeleteIsStale() {
         add("a", 0, 1, KeyValueInput.delete(), new KeyValueOutput.Removed<>(Zxid.of(1, 8), true));
         read("a", 2, 3, 7);
         assertThat(StaleReads.in(history)).hasSize(1);

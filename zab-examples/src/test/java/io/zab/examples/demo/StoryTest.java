@@ -11,27 +11,27 @@ class StoryTest {
     private static final Instant KILLED = Instant.parse("2026-01-01T00:00:00Z");
 
     @Test
-    void theStepsOfAllNodesAreToldInTheOrderOfTime() {
+    void mergesTheStepsOfAllNodesByTime() {
         NodeView one = view(1, step(-5, "VOTED", 3L), step(4, "VOTED", 2L), step(9, "FOLLOWING", 2L));
         NodeView two = view(2, step(3, "LOOKING", null), step(8, "ELECTED", null));
 
         assertThat(Story.tell(List.of(one, two), KILLED))
                 .containsExactly(
-                        "  +    3.0 ms  node 2 has no leader any more and looks for one",
+                        "  +    3.0 ms  node 2 has no leader and starts an election",
                         "  +    4.0 ms  node 1 votes for node 2",
                         "  +    8.0 ms  node 2 has the votes of a quorum",
                         "  +    9.0 ms  node 1 follows node 2");
     }
 
     @Test
-    void everyKindOfStepHasItsWords() {
+    void everyStepKindHasADescription() {
         for (FailoverStep.Kind kind : FailoverStep.Kind.values()) {
             assertThat(Story.words(1, step(0, kind.name(), 2L))).isNotEqualTo(kind.name());
         }
     }
 
     @Test
-    void theDetailIsTold() {
+    void includesTheDetailOfAStep() {
         NodeView.Step step = new NodeView.Step(KILLED, "SYNCHRONISING", 3L, 2, "2:0", "TRUNC 1:7, then DIFF to 2:0");
 
         assertThat(Story.words(1, step)).isEqualTo("synchronises node 3 (TRUNC 1:7, then DIFF to 2:0)");

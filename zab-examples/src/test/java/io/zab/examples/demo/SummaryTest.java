@@ -14,7 +14,7 @@ class SummaryTest {
     private static final Unknowns AT_ONE_THAT_LIVED = new Unknowns(List.of(unknown(3, true), unknown(2, false)));
 
     @Test
-    void theLineForPeopleAndTheObjectForMachines() {
+    void formatsAsTextAndJson() {
         Summary summary = new Summary(100, 97, AT_KILLED, 3, List.of(120L, 90L, 300L), null, RIGHT);
 
         assertThat(summary.text())
@@ -37,7 +37,7 @@ class SummaryTest {
     }
 
     @Test
-    void whateverIsWrongMakesItBad() {
+    void failsIfAnyCheckFails() {
         assertThat(summary(new Verdict(1, 0, 0, true, List.of()), NONE).good()).isFalse();
         assertThat(summary(new Verdict(0, 1, 0, true, List.of()), NONE).good()).isFalse();
         assertThat(summary(new Verdict(0, 0, 1, true, List.of()), NONE).good()).isFalse();
@@ -54,7 +54,7 @@ class SummaryTest {
     }
 
     @Test
-    void anUnknownOutcomeAtANodeThatLivedIsSaidLoudlyAndListed() {
+    void highlightsAndListsUnknownOutcomesAtNodesNotKilled() {
         List<String> listed = new ArrayList<>();
 
         AT_ONE_THAT_LIVED.list(listed::add);
@@ -66,7 +66,7 @@ class SummaryTest {
     }
 
     @Test
-    void restartsAreToldOnlyIfThereWereSome() {
+    void includesRestartsInTextAndJson() {
         Restarts restarts = new Restarts(List.of(20L, 10L), List.of(4L), List.of(5L), 0, 7);
         Summary summary = new Summary(100, 97, NONE, 0, List.of(), restarts, RIGHT);
 
@@ -82,7 +82,7 @@ class SummaryTest {
     }
 
     @Test
-    void aRequestThatFailedInARestartMakesItBad() {
+    void failsIfARequestFailedDuringARestart() {
         Restarts restarts = new Restarts(List.of(20L), List.of(), List.of(), 1, 0);
 
         assertThat(new Summary(1, 1, NONE, 0, List.of(), restarts, RIGHT).good())

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Which of the writes without a known outcome are laid at the door of a kill, and which are not. Nodes are played by a server of the test. */
+/** Tests which unknown outcomes are attributed to a kill. A fake HTTP server stands in for the node. */
 @Timeout(30)
 class UnknownTest {
     private interface Answer {
@@ -53,7 +53,7 @@ class UnknownTest {
     }
 
     @Test
-    void aWriteIsCutOffIfItsNodeIsKilledBeforeItAnswers() {
+    void acceptsUnknownOutcomeIfTheNodeIsKilledBeforeItResponds() {
         write(exchange -> node.kill());
 
         assertThat(ledger.unknowns().good()).isTrue();
@@ -62,7 +62,7 @@ class UnknownTest {
     }
 
     @Test
-    void aNodeThatLivesHasNoExcuseForNoAnswer() {
+    void missingResponseFromALiveNodeIsAFailure() {
         write(exchange -> {});
 
         assertThat(ledger.unknowns().notKilled()).singleElement().satisfies(unknown -> {
@@ -73,14 +73,14 @@ class UnknownTest {
     }
 
     @Test
-    void norForAnAnswerThatSaysNothing() {
+    void unknownOutcomeReportedByALiveNodeIsAFailure() {
         write(exchange -> send(exchange, 504, "{\"error\":\"too late\",\"outcome\":\"unknown\"}"));
 
-        assertThat(ledger.unknowns().notKilled()).singleElement().asString().endsWith("it said 504: too late");
+        assertThat(ledger.unknowns().notKilled()).singleElement().asString().endsWith("HTTP 504: too late");
     }
 
     @Test
-    void aRecordedClientTellsTheTwoApartInTheSameWay() throws Exception {
+    void recordedClientDistinguishesKilledFromLiveNodes() throws Exception {
         List<Unknown> unknown = new ArrayList<>();
         RecordedClient client =
                 new RecordedClient(1, node, new KvClient(), new HistoryRecorder<>(), false, unknown::add);
@@ -96,7 +96,7 @@ class UnknownTest {
         assertThat(unknown).extracting(Unknown::killed).containsExactly(false, true);
     }
 
-    /** One write of a writer of the demo, answered that way. */
+    /** Runs a demo writer for one write, which the server handles with {@code answer}. */
     private void write(Answer answer) {
         List<Writer> writer = new ArrayList<>();
         answers.add(exchange -> {

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A check that cannot fail proves nothing: so it is fed with what must not be. */
+/** Feeds the verifier wrong states to show that each check can fail. */
 class VerifierTest {
     private final Ledger ledger = new Ledger();
     private final Map<String, NodeState.Entry> right = new HashMap<>();
@@ -25,7 +25,7 @@ class VerifierTest {
     }
 
     @Test
-    void whatIsRightIsFoundRight() {
+    void acceptsCorrectStates() {
         Verdict verdict = Verifier.verify(ledger, List.of(state(1, right), state(2, right), state(3, right)));
 
         assertThat(verdict).isEqualTo(new Verdict(0, 0, 0, true, List.of()));
@@ -63,14 +63,14 @@ class VerifierTest {
     }
 
     @Test
-    void anotherValueIsALoss() {
+    void wrongValueCountsAsLost() {
         right.put("b", new NodeState.Entry(Zxid.of(2, 5), "a"));
 
         assertThat(Verifier.verify(ledger, List.of(state(1, right))).lost()).isEqualTo(1);
     }
 
     @Test
-    void anotherZxidIsADuplicate() {
+    void wrongZxidCountsAsDuplicated() {
         right.put("a", new NodeState.Entry(Zxid.of(2, 9), "a"));
 
         Verdict verdict = Verifier.verify(ledger, List.of(state(1, right), state(2, right)));
@@ -82,7 +82,7 @@ class VerifierTest {
     }
 
     @Test
-    void whatWasRefusedMustNotBeThere() {
+    void rejectedOrUnwrittenKeyCountsAsInvented() {
         right.put("r", new NodeState.Entry(Zxid.of(2, 7), "r"));
         right.put("x", new NodeState.Entry(Zxid.of(2, 8), "x"));
 
@@ -93,7 +93,7 @@ class VerifierTest {
     }
 
     @Test
-    void statesWithDifferentDigestsOrEndsAreNotEqual() {
+    void statesWithDifferentDigestsOrZxidsAreNotEqual() {
         NodeState one = state(1, right);
         NodeState otherDigest = new NodeState(2, one.zxid(), "another", right);
         NodeState otherEnd = new NodeState(2, Zxid.of(2, 99), one.sha256(), right);

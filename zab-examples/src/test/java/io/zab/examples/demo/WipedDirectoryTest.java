@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes and disks: a directory that is deleted between SIGKILL and the next start counts again by itself. */
+/** Deletes the directory of a killed node, using real processes and disks. The node must vote again. */
 @Timeout(120)
 @Tag("long")
 class WipedDirectoryTest {
@@ -25,7 +25,7 @@ class WipedDirectoryTest {
             nodes.node(2).start();
             nodes.awaitCounting(2);
             nodes.node(3).kill();
-            // Without the new directory the one that is left would be no quorum.
+            // The two remaining nodes are a quorum only if the new directory is a voting member.
             nodes.put(1, "with two");
             assertThat(nodes.local(2, "before")).isEqualTo("before");
         }

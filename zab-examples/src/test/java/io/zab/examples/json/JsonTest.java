@@ -18,31 +18,31 @@ class JsonTest {
     }
 
     @Test
-    void whatWasNotMeasuredIsNull() {
+    void writesNanAndInfinityAsNull() {
         assertThat(Json.write(List.of(Double.NaN, Double.POSITIVE_INFINITY))).isEqualTo("[null,null]");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a \"quoted\" \\ word", "line\nline\ttab\r", "\u0001\u001f", "grün 日本 😀"})
-    void textComesBackAsItWas(String text) {
+    void stringsRoundTrip(String text) {
         assertThat(JsonReader.parse(Json.write(text))).isEqualTo(text);
     }
 
-    /** It may go to a terminal or a file whose encoding has no more. */
+    /** The output may go to a terminal or file that supports only ASCII. */
     @Test
-    void whatIsWrittenIsAscii() {
+    void writesOnlyAscii() {
         assertThat(Json.write("grün 😀")).matches("\\p{ASCII}+");
     }
 
     @Test
-    void readsWhatOthersWrite() {
+    void parsesWhitespaceExponentsAndEscapes() {
         assertThat(JsonReader.parse(" { \"a\" : [ 1 , -2.5e1, \"\\u00fc\\/\" ] , \"b\" : { } } "))
                 .isEqualTo(Map.of("a", List.of(1L, -25.0, "ü/"), "b", Map.of()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{", "[1,]", "{\"a\"}", "\"x", "tru", "1 2", "{a:1}", "\"\\q\"", "--1", "\"\\u12\""})
-    void whatIsNoJsonIsRefusedWithItsPlace(String text) {
+    void rejectsInvalidJsonWithItsPosition(String text) {
         assertThatThrownBy(() -> JsonReader.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("Not JSON at character");

@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster of one that needs nobody: what is proposed is applied at once, or fails as the test says. */
+/** A fake node that applies each proposal immediately, or fails it as the test directs. */
 public final class FakeNode implements ZabNode {
     private final KvStore store;
     private Zxid last = Zxid.of(3, 16);
@@ -31,12 +31,12 @@ public final class FakeNode implements ZabNode {
         this.store = store;
     }
 
-    /** What every later proposal and linearizable read fails with; null ends that. */
+    /** Makes later proposals and linearizable reads fail with the given exception. Null restores success. */
     public void failWith(RuntimeException thrown) {
         failure = thrown;
     }
 
-    /** What its status shows: a disk with so much room left, of which it keeps 1,000 bytes in reserve. */
+    /** Sets the free disk space that the status reports. The reserve is 1,000 bytes. */
     public void fillDiskUpTo(long usableBytes) {
         diskUsableBytes = usableBytes;
     }
@@ -45,7 +45,7 @@ public final class FakeNode implements ZabNode {
         return lastDeadline;
     }
 
-    /** How many there were, refused ones, too. */
+    /** Returns the number of proposals, including failed ones. */
     public synchronized int proposals() {
         return proposals;
     }

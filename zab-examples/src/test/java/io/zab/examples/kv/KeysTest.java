@@ -10,18 +10,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KeysTest {
     @ParameterizedTest
     @ValueSource(strings = {"a", "a/b", "a b+c", "grün", "日本", "😀", "100%", "?&=#", "../status"})
-    void aKeyComesBackFromThePath(String key) {
+    void keysRoundTripThroughAPath(String key) {
         assertThat(Keys.decode(Keys.encode(key))).isEqualTo(key);
     }
 
     @Test
-    void aPlusSignInAPathIsAPlusSign() {
+    void plusSignIsNotDecodedToASpace() {
         assertThat(Keys.decode("a+b")).isEqualTo("a+b");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "%", "%4", "%zz", "%ff", "%c3", "gr\u00fcn"})
-    void whatIsNoKeyIsRefused(String encoded) {
+    void rejectsInvalidEncodedKeys(String encoded) {
         assertThatThrownBy(() -> Keys.decode(encoded)).isInstanceOf(IllegalArgumentException.class);
     }
 

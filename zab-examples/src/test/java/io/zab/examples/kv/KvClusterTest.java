@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The store on three real nodes, over HTTP; only the network between the nodes is in memory. */
+/** Tests the store over HTTP on three real nodes with in-memory network and storage. */
 @Timeout(60)
 class KvClusterTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -56,7 +56,7 @@ class KvClusterTest {
     }
 
     @Test
-    void whatOneNodeAcknowledgedEveryNodeReadsAtOnce() throws Exception {
+    void acknowledgedWriteIsImmediatelyReadableOnAnotherNode() throws Exception {
         for (int i = 0; i < 30; i++) {
             String zxid = zxid(put(1 + i % 3, "a", "value " + i));
             KvClient.Answer got = client.get(server(1 + (i + 1) % 3), "/kv/a", TIMEOUT);
@@ -67,7 +67,7 @@ class KvClusterTest {
     }
 
     @Test
-    void ofSeveralCompareAndSetsOnTheSameZxidOneWins() throws Exception {
+    void onlyOneCompareAndSetOnTheSameZxidSucceeds() throws Exception {
         String zxid = zxid(put(1, "a", "first"));
 
         int won = 0;
@@ -86,7 +86,7 @@ class KvClusterTest {
     }
 
     @Test
-    void aNodeThatIsCutOffReadsLocallyAndRefusesTheRestInTime() throws Exception {
+    void partitionedNodeServesLocalReadsAndTimesOutOtherRequests() throws Exception {
         put(3, "a", "before");
         client.get(server(3), "/kv/a", TIMEOUT);
         network.cut(1, 3);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class KvCommandTest {
     @Test
-    void everyCommandComesBackAsItWas() {
+    void commandsRoundTrip() {
         KvCommand.Put put = (KvCommand.Put)
                 roundTrip(new KvCommand.Put("schlüssel", new byte[] {1, 2}, new Condition.ChangedAt(Zxid.of(3, 12))));
         assertThat(put.key()).isEqualTo("schlüssel");

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/** The HTTP interface, request by request. */
+/** Tests each route of the HTTP server against a fake node. */
 class KvServerTest {
     private final HttpClient http = HttpClient.newHttpClient();
     private final KvStore store = new KvStore();
@@ -49,9 +49,9 @@ class KvServerTest {
         server.close();
     }
 
-    /** Else a request would wait in the socket, and be carried out when its caller has long done something else. */
+    /** Otherwise a request could wait in the backlog and be executed long after its client gave up. */
     @Test
-    void nobodyIsListenedToBeforeThereIsANode() throws IOException {
+    void doesNotListenBeforeTheNodeIsStarted() throws IOException {
         InetSocketAddress address;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = (InetSocketAddress) free.getLocalSocketAddress();
@@ -65,7 +65,7 @@ class KvServerTest {
     }
 
     @Test
-    void aPutAnswersTheZxidAndAGetTheValueWithItsZxidAsEtag() throws Exception {
+    void putReturnsZxidAndGetReturnsValueWithZxidAsEtag() throws Exception {
         assertThat(send("PUT", "/kv/a", "one")).isEqualTo("200 {\"zxid\":\"3:17\"}");
 
         HttpResponse<String> got = response("GET", "/kv/a", "");
@@ -75,7 +75,7 @@ class KvServerTest {
     }
 
     @Test
-    void anEmptyValueIsAValue() throws Exception {
+    void storesAnEmptyValue() throws Exception {
         send("PUT", "/kv/a", "");
 
         assertThat(send("GET", "/kv/a", "")).isEqualTo("200 ");
@@ -88,7 +88,7 @@ class KvServerTest {
     }
 
     @Test
-    void aGetIsALinearizableReadUnlessTheLocalStateIsGoodEnough() throws Exception {
+    void getIsLinearizableUnlessLocalIsRequested() throws Exception {
         send("PUT", "/kv/a", "one");
         send("GET", "/kv/a?local=true", "");
         send("GET", "/dump?local=true", "");
@@ -100,7 +100,7 @@ class KvServerTest {
         send("GET", "/dump", "");
         send("GET", "/entries", "");
         assertThat(node.reads()).isEqualTo(3);
-        assertThat(node.proposals()).as("none of them is in the log").isEqualTo(1);
+        assertThat(node.proposals()).as("reads are not proposed").isEqualTo(1);
     }
 
     @Test
@@ -136,7 +136,7 @@ class KvServerTest {
     }
 
     @Test
-    void theLongestValueIsTakenAndALongerOneRefused() throws Exception {
+    void acceptsTheLongestValueAndRejectsALongerOne() throws Exception {
         String longest = "x".repeat(1 << 20);
 
         assertThat(send("PUT", "/kv/a", longest)).startsWith("200");
@@ -146,7 +146,7 @@ class KvServerTest {
     }
 
     @Test
-    void theCallersMistakesAre4xxWithAnError() throws Exception {
+    void invalidRequestsGet4xxWithAnError() throws Exception {
         assertThat(send("PUT", "/kv/", "x")).startsWith("400 {\"error\":").contains("not_applied");
         assertThat(send("PUT", "/kv/" + "k".repeat(513), "x")).startsWith("400").contains("513");
         assertThat(send("PUT", "/kv/%FF", "x")).startsWith("400").contains("UTF-8");
@@ -165,25 +165,25 @@ class KvServerTest {
         assertThat(node.proposals()).isZero();
     }
 
-    /** Else closing would wait for somebody who is no longer there. */
+    /** Otherwise close() would wait for a client that is gone. */
     @Test
-    void whoGoesAwayInTheMiddleOfARequestIsNotWaitedFor() throws Exception {
+    void stopsTrackingARequestWhoseClientDisconnects() throws Exception {
         try (Socket caller =
                 new Socket(server.address().getAddress(), server.address().getPort())) {
             caller.getOutputStream()
                     .write("PUT /kv/a HTTP/1.1\r\nHost: here\r\nContent-Length: 100\r\n\r\nhalf"
                             .getBytes(StandardCharsets.US_ASCII));
-            awaitUnderWay(1);
+            awaitInFlight(1);
         }
-        awaitUnderWay(0);
+        awaitInFlight(0);
         assertThat(node.proposals()).isZero();
     }
 
-    private void awaitUnderWay(int count) {
+    private void awaitInFlight(int count) {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (server.underWay() != count) {
+        while (server.inFlight() != count) {
             assertThat(System.nanoTime())
-                    .as("%d requests under way, not %d", server.underWay(), count)
+                    .as("%d requests in flight, not %d", server.inFlight(), count)
                     .isLessThan(until);
             Thread.onSpinWait();
         }
@@ -199,7 +199,7 @@ class KvServerTest {
     }
 
     @Test
-    void aFailedWriteTellsItsOutcome() throws Exception {
+    void failedWriteReportsItsOutcome() throws Exception {
         node.failWith(new OverloadedException("too many"));
         assertThat(send("PUT", "/kv/a", "x")).isEqualTo("503 {\"error\":\"too many\",\"outcome\":\"not_applied\"}");
         node.failWith(new NodeClosedException("closed"));
@@ -266,9 +266,12 @@ class KvServerTest {
                         """);
     }
 
-    /** Takes the ten seconds after which the JDK's server breaks them off; it looks once a second or so, and the client asks again if it is hit itself. */
+    /**
+     * Takes about ten seconds, until the JDK's server aborts the stalled requests. The server checks about once a
+     * second, and the client retries if its own request is aborted too.
+     */
     @Test
-    void requestsThatNeverEndDoNotKeepOthersFromTheirAnswersForEver() throws Exception {
+    void stalledRequestsDoNotBlockOtherClientsForever() throws Exception {
         List<Socket> vanished = new ArrayList<>();
         try {
             for (int i = 0; i < 40; i++) {
@@ -305,8 +308,8 @@ class KvServerTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
-    void nobodyIsLetInWhileItFindsOutWhetherThePortIsFree() throws Exception {
-        // Bound and not listening: Linux lets the probe share the port, and gives it to no caller.
+    void portProbeAcceptsNoConnections() throws Exception {
+        // Bind without listening: Linux lets the probe share the port, but never uses it as a source port.
         try (Socket reserved = new Socket()) {
             reserved.setReuseAddress(true);
             reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

@@ -62,7 +62,7 @@ class KvStoreTest {
     }
 
     @Test
-    void whatChangesNothingStillMovesTheZxid() {
+    void commandWithoutEffectStillAdvancesTheZxid() {
         apply(new KvCommand.Delete("a", new Condition.Always()));
         apply(new KvCommand.Put("a", bytes("1"), new Condition.ChangedAt(Zxid.of(1, 1))));
 
@@ -85,7 +85,7 @@ class KvStoreTest {
     }
 
     @Test
-    void theDigestSeesKeysValuesAndZxids() {
+    void digestCoversKeysValuesAndZxids() {
         String empty = store.state().sha256();
         apply(new KvCommand.Put("a", bytes("bc"), new Condition.Always()));
         String one = store.state().sha256();
@@ -99,7 +99,7 @@ class KvStoreTest {
     }
 
     @Test
-    void aSnapshotIsTheStateAtItsMomentAndComesBackWhole() throws IOException {
+    void restoresTheStateAtTheTimeOfTheSnapshot() throws IOException {
         Random random = new Random(8);
         for (int i = 0; i < 500; i++) {
             apply(randomCommand(random));
@@ -120,7 +120,7 @@ class KvStoreTest {
     }
 
     @Test
-    void aSnapshotOfAnotherFormatOrATornOneIsRefused() {
+    void rejectsSnapshotWithUnknownFormatOrTruncatedData() {
         assertThatThrownBy(() -> store.restore(new DataInputStream(new ByteArrayInputStream(new byte[] {0, 0, 0, 9}))))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("format 9");

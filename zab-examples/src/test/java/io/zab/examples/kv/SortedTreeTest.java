@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class SortedTreeTest {
     @Test
-    void behavesAsATreeMapDoesAndLeavesOlderVersionsAlone() {
+    void matchesTreeMapAndLeavesOlderVersionsUnchanged() {
         Random random = new Random(1);
         TreeMap<String, KvEntry> model = new TreeMap<>();
         SortedTree tree = SortedTree.EMPTY;
@@ -40,7 +40,7 @@ class SortedTreeTest {
     }
 
     @Test
-    void ascendingKeysDoNotMakeItDeep() {
+    void staysShallowWithAscendingKeys() {
         SortedTree tree = SortedTree.EMPTY;
         // Recursion this deep in a degenerate tree would overflow the stack of the apply thread.
         for (int i = 0; i < 200_000; i++) {
@@ -51,7 +51,7 @@ class SortedTreeTest {
     }
 
     @Test
-    void keysThatCollideInTheirHashCodeDoNotMakeItDeep() {
+    void staysShallowWithCollidingHashCodes() {
         SortedTree tree = SortedTree.EMPTY;
         for (int i = 0; i < 1 << 12; i++) {
             StringBuilder key = new StringBuilder();
