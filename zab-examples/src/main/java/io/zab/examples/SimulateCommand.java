@@ -44,7 +44,7 @@ final class SimulateCommand extends Command {
     @CommandLine.Option(
             names = "--seeds",
             paramLabel = "N",
-            description = "Maximum number of seeds. Default: as runSeeds as fit in the time limit")
+            description = "Maximum number of seeds. Default: as many as fit in the time limit")
     private @Nullable Long seeds;
 
     @CommandLine.Option(
