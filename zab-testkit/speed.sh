@@ -1,9 +1,10 @@
 #!/usr/bin/env bash
-# How fast is the simulator, and how fast was it? The sources as they are and those of a commit are compiled aside and run by turns, seed for seed, in one thread.
+# Compares the simulator's speed in the working tree and at a commit. Both are compiled into a temporary folder and
+# run alternately, seed by seed, in one thread.
 #
-#   zab-testkit/speed.sh [COMMIT [SEEDS [FIRST]]]      # HEAD, 1500 seeds, from 1 on
+#   zab-testkit/speed.sh [COMMIT [SEEDS [FIRST]]]      # defaults: HEAD, 1500 seeds, starting at 1
 #
-# Tells, too, in how many seeds both went the same way to the last event: all, if nothing was meant to change but the speed.
+# Also prints how many seeds had identical traces. After a pure optimisation, all must be identical.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 commit=${1:-HEAD}
@@ -23,7 +24,7 @@ trap 'rm -rf "$builds"' EXIT
 mkdir "$builds"/{sources,before,after,tool}
 git -C "$root" archive "$commit" zab-core/src/main/java zab-testkit/src/main/java | tar -x -C "$builds/sources"
 
-# compile SOURCES INTO: all but what needs JUnit.
+# compile SOURCES INTO: compiles all main sources that do not need JUnit.
 compile() {
   find "$1"/{zab-core,zab-testkit}/src/main/java -name '*.java' ! -name module-info.java ! -path '*/testkit/transport/*' > "$builds/files"
   javac -nowarn -d "$2" -cp "${libraries#:}" "@$builds/files"

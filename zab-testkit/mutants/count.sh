@@ -1,19 +1,18 @@
 #!/usr/bin/env bash
-# How many seeds does it take to notice each deliberate mistake, and do the tests and stories that it names notice it? One mistake at a time goes into copies of the
-# files concerned, which are compiled and run; the tree itself is never changed. docs/internals/testing.md has the last result,
-# docs/internals/exhaustive.md that of --exhaustive.
+# Counts the seeds needed to kill each mutant, and checks that the tests and scenarios it names kill it too. Mutants are
+# applied one at a time to copies of the sources. See docs/internals/mutation-testing.md.
 #
-#   zab-testkit/mutants/count.sh [--seeds=1..20000] [--catches=1] [--steps=4000|300..1500] [--tests] [--threads=1] [NAME ...]
-#   zab-testkit/mutants/count.sh --rotating=12 --base=SEED      # some of those that are noticed quickly: others for each base
-#   zab-testkit/mutants/count.sh --exhaustive [--states=N] [NAME ...]      # which of them, in the protocol, the exhaustive mode finds, and how soon
+#   count.sh [--seeds=1..20000] [--catches=1] [--steps=4000|300..1500] [--tests] [--threads=1] [NAME ...]
+#   count.sh --rotating=12 --base=SEED             # a sample of the quickly killed mutants, chosen by SEED
+#   count.sh --exhaustive [--states=N] [NAME ...]  # which protocol mutants the exhaustive search kills
 #
-# --catches: of each mistake no more seeds than it takes to notice it so often.
-# --tests: no seeds; only the tests and stories of those that name some.
-# Exit status: 0 if every mistake is noticed that should be, 1 if one is overlooked or cannot be made any more, 2 misused.
+# --catches: stop once this many seeds have killed the mutant.
+# --tests:   run no seeds, only the tests and scenarios that the mutants name.
+# Exit status: 0 if every mutant is killed, 1 if one survives or no longer applies, 2 on a usage error.
 set -euo pipefail
 root=$(cd "$(dirname "$0")/../.." && pwd)
 
-# The newest in the local repository; `mvn verify` brings them there.
+# Use the newest version of each library in the local Maven repository. `mvn verify` downloads them.
 libraries=
 library() {
   local found

@@ -15,21 +15,21 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts how many seeds it takes to notice each deliberate mistake, and whether the tests and stories that it names notice it: puts one at a time into copies
- * of the files concerned, compiles these against all the rest, and runs. Use it by {@code zab-testkit/mutants/count.sh}.
+ * Counts the seeds needed to kill each mutant, and checks that the tests and scenarios it names kill it too. Run it
+ * with {@code zab-testkit/mutants/count.sh}.
  */
 final class CountMutants {
-    /** By far more than 20,000 simulated runs take, and enough for some thousand with threads; a mistake may make a run go on for ever. */
+    /** A mutant can make a run loop forever. This is ample for 20,000 simulated or a few thousand threaded runs. */
     private static final int MINUTES_MAX = 45;
 
     private static final String TESTS = "io.zab.testkit.mutants.NamedTests";
     private static final String THREADED = "io.zab.testkit.threads.ThreadedRuns";
-    private static final String STORIES = "zab-testkit/src/test/resources/scenarios";
+    private static final String SCENARIOS = "zab-testkit/src/test/resources/scenarios";
 
     private final Path root;
     private final PrintStream out;
     private final MutatedTree tree;
-    /** Of each kind of run. */
+    /** The highest number of seeds used, for each set of simulator options. */
     private final Map<List<String>, Long> seedsUsed = new LinkedHashMap<>();
 
     private long from = 1;
@@ -46,9 +46,9 @@ final class CountMutants {
         this.tree = new MutatedTree(root, libraries, work, out);
     }
 
-    /** The root of the sources, the libraries to compile and run with, then what {@code count.sh} says. */
+    /** Arguments: the project root, the library class path, then the options of {@code count.sh}. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        Path work = Files.createTempDirectory("zab-mistakes");
+        Path work = Files.createTempDirectory("zab-mutants");
         int status;
         try {
             CountMutants tool = new CountMutants(Path.of(args[0]), args[1], work, System.out);
@@ -81,9 +81,9 @@ final class CountMutants {
             } else if (arg.startsWith("--base=")) {
                 base = Long.parseLong(value);
             } else if (arg.startsWith("-")) {
-                out.println("Not understood: " + arg
+                out.println("Unknown option: " + arg
                         + "\nUse count.sh [--seeds=FROM..TO] [--catches=N] [--steps=FROM..TO] [--tests] [--threads=N] [NAME ...]"
-                        + " or count.sh --rotating=HOW-MANY --base=SEED");
+                        + " or count.sh --rotating=N --base=SEED");
                 return 2;
             } else {
                 names.add(arg);
@@ -92,7 +92,7 @@ final class CountMutants {
         List<Mutant> all = Mutant.all(root.resolve("zab-testkit/mutants"));
         for (String name : names) {
             if (all.stream().noneMatch(mutant -> mutant.name().equals(name))) {
-                out.println("There is no mistake " + name);
+                out.println("No such mutant: " + name);
                 return 2;
             }
         }
@@ -105,83 +105,83 @@ final class CountMutants {
                 .toList());
     }
 
-    /** Some of those that are noticed quickly, other ones for every base, each in seeds of its own. */
+    /** Runs a sample of the quickly killed mutants, chosen by {@code base}, each on its own range of seeds. */
     private int rotate(List<Mutant> all, long base) throws IOException, InterruptedException {
         List<Mutant> quick =
                 new ArrayList<>(all.stream().filter(one -> one.within() > 0).toList());
         Collections.shuffle(quick, new Random(base));
-        out.println("mistakes: base " + base + ", " + Math.min(rotating, quick.size()) + " of " + quick.size());
-        int overlooked = 0;
+        out.println("mutants: base " + base + ", " + Math.min(rotating, quick.size()) + " of " + quick.size());
+        int survived = 0;
         long began = System.nanoTime();
         from = base;
         catches = 1;
         for (Mutant mutant : quick.subList(0, Math.min(rotating, quick.size()))) {
             to = from + mutant.within() - 1;
             SeedCount count = simulate(tree.with(mutant), mutant.simulate());
-            overlooked += count.caught() == 0 ? 1 : 0;
+            survived += count.caught() == 0 ? 1 : 0;
             out.printf(
-                    "mistakes: %s: %s%n",
+                    "mutants: %s: %s%n",
                     mutant.name(),
                     count.caught() == 0
-                            ? "OVERLOOKED in seeds " + from + ".." + to + (count.ended() ? "" : ", which did not end")
-                            : "noticed at the " + count.seeds() + ". seed by " + count.told());
+                            ? "SURVIVED seeds " + from + ".." + to + (count.ended() ? "" : " (did not finish)")
+                            : "killed after " + count.seeds() + " seeds by " + count.failedRules());
             from = to + 1;
         }
-        out.printf("mistakes: %d overlooked, %.0f s%n", overlooked, (System.nanoTime() - began) / 1e9);
-        return overlooked == 0 ? 0 : 1;
+        out.printf("mutants: %d survived, %.0f s%n", survived, (System.nanoTime() - began) / 1e9);
+        return survived == 0 ? 0 : 1;
     }
 
-    private int count(List<Mutant> mistakes) throws IOException, InterruptedException {
+    private int count(List<Mutant> mutants) throws IOException, InterruptedException {
         List<String> named =
-                mistakes.stream().flatMap(one -> named(one).stream()).distinct().toList();
+                mutants.stream().flatMap(one -> named(one).stream()).distinct().toList();
         List<String> failing = run(named, tree.unchanged());
         if (!failing.isEmpty()) {
-            out.println("Without any mistake these fail: " + failing);
+            out.println("These fail without a mutant: " + failing);
             return 1;
         }
-        out.println("| mistake | breaks | caught in | seeds it takes | by |\n|---|---|---|---|---|");
-        int surprises = 0;
-        for (Mutant mutant : mistakes) {
+        out.println("| mutant | rule | killed in | median seeds | killed by |\n|---|---|---|---|---|");
+        int problems = 0;
+        for (Mutant mutant : mutants) {
             try {
-                surprises += count(mutant) ? 0 : 1;
+                problems += count(mutant) ? 0 : 1;
             } catch (IllegalStateException e) {
-                surprises++;
-                out.printf("| `%s` | %s | CANNOT BE MADE | - | %s |%n", mutant.name(), mutant.rule(), e.getMessage());
+                problems++;
+                out.printf("| `%s` | %s | DOES NOT APPLY | - | %s |%n", mutant.name(), mutant.rule(), e.getMessage());
             }
             out.flush();
         }
-        return passWithoutAnyMistake() && surprises == 0 ? 0 : 1;
+        return seedsPassWithoutMutant() && problems == 0 ? 0 : 1;
     }
 
-    /** Else a seed would have been counted for what is wrong anyway. */
-    private boolean passWithoutAnyMistake() throws IOException, InterruptedException {
+    /** Checks that the seeds pass on the unchanged code; otherwise their failures prove nothing about a mutant. */
+    private boolean seedsPassWithoutMutant() throws IOException, InterruptedException {
         for (Map.Entry<List<String>, Long> each : seedsUsed.entrySet()) {
             to = from + each.getValue() - 1;
             SeedCount unchanged = simulate(tree.unchanged(), each.getKey());
             if (unchanged.caught() > 0 || !unchanged.ended()) {
-                out.println("Without any mistake the same seeds fail: " + unchanged.told());
+                out.println("The same seeds fail without a mutant: " + unchanged.failedRules());
                 return false;
             }
         }
         return true;
     }
 
-    /** False if it was overlooked where it should have been noticed. */
+    /** Returns false if the mutant survived the seeds or one of its tests. */
     private boolean count(Mutant mutant) throws IOException, InterruptedException {
         String classes = tree.with(mutant);
         SeedCount count = testsOnly || !mutant.unseen().isEmpty() ? skipped() : simulate(classes, mutant.simulate());
         if (count.caught() > 0) {
             seedsUsed.merge(mutant.simulate(), count.seeds(), Math::max);
         }
-        List<String> told = new ArrayList<>();
-        boolean well = testsOnly || count.caught() > 0 || !mutant.unseen().isEmpty();
-        told.add(count.caught() > 0 ? count.told() : well ? mutant.unseen() : "OVERLOOKED");
+        List<String> killers = new ArrayList<>();
+        boolean killed = testsOnly || count.caught() > 0 || !mutant.unseen().isEmpty();
+        killers.add(count.caught() > 0 ? count.failedRules() : killed ? mutant.unseen() : "SURVIVED");
         List<String> named = named(mutant);
         List<String> failed = run(named, classes);
         for (String name : named) {
             String simple = name.replaceFirst(name.endsWith(".txt") ? ".*/" : "^([a-z]+\\.)+", "");
-            told.add(failed.contains(name) ? simple : "OVERLOOKED by " + simple);
-            well &= failed.contains(name);
+            killers.add(failed.contains(name) ? simple : "SURVIVED " + simple);
+            killed &= failed.contains(name);
         }
         out.printf(
                 "| `%s` | %s | %d of %d%s | %s | %s |%n",
@@ -189,21 +189,22 @@ final class CountMutants {
                 mutant.rule(),
                 count.caught(),
                 count.seeds(),
-                count.ended() || count.caught() >= catches ? "" : " (did not end)",
+                count.ended() || count.caught() >= catches ? "" : " (did not finish)",
                 count.caught() == 0 ? "-" : String.valueOf(count.medianGap()),
-                String.join("; ", told));
-        return well;
+                String.join("; ", killers));
+        return killed;
     }
 
-    /** What it names, as {@link NamedTests} takes it. */
+    /** Returns the mutant's tests and scenarios as arguments for {@link NamedTests}. */
     private List<String> named(Mutant mutant) {
         List<String> named = new ArrayList<>(mutant.tests());
-        mutant.stories()
-                .forEach(story -> named.add(root.resolve(STORIES).resolve(story).toString()));
+        mutant.scenarios()
+                .forEach(scenario ->
+                        named.add(root.resolve(SCENARIOS).resolve(scenario).toString()));
         return named;
     }
 
-    /** Which of these fail; each module's tests run in its folder. */
+    /** Returns the names that fail. Each module's tests run in that module's folder. */
     private List<String> run(List<String> named, String classes) throws IOException, InterruptedException {
         List<String> failed = new ArrayList<>();
         for (String module : List.of("zab-core", "zab-testkit")) {
@@ -254,12 +255,12 @@ final class CountMutants {
         return count;
     }
 
-    /** The command line up to the seeds. */
-    private List<String> program(String classes, List<String> told) throws IOException {
-        if (told.contains("--threaded")) {
+    /** Returns the JVM arguments up to and including the main class. */
+    private List<String> program(String classes, List<String> options) throws IOException {
+        if (options.contains("--threaded")) {
             return List.of("-cp", tree.tests(List.of(THREADED)) + File.pathSeparator + classes, THREADED);
         }
-        // Logback is there for the tests; it would write between the lines that are read.
+        // Logback is on the class path for the tests. Its output would mix with the lines parsed here.
         return List.of(
                 "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-cp",
@@ -267,17 +268,17 @@ final class CountMutants {
                 "io.zab.testkit.Simulate");
     }
 
-    private SeedCount simulate(String classes, List<String> told) throws IOException, InterruptedException {
+    private SeedCount simulate(String classes, List<String> options) throws IOException, InterruptedException {
         SeedCount count = new SeedCount(from, to);
 
-        List<String> arguments = new ArrayList<>(program(classes, told));
+        List<String> arguments = new ArrayList<>(program(classes, options));
         arguments.addAll(List.of(
-                // Two at least: one seed alone is told in another way.
+                // At least two seeds: a single seed has a different output format.
                 "--seeds=" + from + ".." + Math.max(to, from + 1),
                 "--threads=" + threads,
                 "--lines=0",
                 "--failures=" + Integer.MAX_VALUE));
-        arguments.addAll(told);
+        arguments.addAll(options);
         if (!steps.isEmpty()) {
             arguments.add(steps);
         }

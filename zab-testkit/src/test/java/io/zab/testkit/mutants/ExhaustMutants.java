@@ -11,22 +11,23 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Says of each deliberate mistake in the protocol whether the exhaustive mode finds it, at which state, and by how short a story. Use it by
- * {@code zab-testkit/mutants/count.sh --exhaustive}; what is planted in the storage it leaves out, since there are no bytes in that world.
+ * Reports whether the exhaustive search kills each protocol mutant, and after how many states and choices. Storage
+ * mutants are skipped because the search does not run the storage code. Run it with {@code zab-testkit/mutants/count.sh
+ * --exhaustive}.
  */
 final class ExhaustMutants {
     private static final int MINUTES_MAX = 5;
     private static final Pattern PROTOCOL = Pattern.compile("zab-core/src/main/java/io/zab/(protocol|message)/.*");
     private static final Pattern BROKEN =
             Pattern.compile("broken after (\\d+) choices from (\\w+) .*, the (\\d+)\\. state");
-    private static final Pattern PROMISE = Pattern.compile("\\w+ \\(([^)]+)\\): .*");
+    private static final Pattern VIOLATION = Pattern.compile("\\w+ \\(([^)]+)\\): .*");
     private static final Pattern GRAPH = Pattern.compile("of \\d:.*: .*");
 
     private ExhaustMutants() {}
 
-    /** The root of the sources, the libraries to compile with, then bounds for {@code Exhaust} and names. */
+    /** Arguments: the project root, the library class path, then options for {@code Exhaust} and mutant names. */
     public static void main(String[] args) throws IOException, InterruptedException {
-        Path work = Files.createTempDirectory("zab-mistakes");
+        Path work = Files.createTempDirectory("zab-mutants");
         try {
             run(Path.of(args[0]), args[1], List.of(args).subList(2, args.length), work, System.out);
         } finally {
@@ -38,7 +39,7 @@ final class ExhaustMutants {
             throws IOException, InterruptedException {
         List<String> bounds = args.stream().filter(arg -> arg.startsWith("-")).toList();
         MutatedTree tree = new MutatedTree(root, libraries, work, out);
-        out.println("| mistake | breaks | found | at state | choices | by |\n|---|---|---|---|---|---|");
+        out.println("| mutant | rule | killed from | at state | choices | by |\n|---|---|---|---|---|---|");
         for (Mutant mutant : Mutant.all(root.resolve("zab-testkit/mutants"))) {
             boolean asked = args.stream().allMatch(arg -> arg.startsWith("-")) || args.contains(mutant.name());
             if (asked
@@ -58,16 +59,16 @@ final class ExhaustMutants {
         new Jvm(root, arguments)
                 .run(
                         line -> {
-                            Matcher promise = PROMISE.matcher(line);
+                            Matcher violation = VIOLATION.matcher(line);
                             Matcher broken = BROKEN.matcher(line);
-                            if (promise.matches()) {
-                                seen[0] = line.contains("InvariantBrokenException") ? "own check" : promise.group(1);
+                            if (violation.matches()) {
+                                seen[0] = line.contains("InvariantBrokenException") ? "own check" : violation.group(1);
                             } else if (broken.matches()) {
                                 seen[1] = broken.group(2) + " | " + broken.group(3) + " | " + broken.group(1) + " | "
                                         + seen[0];
                                 return false;
                             } else if (GRAPH.matcher(line).matches()) {
-                                seen[1] = "graphs of links | - | - | " + line;
+                                seen[1] = "link graphs | - | - | " + line;
                                 return false;
                             }
                             return true;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What clients were told is judged a second time, by the checker that applications use: it finds stale reads by itself, where no predicate judges anything. */
+/** Checks that the public linearizability checker detects stale reads with all cluster invariants disabled. */
 @Tag("long")
 class HistoryOfClientsTest {
     private static final Path ROOT = Path.of("..");
@@ -28,12 +28,12 @@ class HistoryOfClientsTest {
     private Path work;
 
     @Test
-    void staleReadsAreFoundWithoutAnyPredicate() throws IOException, InterruptedException {
+    void checkerDetectsStaleReadsWithoutClusterInvariants() throws IOException, InterruptedException {
         String stale = Files.readString(Path.of("mutants/read-run-too-early.txt"));
         Mutant both = Mutant.parse("stale-reads-and-no-predicates", stale + WITHOUT_PREDICATES);
         String classes = new MutatedTree(ROOT, System.getProperty("java.class.path"), work, System.out).with(both);
 
-        List<String> told = new ArrayList<>();
+        List<String> output = new ArrayList<>();
         List<String> simulate = List.of(
                 "-cp",
                 classes,
@@ -45,13 +45,15 @@ class HistoryOfClientsTest {
         new Jvm(Path.of("."), simulate)
                 .run(
                         line -> {
-                            told.add(line);
+                            output.add(line);
                             return !line.startsWith("==>");
                         },
                         2,
                         TimeUnit.MINUTES);
 
-        assertThat(told).anyMatch(line -> line.startsWith("ClientHistory (S27): NOT_LINEARIZABLE"));
-        assertThat(told).as("the answer that nothing explains").anyMatch(line -> line.startsWith("==>"));
+        assertThat(output).anyMatch(line -> line.startsWith("ClientHistory (S27): NOT_LINEARIZABLE"));
+        assertThat(output)
+                .as("the marked operation that cannot be linearized")
+                .anyMatch(line -> line.startsWith("==>"));
     }
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** One more JVM like this one, whose lines are read as they come. */
+/** A child JVM whose output is read line by line. */
 final class Jvm {
     private final ProcessBuilder process;
 
@@ -19,7 +19,7 @@ final class Jvm {
         process = new ProcessBuilder(command).directory(folder.toFile()).redirectError(ProcessBuilder.Redirect.DISCARD);
     }
 
-    /** Until it ends, or its time is over, or {@code goOn} has read enough; then it is ended. */
+    /** Runs until the process exits, the time is up, or {@code goOn} returns false for a line; then kills it. */
     void run(Predicate<String> goOn, long time, TimeUnit unit) throws IOException, InterruptedException {
         Process running = process.start();
         Thread reader = new Thread(() -> {
@@ -29,7 +29,7 @@ final class Jvm {
                     line = in.readLine();
                 }
             } catch (IOException ended) {
-                // Its time was over: what it had to say until then has been read.
+                // The process was killed on timeout. Its earlier output has been read.
             } finally {
                 running.destroyForcibly();
             }

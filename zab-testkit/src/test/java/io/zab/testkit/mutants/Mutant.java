@@ -12,35 +12,21 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A deliberate mistake, as text, to be put into a copy of the sources.
+ * A deliberate bug, as a patch to apply to a copy of the sources. {@code docs/internals/mutation-testing.md} describes
+ * the file format.
  *
- * <pre>
- *   rule: S17                                        which rule it breaks
- *   why: An acknowledgement ... is a lie.            one sentence; may go on in the next lines
- *   unseen: ...                                      only if no simulated run can notice it: why. No seed is run then
- *   test: io.zab.protocol.LeadingTest                tests that must fail with it, parted by blanks; Class#method is one of them
- *   story: 08-crash-between-append-and-sync.txt      scenarios that must break or end otherwise
- *   simulate: --beyond-budget                        what the simulator is told besides, where else no run could notice it
- *   within: 40                                       seeds in which a run surely notices it, if that is quick enough for every build
+ * <p>Matching ignores comments, white space and line breaks. The context and removed lines together must occur exactly
+ * once in the file; otherwise the patch fails instead of silently changing nothing.
  *
- *   @ zab-core/src/main/java/io/zab/protocol/DurableGate.java
- *     lines that stay,
- *   - lines that go,
- *   + lines that come
- * </pre>
- *
- * Matching ignores comments, white space and line breaks. The kept and removed lines together must occur exactly once in
- * the file; otherwise the patch fails instead of silently changing nothing. What no simulated run notices, a test or a story does.
- *
- * @param name that of its file
- * @param rule which rule it breaks
- * @param why why that is a mistake
- * @param unseen why no simulated run notices it; empty if it should be noticed
- * @param tests that must fail with it
- * @param stories that must break or end otherwise with it
- * @param simulate what the simulator is told besides; {@code --threaded} for runs with real threads instead
- * @param within in so many seeds, whichever they are, a run surely notices it; 0 if that would be too many
- * @param replacements what is changed
+ * @param name the file name without its extension
+ * @param rule the rule that the mutant violates
+ * @param why what the mutant does and why that is wrong
+ * @param unseen why no simulated run can kill it, or empty if one must
+ * @param tests tests that must fail with it
+ * @param scenarios scenarios that must fail or produce different output with it
+ * @param simulate extra simulator options, or {@code --threaded} for runs with real threads
+ * @param within a number of seeds that reliably kills it, or 0 if that would be too many
+ * @param replacements the changes
  */
 record Mutant(
         String name,
@@ -48,7 +34,7 @@ record Mutant(
         String why,
         String unseen,
         List<String> tests,
-        List<String> stories,
+        List<String> scenarios,
         List<String> simulate,
         int within,
         List<Replacement> replacements) {
@@ -60,15 +46,15 @@ record Mutant(
             Pattern.compile("(//.*|/\\*(?s:.*?)\\*/)|\"(?:\\\\.|[^\"\\\\\\n])*+\"|'(?:\\\\.|[^'\\\\])'|\\w+|\\S");
 
     /**
-     * One place that is changed.
+     * One change.
      *
-     * @param file relative to the root of the sources
-     * @param before lines as they are, without blanks at their ends
-     * @param after lines as they become
+     * @param file the path relative to the project root
+     * @param before the original lines, stripped
+     * @param after the lines that replace them
      */
     record Replacement(String file, List<String> before, List<String> after) {}
 
-    /** All mistakes in the folder, by name. */
+    /** Returns the mutants in the folder, sorted by name. */
     static List<Mutant> all(Path folder) throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             List<Mutant> found = new ArrayList<>();
@@ -120,11 +106,11 @@ record Mutant(
                 within.isEmpty() ? 0 : Integer.parseInt(within),
                 List.copyOf(replacements));
         if (mutant.rule.isEmpty() || mutant.why.isEmpty() || replacements.isEmpty()) {
-            throw new IllegalArgumentException(name + ": a mistake has a rule, a reason and a replacement");
+            throw new IllegalArgumentException(name + ": a mutant needs 'rule:', 'why:' and an '@' section");
         }
-        if (!mutant.unseen.isEmpty() && mutant.tests.isEmpty() && mutant.stories.isEmpty()) {
-            throw new IllegalArgumentException(name
-                    + ": what no run notices, a test or a story does: name it, or it is not known to be a mistake");
+        if (!mutant.unseen.isEmpty() && mutant.tests.isEmpty() && mutant.scenarios.isEmpty()) {
+            throw new IllegalArgumentException(
+                    name + ": a mutant with 'unseen:' must name a test or scenario that kills it");
         }
         return mutant;
     }
@@ -134,10 +120,10 @@ record Mutant(
     }
 
     /**
-     * The files that it changes, with their new text.
+     * Returns the changed files with their new text.
      *
-     * @param root of the sources
-     * @throws IllegalStateException if one of the places is not found exactly once
+     * @param root the project root
+     * @throws IllegalStateException if a replacement does not match exactly once
      */
     Map<String, String> applyTo(Path root) throws IOException {
         Map<String, String> changed = new LinkedHashMap<>();
@@ -165,7 +151,7 @@ record Mutant(
             matches.removeIf(match -> !startsLine(text, match[0].start()));
         }
         if (matches.size() != 1) {
-            throw new IllegalStateException("Mutant " + name + " no longer fits: in " + replacement.file()
+            throw new IllegalStateException("Mutant " + name + " no longer applies: in " + replacement.file()
                     + " these lines occur " + matches.size() + " times instead of once:\n  "
                     + String.join("\n  ", replacement.before())
                     + "\nUpdate the patch so that it makes the same change to the current code.");

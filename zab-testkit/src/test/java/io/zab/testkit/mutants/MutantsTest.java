@@ -22,14 +22,14 @@ class MutantsTest {
     private static final Path ROOT = Path.of("..");
     private static final Path MUTANTS = Path.of("mutants");
 
-    private static final Path CATALOGUE = ROOT.resolve("docs/internals/mutation-testing.md");
+    private static final Path CATALOGUE = MUTANTS.resolve("README.md");
     private static final Pattern NAME = Pattern.compile("`([a-z0-9]+(?:-[a-z0-9]+)+)`");
 
     @TempDir
     private Path folder;
 
     @TestFactory
-    List<DynamicTest> everyMistakeStillFitsTheSources() throws IOException {
+    List<DynamicTest> everyMutantAppliesToTheSources() throws IOException {
         return Mutant.all(MUTANTS).stream()
                 .map(one -> DynamicTest.dynamicTest(
                         one.name(), () -> assertThat(one.applyTo(ROOT)).isNotEmpty()))
@@ -57,46 +57,46 @@ class MutantsTest {
     }
 
     @Test
-    void theCatalogueNamesOnlyMistakesThatExist() throws IOException {
-        Set<String> told = new TreeSet<>();
-        NAME.matcher(Files.readString(CATALOGUE)).results().forEach(name -> told.add(name.group(1)));
-        told.remove("zab-testkit");
-        assertThat(told)
+    void catalogueNamesOnlyExistingMutants() throws IOException {
+        Set<String> listed = new TreeSet<>();
+        NAME.matcher(Files.readString(CATALOGUE)).results().forEach(name -> listed.add(name.group(1)));
+        assertThat(listed)
+                .isNotEmpty()
                 .isSubsetOf(Mutant.all(MUTANTS).stream().map(Mutant::name).toList());
     }
 
     @Test
-    void whatNoRunNoticesNamesATestOrAStory() {
+    void unseenMutantMustNameATestOrScenario() {
         assertThatThrownBy(
                         () -> Mutant.parse("m", "rule: S1\nwhy: Because.\nunseen: Too rare.\n\n@ A.java\n- one();\n"))
-                .hasMessageContaining("a test or a story");
+                .hasMessageContaining("must name a test or scenario");
     }
 
     @Test
-    void linesThatStayAreKeptAndLinesThatGoAreReplaced() throws IOException {
+    void patchKeepsContextAndReplacesRemovedLines() throws IOException {
         write("one();\ntwo();\nthree();\n");
         assertThat(mutant("  one();\n- two();\n+ four();\n").applyTo(folder))
                 .isEqualTo(Map.of("A.java", "one();\nfour();\nthree();\n"));
     }
 
     @Test
-    void aMistakeThatNoLongerFitsSaysWhichLinesAreMissing() throws IOException {
+    void unmatchedPatchReportsTheMissingLines() throws IOException {
         write("one();\ntwo();\n");
         assertThatThrownBy(() -> mutant("- three();\n").applyTo(folder))
-                .hasMessageContaining("Mutant m no longer fits")
+                .hasMessageContaining("Mutant m no longer applies")
                 .hasMessageContaining("A.java")
                 .hasMessageContaining("0 times")
                 .hasMessageContaining("three();");
     }
 
     @Test
-    void aMistakeThatFitsTwiceIsRefused() throws IOException {
+    void patchThatMatchesTwiceIsRejected() throws IOException {
         write("one();\none();\n");
         assertThatThrownBy(() -> mutant("- one();\n").applyTo(folder)).hasMessageContaining("2 times");
     }
 
     @Test
-    void aMistakeSaysWhichRuleItBreaksAndWhy() {
+    void headerIsParsedAndRequiresARule() {
         Mutant mutant = mutant("- one();\n");
         assertThat(mutant.rule()).isEqualTo("S1");
         assertThat(mutant.why()).isEqualTo("Because of this and that.");

@@ -15,7 +15,7 @@ import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 
-/** All classes of this class path, but for those that one deliberate mistake changes; in a class loader of their own, so that nothing else has the mistake. */
+/** The current class path with one mutant applied, in a separate class loader so that other tests are unaffected. */
 public final class MutatedClasses implements AutoCloseable {
     private final URLClassLoader loader;
 
@@ -38,11 +38,11 @@ public final class MutatedClasses implements AutoCloseable {
     }
 
     /**
-     * Compiles what the mistake changes.
+     * Compiles the files that the mutant changes.
      *
-     * @param root of the sources
-     * @param name of the mistake
-     * @param work an empty folder
+     * @param root the project root
+     * @param name the mutant's name
+     * @param work an empty folder for the classes
      */
     public static MutatedClasses with(Path root, String name, Path work) throws IOException {
         Path file = root.resolve("zab-testkit/mutants/" + name + ".txt");
@@ -56,16 +56,16 @@ public final class MutatedClasses implements AutoCloseable {
         List<String> options =
                 List.of("-proc:none", "-nowarn", "--release=17", "-cp", classPath, "-d", work.toString());
         if (!compiler.getTask(problems, null, null, options, null, sources).call()) {
-            throw new IllegalStateException("With mistake " + name + " the sources do not compile: " + problems);
+            throw new IllegalStateException("Cannot compile mutant " + name + ": " + problems);
         }
-        List<URL> places = new ArrayList<>(List.of(work.toUri().toURL()));
+        List<URL> urls = new ArrayList<>(List.of(work.toUri().toURL()));
         for (String entry : classPath.split(File.pathSeparator)) {
-            places.add(Path.of(entry).toUri().toURL());
+            urls.add(Path.of(entry).toUri().toURL());
         }
-        return new MutatedClasses(new URLClassLoader(places.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()));
+        return new MutatedClasses(new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader()));
     }
 
-    /** The class of that name, with the mistake in it or in what it uses. */
+    /** Loads a class from the mutated class path. */
     public Class<?> get(String name) throws ClassNotFoundException {
         return loader.loadClass(name);
     }

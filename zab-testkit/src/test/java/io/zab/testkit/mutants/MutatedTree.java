@@ -13,11 +13,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** The sources compiled as they are, once; and, in front of these classes, what a mistake changes. The tree itself is never changed. */
+/**
+ * Compiles the unchanged sources once, and a mutant's files into a folder that precedes them on the class path. The
+ * working tree is never modified.
+ */
 final class MutatedTree {
     private static final List<String> MAIN = List.of("zab-core/src/main/java", "zab-testkit/src/main/java");
     private static final List<String> TEST = List.of("zab-core/src/test/java", "zab-testkit/src/test/java");
-    /** The module declaration, and what would need JUnit to be compiled. */
+    /** The module declaration and the sources that need JUnit. */
     private static final Pattern UNNEEDED = Pattern.compile("module-info|testkit[/\\\\]transport");
 
     private final Path root;
@@ -32,7 +35,7 @@ final class MutatedTree {
         this.out = out;
     }
 
-    /** All main classes as they are. */
+    /** Returns the class path of the unchanged main classes. */
     String unchanged() throws IOException {
         Path classes = work.resolve("classes");
         if (!Files.exists(classes)) {
@@ -45,15 +48,15 @@ final class MutatedTree {
                             .forEach(files::add);
                 }
             }
-            compile("no mistake", libraries, classes, files, List.of());
+            compile("the unchanged sources", libraries, classes, files, List.of());
         }
         return classes + File.pathSeparator + libraries;
     }
 
     /**
-     * The same with one mistake.
+     * Returns the class path with the mutant applied.
      *
-     * @throws IllegalStateException if it no longer fits, or does not compile
+     * @throws IllegalStateException if the mutant no longer applies or does not compile
      */
     String with(Mutant mutant) throws IOException {
         String unchanged = unchanged();
@@ -68,11 +71,11 @@ final class MutatedTree {
             Files.writeString(file, changed.getValue());
             files.add(file.toString());
         }
-        compile("mistake " + mutant.name(), unchanged, classes, files, List.of());
+        compile("mutant " + mutant.name(), unchanged, classes, files, List.of());
         return classes + File.pathSeparator + unchanged;
     }
 
-    /** The tests of these classes and what they need, compiled without any mistake. */
+    /** Compiles these test classes and their dependencies against the unchanged code, and returns their folder. */
     String tests(List<String> names) throws IOException {
         Path classes = work.resolve("test-classes");
         List<String> files = new ArrayList<>();
@@ -82,7 +85,7 @@ final class MutatedTree {
                     .map(tree -> root.resolve(tree).resolve(file))
                     .filter(Files::exists)
                     .findFirst()
-                    .orElseThrow(() -> new IllegalStateException("There is no test " + name));
+                    .orElseThrow(() -> new IllegalStateException("No such test: " + name));
             if (!Files.exists(classes.resolve(name.replace('.', '/') + ".class"))) {
                 files.add(found.toString());
             }
@@ -105,7 +108,7 @@ final class MutatedTree {
         arguments.addAll(files);
         int status = ToolProvider.getSystemJavaCompiler().run(null, out, System.err, arguments.toArray(String[]::new));
         if (status != 0) {
-            throw new IllegalStateException("With " + what + " the sources do not compile");
+            throw new IllegalStateException("Cannot compile " + what);
         }
     }
 

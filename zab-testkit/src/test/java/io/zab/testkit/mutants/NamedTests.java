@@ -18,13 +18,13 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
- * Runs tests and stories in this process, whatever classes stand first on its class path, and says of each how it ended: {@code TEST name FAILED 3} or
- * {@code TEST name PASSED}.
+ * Runs tests and scenarios in this JVM and prints one line for each: {@code TEST name PASSED}, {@code TEST name FAILED
+ * 3} or {@code TEST name MISSING}.
  */
 final class NamedTests {
     private NamedTests() {}
 
-    /** Names of test classes or {@code Class#method}, and paths of stories. */
+    /** Arguments: test classes, {@code Class#method} names and scenario paths. */
     public static void main(String[] args) throws IOException {
         PrintStream out = System.out;
         for (String name : args) {
@@ -34,16 +34,16 @@ final class NamedTests {
         System.exit(0);
     }
 
-    private static int play(Path story) throws IOException {
-        String told = Files.readString(story);
+    private static int play(Path scenario) throws IOException {
+        String expected = Files.readString(scenario);
         try {
-            return new Scenario(told).play().equals(told) ? 0 : 1;
+            return new Scenario(expected).play().equals(expected) ? 0 : 1;
         } catch (RuntimeException e) {
-            return 1; // A broken promise, or a check of the library's own.
+            return 1; // An invariant, an expectation or an internal check failed.
         }
     }
 
-    /** How many have failed; -1 if there are none. */
+    /** Returns the number of failed tests, or -1 if the name matches no test. */
     private static int test(String name) {
         Set<String> failed = new TreeSet<>();
         Set<String> run = new TreeSet<>();

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** What the simulated runs with one mistake showed, read from what {@code Simulate} prints. A seed counts once, for what broke first. */
+/** Parses the output of {@code Simulate} for one mutant. Each seed is counted once, for its first violation. */
 final class SeedCount {
     private static final Pattern SEED = Pattern.compile("seed=(\\d+) peers=.*");
     private static final Pattern BROKEN = Pattern.compile("(\\w+) \\(([^)]+)\\): .*");
@@ -52,7 +52,7 @@ final class SeedCount {
         seed = -1;
     }
 
-    /** No seed is run. */
+    /** Records that no seeds are run for this mutant. */
     void skip() {
         skipped = true;
         ended = true;
@@ -62,12 +62,12 @@ final class SeedCount {
         return caught.size();
     }
 
-    /** Whether all of the seeds were run. */
+    /** Returns whether all seeds were run. */
     boolean ended() {
         return ended;
     }
 
-    /** How many seeds were looked at: up to the last one that was caught, if the rest was not needed. */
+    /** Returns the number of seeds run: up to the last failing one if the run was stopped early. */
     long seeds() {
         if (skipped) {
             return 0;
@@ -79,9 +79,7 @@ final class SeedCount {
                 + 1;
     }
 
-    /**
-     * How many seeds it takes, counted from one that was caught to the next: half of the times no more than that. 0 if none was caught.
-     */
+    /** Returns the median distance between failing seeds, or 0 if none failed. */
     long medianGap() {
         List<Long> sorted = caught.stream().sorted().toList();
         List<Long> gaps = new ArrayList<>();
@@ -93,8 +91,8 @@ final class SeedCount {
         return gaps.isEmpty() ? 0 : gaps.stream().sorted().toList().get((gaps.size() - 1) / 2);
     }
 
-    /** By which rules or checks, the most frequent first. */
-    String told() {
+    /** Returns the rules or checks that failed, the most frequent first. */
+    String failedRules() {
         return by.entrySet().stream()
                 .sorted(Map.Entry.<String, Integer>comparingByValue()
                         .reversed()

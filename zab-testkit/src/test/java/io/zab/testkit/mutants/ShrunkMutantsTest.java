@@ -15,15 +15,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A red seed of thousands of events becomes something to read. */
+/** Checks that a failing run of thousands of events shrinks to a short trace with the same failure. */
 @Tag("long")
 class ShrunkMutantsTest {
     private static final Path ROOT = Path.of("..");
-    /** So long that each reduction comes to its end: how far one gets that is cut off depends on the machine. */
+    /** Long enough for every shrink to finish. The result of an interrupted shrink depends on the machine. */
     private static final int SECONDS = 200;
-    /** "Within a minute", in a unit that is the same on every machine: a run of these five takes 10 to 35 ms on a busy one. */
+    /** About a minute, in a machine-independent unit: one run takes 10 to 35 ms on a busy machine. */
     private static final long RUNS_MAX = 1_700;
-    /** So many fit into a story beside what came of them. */
+    /** The number of faults that fit into a 60-line trace together with their effects. */
     private static final long FAULTS_MAX = 30;
 
     @TempDir
@@ -41,34 +41,34 @@ class ShrunkMutantsTest {
 
     @ParameterizedTest
     @MethodSource("mutants")
-    void aRedSeedIsReducedToSixtyLinesThatFailInTheSameWay(String name) throws IOException, InterruptedException {
+    void failingSeedShrinksToSixtyLinesWithTheSameFailure(String name) throws IOException, InterruptedException {
         Mutant mutant = Mutant.all(Path.of("mutants")).stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
                 .orElseThrow();
         String classes = new MutatedTree(ROOT, System.getProperty("java.class.path"), work, System.out).with(mutant);
 
-        List<String> told = simulate(classes, "--seeds=1..300", "--shrink=" + SECONDS);
+        List<String> output = simulate(classes, "--seeds=1..300", "--shrink=" + SECONDS);
 
-        int options = told.indexOf(told.stream()
+        int options = output.indexOf(output.stream()
                 .filter(line -> line.startsWith("  faults every"))
                 .findFirst()
                 .orElse(""));
-        int broken = first(told, "[A-Za-z]+ \\(.*\\): .*", options);
-        assertThat(broken).as(String.join("\n", told)).isPositive();
-        assertThat(broken - options - 1).as("lines of the story").isBetween(10, 60);
+        int broken = first(output, "[A-Za-z]+ \\(.*\\): .*", options);
+        assertThat(broken).as(String.join("\n", output)).isPositive();
+        assertThat(broken - options - 1).as("trace lines").isBetween(10, 60);
 
-        String figures = told.get(first(told, "shrunk: .*", broken));
+        String figures = output.get(first(output, "shrunk: .*", broken));
         List<Long> events = numbersOf("events", figures);
         List<Long> faults = numbersOf("faults", figures);
         assertThat(events.get(1)).as(figures).isLessThan(events.get(0));
         assertThat(faults.get(1)).as(figures).isLessThanOrEqualTo(Math.min(FAULTS_MAX, faults.get(0) / 2));
         assertThat(numbersOf("runs", figures).get(0)).as(figures).isLessThanOrEqualTo(RUNS_MAX);
 
-        String replay = told.get(first(told, "replay with: .*", broken));
+        String replay = output.get(first(output, "replay with: .*", broken));
         List<String> again = simulate(
                 classes, replay.substring(replay.indexOf(" --seed=") + 1).split(" "));
-        assertThat(again).contains(told.get(broken));
+        assertThat(again).contains(output.get(broken));
     }
 
     private static List<Long> numbersOf(String what, String figures) {

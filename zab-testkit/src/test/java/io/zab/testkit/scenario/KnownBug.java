@@ -13,35 +13,29 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A bug that once was in somebody's implementation, as a file of {@code scenarios/known-bugs}. The file is a story; or it names one elsewhere that tells the
- * same; or it says why the bug cannot be told as one, and what keeps it out.
- *
- * <pre>
- *   # What happened, and to whom.
- *   # Fails with some-mistake: S17             the deliberate mistake that is this bug, and who notices: a rule, or "expected", or "own check"
- *   # Told by 12-another-story.txt             instead of commands
- *   # Cannot happen here: why                  instead of commands
- *   # Held by ATest.aMethod, AType
- * </pre>
+ * A bug from another implementation, read from a file in {@code scenarios/known-bugs}. The file is a scenario, refers
+ * to one, or explains why the bug cannot occur. The README in that folder describes the header.
  */
 record KnownBug(
         String name,
         String text,
         TreeMap<String, String> failsWith,
-        @Nullable String toldBy,
+        @Nullable String coveredBy,
         @Nullable String impossible,
         List<String> heldBy) {
-    static final Path STORIES = Path.of("src/test/resources/scenarios");
+    static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
     private static final Pattern FAILS = Pattern.compile("# Fails with ([a-z0-9-]+): (.+)");
-    private static final Pattern TOLD = Pattern.compile("# Told by (\\S+)");
+    private static final Pattern COVERED = Pattern.compile("# Covered by (\\S+)");
     private static final Pattern IMPOSSIBLE = Pattern.compile("# Cannot happen here: (.+)");
     private static final Pattern HELD = Pattern.compile("# Held by (.+)");
     private static final Pattern RULE = Pattern.compile("\\w+ \\(([^)]+)\\): [\\s\\S]*");
 
     static List<KnownBug> all() throws IOException {
         List<KnownBug> all = new ArrayList<>();
-        try (var files = Files.list(STORIES.resolve("known-bugs"))) {
-            for (Path file : files.sorted().toList()) {
+        try (var files = Files.list(SCENARIOS.resolve("known-bugs"))) {
+            for (Path file : files.filter(each -> each.toString().endsWith(".txt"))
+                    .sorted()
+                    .toList()) {
                 all.add(parse(file.getFileName().toString().replaceAll("\\.txt$", ""), Files.readString(file)));
             }
         }
@@ -51,49 +45,52 @@ record KnownBug(
     private static KnownBug parse(String name, String text) {
         TreeMap<String, String> failsWith = new TreeMap<>();
         List<String> heldBy = new ArrayList<>();
-        String toldBy = null;
+        String coveredBy = null;
         String impossible = null;
         for (String line : text.lines().takeWhile(line -> line.startsWith("#")).toList()) {
             Matcher fails = FAILS.matcher(line);
-            Matcher told = TOLD.matcher(line);
+            Matcher covered = COVERED.matcher(line);
             Matcher cannot = IMPOSSIBLE.matcher(line);
             Matcher held = HELD.matcher(line);
             if (fails.matches()) {
                 failsWith.put(fails.group(1), fails.group(2));
-            } else if (told.matches()) {
-                toldBy = told.group(1);
+            } else if (covered.matches()) {
+                coveredBy = covered.group(1);
             } else if (cannot.matches()) {
                 impossible = cannot.group(1);
             } else if (held.matches()) {
                 heldBy.addAll(List.of(held.group(1).split(", ")));
             }
         }
-        return new KnownBug(name, text, failsWith, toldBy, impossible, heldBy);
+        return new KnownBug(name, text, failsWith, coveredBy, impossible, heldBy);
     }
 
-    /** Whether there is a story to play. */
-    boolean isStory() {
-        return impossible == null && toldBy == null;
+    /** Returns whether this file contains the commands itself. */
+    boolean hasCommands() {
+        return impossible == null && coveredBy == null;
     }
 
-    /** The story, wherever it stands. */
-    String story() throws IOException {
-        return toldBy == null ? text : Files.readString(STORIES.resolve(toldBy));
+    /** Returns the scenario text, from this file or the one it refers to. */
+    String scenarioText() throws IOException {
+        return coveredBy == null ? text : Files.readString(SCENARIOS.resolve(coveredBy));
     }
 
-    /** Who notices, when it is played with that mistake: a rule, or what the story expects, or a check of the library's own, or nobody. */
-    String noticedWith(String mistake, Path root, Path work) throws Exception {
-        try (MutatedClasses classes = MutatedClasses.with(root, mistake, work)) {
+    /**
+     * Runs the scenario with the mutant and returns what detected it: a rule, "expected", "own check", "different
+     * output", or "nothing".
+     */
+    String detectorOf(String mutant, Path root, Path work) throws Exception {
+        try (MutatedClasses classes = MutatedClasses.with(root, mutant, work)) {
             Class<?> scenario = classes.get(Scenario.class.getName());
             Object played = scenario.getMethod("play")
-                    .invoke(scenario.getConstructor(String.class).newInstance(story()));
-            return played.equals(story()) ? "nobody" : "another end";
+                    .invoke(scenario.getConstructor(String.class).newInstance(scenarioText()));
+            return played.equals(scenarioText()) ? "nothing" : "different output";
         } catch (InvocationTargetException e) {
-            return whoNoticed(e.getCause());
+            return classify(e.getCause());
         }
     }
 
-    private static String whoNoticed(Throwable broken) {
+    private static String classify(Throwable broken) {
         String message = String.valueOf(broken.getMessage());
         Matcher rule = RULE.matcher(message);
         if (message.startsWith("expected: ")) {
@@ -103,7 +100,7 @@ record KnownBug(
                 || broken instanceof IllegalStateException) {
             return "own check";
         } else if (broken instanceof IllegalArgumentException) {
-            return "another end"; // A peer that the story needs is not there.
+            return "different output"; // A peer that the scenario needs is down.
         }
         return rule.matches() ? rule.group(1) : broken.toString();
     }

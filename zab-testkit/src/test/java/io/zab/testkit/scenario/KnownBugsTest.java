@@ -16,37 +16,37 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The bugs of others: none of them happens here, and each story would notice if it did. */
+/** Checks that bugs known from other systems do not occur here, and that each scenario would detect its bug. */
 class KnownBugsTest {
     private static final Path ROOT = Path.of("..");
-    private static final Pattern ROW = Pattern.compile("known-bugs/([A-Za-z0-9-]+)\\.txt\\)");
+    private static final Pattern ROW = Pattern.compile("\\(([A-Za-z0-9-]+)\\.txt\\)");
 
     @TempDir
     private Path folder;
 
     @TestFactory
-    Stream<DynamicTest> doesNotHappenHere() throws IOException {
+    Stream<DynamicTest> knownBugDoesNotOccur() throws IOException {
         return KnownBug.all().stream().map(bug -> DynamicTest.dynamicTest(bug.name(), () -> check(bug)));
     }
 
     private static void check(KnownBug bug) throws IOException {
         if (bug.impossible() != null) {
-            assertThat(bug.heldBy()).as("what keeps it out").isNotEmpty();
+            assertThat(bug.heldBy()).as("tests or types that prevent the bug").isNotEmpty();
             for (String held : bug.heldBy()) {
                 assertThat(exists(held)).as(held).isTrue();
             }
             return;
         }
-        String told = bug.story();
-        String observed = new Scenario(told).play();
-        if (bug.isStory() && System.getProperty("scenarios.regenerate") != null) {
-            Files.writeString(KnownBug.STORIES.resolve("known-bugs/" + bug.name() + ".txt"), observed);
+        String expected = bug.scenarioText();
+        String observed = new Scenario(expected).play();
+        if (bug.hasCommands() && System.getProperty("scenarios.regenerate") != null) {
+            Files.writeString(KnownBug.SCENARIOS.resolve("known-bugs/" + bug.name() + ".txt"), observed);
         } else {
-            assertThat(observed).isEqualTo(told);
+            assertThat(observed).isEqualTo(expected);
         }
     }
 
-    /** A type, or a type and its method, in the sources of any module. */
+    /** Returns whether the type, or {@code Type.method}, exists in any module. */
     private static boolean exists(String name) throws IOException {
         String type = name.replaceAll("\\..*", "");
         String method = name.substring(type.length()).replace(".", "");
@@ -63,32 +63,32 @@ class KnownBugsTest {
 
     @TestFactory
     @Tag("long")
-    Stream<DynamicTest> wouldBeNoticed() throws IOException {
+    Stream<DynamicTest> scenarioKillsItsMutant() throws IOException {
         return KnownBug.all().stream()
                 .filter(bug -> bug.impossible() == null)
                 .flatMap(bug -> bug.failsWith().entrySet().stream()
-                        .map(mistake -> DynamicTest.dynamicTest(bug.name() + " with " + mistake.getKey(), () -> {
-                            Path work = Files.createDirectory(folder.resolve(bug.name() + mistake.getKey()));
-                            assertThat(bug.noticedWith(mistake.getKey(), ROOT, work))
-                                    .isEqualTo(mistake.getValue());
+                        .map(mutant -> DynamicTest.dynamicTest(bug.name() + " with " + mutant.getKey(), () -> {
+                            Path work = Files.createDirectory(folder.resolve(bug.name() + mutant.getKey()));
+                            assertThat(bug.detectorOf(mutant.getKey(), ROOT, work))
+                                    .isEqualTo(mutant.getValue());
                         })));
     }
 
     @Test
-    void eachStoryNamesAMistakeWithWhichItFails() throws IOException {
+    void everyScenarioNamesAMutant() throws IOException {
         assertThat(KnownBug.all())
                 .filteredOn(bug -> bug.impossible() == null && bug.failsWith().isEmpty())
                 .isEmpty();
     }
 
     @Test
-    void thePageListsExactlyTheBugsThatThereAre() throws IOException {
+    void catalogueListsExactlyTheKnownBugFiles() throws IOException {
         Set<String> listed = new TreeSet<>();
-        ROW.matcher(Files.readString(ROOT.resolve("docs/internals/scenarios.md")))
+        ROW.matcher(Files.readString(KnownBug.SCENARIOS.resolve("known-bugs/README.md")))
                 .results()
                 .forEach(row -> listed.add(row.group(1)));
-        Set<String> told = new TreeSet<>();
-        KnownBug.all().forEach(bug -> told.add(bug.name()));
-        assertThat(listed).isEqualTo(told);
+        Set<String> expected = new TreeSet<>();
+        KnownBug.all().forEach(bug -> expected.add(bug.name()));
+        assertThat(listed).isEqualTo(expected);
     }
 }

@@ -20,16 +20,16 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
-/** Each mark has a story, or a test, that shows why it exists: {@code docs/internals/marks.md} says which. */
+/** Checks that {@code zab-testkit/marks.md} names a scenario or test that exercises each coverage mark. */
 class MarksTest {
     private static final Path ROOT = Path.of("..");
     private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
     private static final List<Path> TESTS =
             List.of(ROOT.resolve("zab-core/src/test/java"), ROOT.resolve("zab-testkit/src/test/java"));
-    private static final Pattern ROW = Pattern.compile("^\\| `([A-Z0-9_]+)` \\|.*\\| ([^|]+) \\|$", Pattern.MULTILINE);
+    private static final Pattern ROW = Pattern.compile("^\\| `([A-Z0-9_]+)` \\| ([^|]+) \\|$", Pattern.MULTILINE);
 
     @Test
-    void thePageHasExactlyTheMarksThatThereAre() throws IOException {
+    void catalogueListsExactlyTheDeclaredMarks() throws IOException {
         List<String> marks = Stream.<Enum<?>[]>of(Mark.values(), StorageMark.values(), RuntimeMark.values())
                 .flatMap(Arrays::stream)
                 .map(Enum::name)
@@ -38,7 +38,7 @@ class MarksTest {
     }
 
     @TestFactory
-    Stream<DynamicTest> whatIsNamedShowsIt() throws IOException {
+    Stream<DynamicTest> listedScenarioOrTestExercisesItsMark() throws IOException {
         return rows().entrySet().stream()
                 .map(row -> DynamicTest.dynamicTest(row.getKey() + " in " + row.getValue(), () -> {
                     if (row.getValue().endsWith(".txt")) {
@@ -51,7 +51,7 @@ class MarksTest {
 
     private static Map<String, String> rows() throws IOException {
         Map<String, String> rows = new TreeMap<>();
-        Matcher row = ROW.matcher(Files.readString(ROOT.resolve("docs/internals/marks.md")));
+        Matcher row = ROW.matcher(Files.readString(Path.of("marks.md")));
         while (row.find()) {
             assertThat(rows.put(row.group(1), row.group(2).strip()))
                     .as(row.group())
@@ -60,8 +60,8 @@ class MarksTest {
         return rows;
     }
 
-    private static List<String> marksOf(String story) throws IOException {
-        Scenario scenario = new Scenario(Files.readString(SCENARIOS.resolve(story)));
+    private static List<String> marksOf(String file) throws IOException {
+        Scenario scenario = new Scenario(Files.readString(SCENARIOS.resolve(file)));
         scenario.play();
         return scenario.marks().stream().map(Enum::name).toList();
     }

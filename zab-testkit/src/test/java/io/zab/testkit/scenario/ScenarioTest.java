@@ -10,13 +10,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Plays every story; with {@code -Dscenarios.regenerate} it writes what was observed in place of what was expected, to be read as a diff. */
+/** Runs every scenario. With {@code -Dscenarios.regenerate} it overwrites the expected output, for review as a diff. */
 class ScenarioTest {
-    private static final Path STORIES = Path.of("src/test/resources/scenarios");
+    private static final Path SCENARIOS = Path.of("src/test/resources/scenarios");
 
     @TestFactory
-    List<DynamicTest> storiesGoAsTold() throws IOException {
-        try (Stream<Path> files = Files.list(STORIES)) {
+    List<DynamicTest> scenarioProducesItsRecordedOutput() throws IOException {
+        try (Stream<Path> files = Files.list(SCENARIOS)) {
             return files.filter(file -> file.toString().endsWith(".txt"))
                     .sorted()
                     .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> play(file)))
@@ -25,12 +25,12 @@ class ScenarioTest {
     }
 
     private static void play(Path file) throws IOException {
-        String told = Files.readString(file);
-        String observed = new Scenario(told).play();
+        String expected = Files.readString(file);
+        String observed = new Scenario(expected).play();
         if (System.getProperty("scenarios.regenerate") != null) {
             Files.writeString(file, observed);
         } else {
-            assertThat(observed).isEqualTo(told);
+            assertThat(observed).isEqualTo(expected);
         }
     }
 }

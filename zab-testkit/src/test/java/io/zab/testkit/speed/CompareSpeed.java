@@ -14,11 +14,11 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /**
- * Two builds of the simulator in one JVM, by turns, seed for seed: whatever else the machine does slows both of them down. {@code zab-testkit/speed.sh} makes the
- * builds and starts this.
+ * Compares two builds of the simulator. They alternate seed by seed in one JVM, so other load on the machine affects
+ * both equally. Run it with {@code zab-testkit/speed.sh}.
  */
 final class CompareSpeed {
-    /** Compiled by then. */
+    /** Seeds to run before measuring, so that the JIT compiler has finished. */
     private static final int WARM_UP = 300;
 
     private static final ThreadMXBean CPU = ManagementFactory.getThreadMXBean();
@@ -31,7 +31,7 @@ final class CompareSpeed {
         this.after = after;
     }
 
-    /** Arguments: the class paths of both builds, the first seed, and how many. */
+    /** Arguments: the class paths of both builds, the first seed and the number of seeds. */
     public static void main(String[] args) throws ReflectiveOperationException {
         new CompareSpeed(new Build("before", args[0]), new Build("after", args[1]))
                 .run(Long.parseLong(args[2]), Integer.parseInt(args[3]));
@@ -45,21 +45,21 @@ final class CompareSpeed {
                 after.begin();
                 same = 0;
             }
-            boolean turned = i % 2 == 1;
-            long one = (turned ? after : before).run(first + i);
-            long other = (turned ? before : after).run(first + i);
+            boolean afterFirst = i % 2 == 1;
+            long one = (afterFirst ? after : before).run(first + i);
+            long other = (afterFirst ? before : after).run(first + i);
             same += one == other ? 1 : 0;
         }
         System.out.println(before + "\n" + after);
         System.out.printf(
                 Locale.ROOT,
-                "%.2f times as many steps in a second of processor time; %d of %d seeds went the same way%n",
+                "%.2f times as many steps per CPU second; %d of %d seeds had identical traces%n",
                 after.stepsPerSecond() / before.stepsPerSecond(),
                 same,
                 count);
     }
 
-    /** One of the two, by its names alone: its classes are not those of the other one. */
+    /** One build, in its own class loader and therefore called by reflection. */
     private static final class Build {
         private final String name;
         private final Object worlds;
@@ -100,7 +100,7 @@ final class CompareSpeed {
             seeds = 0;
         }
 
-        /** The trace hash. */
+        /** Runs one seed and returns its trace hash. */
         long run(long seed) throws ReflectiveOperationException {
             long begins = CPU.getCurrentThreadCpuTime();
             Object plan = planOf.invoke(null, seed);
@@ -125,7 +125,7 @@ final class CompareSpeed {
         public String toString() {
             return String.format(
                     Locale.ROOT,
-                    "%-7s %d seeds, %d steps: in a second of processor time %.0f steps, %.1f seeds, %.0f s of virtual time; set-up %.3f ms a seed",
+                    "%-7s %d seeds, %d steps; per CPU second: %.0f steps, %.1f seeds, %.0f virtual s; setup %.3f ms/seed",
                     name,
                     seeds,
                     allSteps,
