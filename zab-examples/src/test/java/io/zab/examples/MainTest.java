@@ -281,8 +281,8 @@ class MainTest {
     }
 
     @Test
-    void readmeUsesOnlyExistingCommandsAndOptions() throws IOException {
-        List<String> commands = Files.readString(Path.of("../README.md"))
+    void tutorialUsesOnlyExistingCommandsAndOptions() throws IOException {
+        List<String> commands = Files.readString(Path.of("../docs/tutorial.md"))
                 .lines()
                 .filter(line -> line.startsWith("$J "))
                 .map(line ->

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** What a page shows is compiled and run, and where it points there is something. */
+/** Checks that the Java examples in the documentation come from compiled sources and that links resolve. */
 class PagesTest {
     private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 
@@ -24,7 +24,7 @@ class PagesTest {
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
 
     @Test
-    void everyExampleIsPartOfASourceThatIsCompiledHere() {
+    void everyJavaExampleIsAnExcerptOfACompiledSource() {
         List<String> sources = files(ROOT.resolve("zab-examples/src"), ".java")
                 .map(PagesTest::read)
                 .toList();
@@ -33,10 +33,10 @@ class PagesTest {
             for (Matcher example = JAVA.matcher(read(page)); example.find(); ) {
                 String code = example.group(1);
                 shown.add(code);
-                // As it stands there, or within a class.
+                // The excerpt is either top-level code or class members, which the source indents.
                 String within = code.replaceAll("(?m)^(?=.)", "    ");
                 assertThat(sources)
-                        .as("sources with this example of " + page + ":\n" + code)
+                        .as("a source must contain this example from " + page + ":\n" + code)
                         .anyMatch(source -> source.contains(code) || source.contains(within));
             }
         }
@@ -44,7 +44,7 @@ class PagesTest {
     }
 
     @Test
-    void everyLinkLeadsSomewhere() {
+    void everyLinkAndAnchorResolves() {
         List<String> broken = new ArrayList<>();
         for (Path page : pages()) {
             String text = CODE_BLOCK.matcher(read(page)).replaceAll("");
@@ -59,7 +59,7 @@ class PagesTest {
         assertThat(broken).isEmpty();
     }
 
-    /** As they are made of the headings by whoever shows these pages. */
+    /** Derives anchors from headings as GitHub does. */
     private static List<String> anchors(Path page) {
         return HEADING.matcher(CODE_BLOCK.matcher(read(page)).replaceAll(""))
                 .results()

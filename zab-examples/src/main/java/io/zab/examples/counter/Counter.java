@@ -6,19 +6,19 @@ import java.io.*;
 import java.nio.ByteBuffer;
 import java.util.*;
 
-/** A counter that three nodes agree on. */
+/** A counter replicated on three nodes. */
 public final class Counter implements StateMachine {
     private long value;
 
     @Override
     public byte[] apply(Transaction transaction) {
-        value += transaction.payload().getLong(); // 8 bytes, always: if this threw, every node would stop
-        return bytes(value); // for the one who proposed it
+        value += transaction.payload().getLong(); // must not throw: that would stop every node
+        return bytes(value); // the result that the proposer receives
     }
 
     @Override
     public Snapshot snapshot() {
-        long view = value; // cheap, now; written later
+        long view = value; // capture the state now; zab writes it later
         return out -> out.writeLong(view);
     }
 

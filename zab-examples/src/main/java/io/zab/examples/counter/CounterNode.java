@@ -4,7 +4,7 @@ import io.zab.*;
 import io.zab.transport.Transport;
 import java.nio.file.Path;
 
-/** One of three processes that keep a counter; a process may have other nodes on the same transport. */
+/** Starts one node of a counter cluster with a data directory and a real network. */
 final class CounterNode {
     private CounterNode() {}
 

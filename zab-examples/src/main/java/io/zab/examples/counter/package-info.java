@@ -1,11 +1,8 @@
 /**
- * The library embedded in as few lines as possible: the README shows these sources, and a test compares the two.
+ * The smallest example of embedding zab. The documentation shows these sources, and a test keeps the two equal.
  *
- * <pre>
- *   Counter.main ──three nodes in one JVM──▶ Counter        CounterNode ──one node of three processes──▶ Counter
- * </pre>
- *
- * Start at {@link io.zab.examples.counter.Counter}.
+ * <p>{@link io.zab.examples.counter.Counter} is the state machine; its {@code main} runs three nodes in one JVM.
+ * {@code CounterNode} starts one node with a data directory and a TCP transport.
  */
 @NullMarked
 package io.zab.examples.counter;

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of docs/how-to/operate.md: a running node writes its state to a file. */
+/** The backup example in docs/how-to/recover.md. */
 @Timeout(60)
 class BackupTest {
-    /** Writes the state of the cluster to a file, as it is after everything that was acknowledged so far. Writes and reads go on meanwhile. */
+    /** Writes a backup that includes every write acknowledged before this call. The node keeps serving. */
     static void backUp(ZabNode node, StateMachine stateMachine, Path file) throws Exception {
         Snapshot view = node.read(stateMachine::snapshot).get();
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(file)))) {
@@ -29,7 +29,7 @@ class BackupTest {
     }
 
     @Test
-    void whatWasAcknowledgedIsInTheFile(@TempDir Path directory) throws Exception {
+    void backupContainsAllAcknowledgedWrites(@TempDir Path directory) throws Exception {
         Path file = directory.resolve("backup");
         Counter counter = new Counter();
         try (ZabNode node = ZabNode.builder()

@@ -19,10 +19,10 @@ import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The example of docs/how-to/test-your-application.md: whether the counter's clients see one counter, while one node is cut off. */
+/** The linearizability example in docs/how-to/test-your-application.md. */
 @Timeout(60)
 class CounterHistoryTest {
-    /** A counter with one client at a time: each addition is answered with the sum. */
+    /** The sequential specification of the counter: each addition returns the new sum. */
     static final class CounterModel implements SequentialModel<Long, Long, Long> {
         @Override
         public Long initial() {
@@ -31,27 +31,27 @@ class CounterHistoryTest {
 
         @Override
         public Long step(Long sum, Long added, Long answer) {
-            return sum + added == answer ? answer : null; // null: that cannot be the answer
+            return sum + added == answer ? answer : null; // null means that this answer is impossible
         }
 
         @Override
         public Long stepUnseen(Long sum, Long added) {
-            return sum + added; // nobody saw the answer
+            return sum + added; // the operation took effect, but the client received no answer
         }
     }
 
     private final HistoryRecorder<Long, Long> recorder = new HistoryRecorder<>();
 
     private void add(int client, ZabNode node, long amount) throws InterruptedException {
-        var call = recorder.call(client, "counter", amount); // before it is sent
+        var call = recorder.call(client, "counter", amount); // record the call before sending it
         try {
             byte[] result = node.propose(Counter.bytes(amount)).get().result();
             call.ok(ByteBuffer.wrap(result).getLong());
         } catch (ExecutionException e) {
             if (e.getCause() instanceof NotAppliedException) {
-                call.noEffect(); // certainly not, and never will be
+                call.noEffect(); // was not applied and never will be
             } else {
-                call.unknown(); // it may have happened, may still, or never; or it has, and the answer was lost
+                call.unknown(); // may have been applied, or may be applied later
             }
         }
     }
@@ -59,12 +59,12 @@ class CounterHistoryTest {
     private void check() {
         HistoryReport report = new LinearizabilityChecker<>(new CounterModel()).check(recorder.history());
         report.requireLinearizable();
-        // Else nobody was answered, and nothing checked.
+        // A history in which every outcome is unknown passes trivially.
         assertThat(report.operations()).isGreaterThan(report.unknown());
     }
 
     @Test
-    void clientsOfAllNodesSeeOneCounter() throws Exception {
+    void historyIsLinearizableWhileLeaderIsPartitioned() throws Exception {
         InMemoryNetwork network = new InMemoryNetwork();
         List<ZabNode> nodes = new ArrayList<>();
         for (int id = 1; id <= 3; id++) {

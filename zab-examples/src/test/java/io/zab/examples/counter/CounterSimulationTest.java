@@ -19,22 +19,22 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The examples of docs/how-to/test-your-application.md: a state machine under every fault of the simulator, and one with a mistake that no other test would find. */
+/** The simulator examples in docs/how-to/test-your-application.md. */
 @Timeout(120)
 @Tag("long")
 class CounterSimulationTest {
     @Test
-    void theCounterSurvivesEveryFault() {
+    void counterStaysConsistentUnderFaults() {
         Simulation.builder()
                 .stateMachine(Counter::new)
                 .requests(random -> Counter.bytes(random.nextInt(100)))
                 .build()
-                .run(100); // seeds 1 to 100: some thousand failovers, a few seconds
+                .run(100); // seeds 1 to 100
     }
 
-    /** Jobs wait, and whoever asks is given one of them: any. */
+    /** A pool of jobs. A non-empty payload adds a job; an empty payload takes any one. */
     static final class Jobs implements StateMachine {
-        private final Set<String> waiting = new HashSet<>(); // the mistake: a TreeSet or a LinkedHashSet would do
+        private final Set<String> waiting = new HashSet<>(); // the bug: use a TreeSet
 
         @Override
         public byte[] apply(Transaction transaction) {
@@ -43,7 +43,7 @@ class CounterSimulationTest {
                 waiting.add(job);
                 return new byte[0];
             }
-            Iterator<String> jobs = waiting.iterator(); // in an order that depends on the past of this very set
+            Iterator<String> jobs = waiting.iterator(); // the order depends on the set's past capacity
             if (!jobs.hasNext()) {
                 return new byte[0];
             }
@@ -84,7 +84,7 @@ class CounterSimulationTest {
     }
 
     @Test
-    void aStateMachineThatLeansOnTheOrderOfAHashSetIsFound() {
+    void simulatorDetectsDependenceOnHashSetOrder() {
         Simulation<Jobs> simulation = simulation();
 
         SimulationFailure failure = catchThrowableOfType(SimulationFailure.class, () -> simulation.run(100));

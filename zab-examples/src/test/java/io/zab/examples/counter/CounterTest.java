@@ -19,11 +19,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the README shows runs. */
+/** Runs the examples in the README and the tutorial. */
 @Timeout(60)
 class CounterTest {
     @Test
-    void threeNodesInOneJvmCountTogether() throws Exception {
+    void threeNodesInOneJvmShareOneCounter() throws Exception {
         PrintStream stdout = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
@@ -36,11 +36,39 @@ class CounterTest {
     }
 
     @Test
-    void threeNodesOverSocketsCountOnAfterARestart(@TempDir Path directory) throws Exception {
+    void counterSurvivesRestartOfAllNodes(@TempDir Path directory) throws Exception {
         List<Integer> ports = FreePorts.find(3);
         String peers = "1=127.0.0.1:%d,2=127.0.0.1:%d,3=127.0.0.1:%d".formatted(ports.toArray());
         assertThat(countThree(directory, peers)).containsExactly(1L, 2L, 3L);
         assertThat(countThree(directory, peers)).containsExactly(4L, 5L, 6L);
+    }
+
+    @Test
+    void counterSurvivesLossOfLeader(@TempDir Path directory) throws Exception {
+        String peers = "1=127.0.0.1:%d,2=127.0.0.1:%d,3=127.0.0.1:%d"
+                .formatted(FreePorts.find(3).toArray());
+        assertThat(countAcrossLeaderChange(peers, directory)).isEqualTo(42);
+    }
+
+    static long countAcrossLeaderChange(String peers, Path directory) throws Exception {
+        List<ZabNode> nodes = new ArrayList<>();
+        try (Transport transport = NettyTransport.plaintext()) {
+            try {
+                for (int id = 1; id <= 3; id++) {
+                    nodes.add(CounterNode.start(id, peers, directory.resolve("node-" + id), transport));
+                }
+                nodes.get(0).awaitReady(Duration.ofSeconds(20));
+                nodes.get(0).propose(Counter.bytes(40)).get();
+
+                int leader = nodes.get(0).status().leader().value();
+                nodes.remove(leader - 1).close();
+
+                byte[] result = nodes.get(0).propose(Counter.bytes(2)).get().result();
+                return ByteBuffer.wrap(result).getLong(); // 42
+            } finally {
+                nodes.forEach(ZabNode::close);
+            }
+        }
     }
 
     private static List<Long> countThree(Path directory, String peers) throws Exception {

@@ -19,34 +19,34 @@ import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The example of docs/how-to/build-a-service.md: one process of all does something, and another one when that is gone. */
+/** The leader-only task in docs/how-to/build-a-service.md. */
 @Timeout(60)
 class RemindersTest {
-    /** Sends what is due, each second, from the one process whose node leads. */
+    /** Sends due reminders once a second, but only while this node is the leader. */
     static final class Reminders implements NodeListener {
         private final ScheduledExecutorService threads = Executors.newSingleThreadScheduledExecutor();
-        private final LongConsumer sendWhatIsDue;
+        private final LongConsumer sendDue;
         private Future<?> sending = CompletableFuture.completedFuture(null);
 
-        Reminders(LongConsumer sendWhatIsDue) {
-            this.sendWhatIsDue = sendWhatIsDue;
+        Reminders(LongConsumer sendDue) {
+            this.sendDue = sendDue;
         }
 
         @Override
         public void onLeading(long epoch) {
-            sending = threads.scheduleWithFixedDelay(() -> sendWhatIsDue.accept(epoch), 0, 1, TimeUnit.SECONDS);
+            sending = threads.scheduleWithFixedDelay(() -> sendDue.accept(epoch), 0, 1, TimeUnit.SECONDS);
         }
 
         @Override
         public void onNotLeading() {
-            sending.cancel(false); // one that runs just now is not repeated, either
+            sending.cancel(false); // a run in progress finishes, but no new run starts
         }
     }
 
     private record Sent(int node, long epoch) {}
 
     @Test
-    void theNextLeaderGoesOnWithAHigherEpoch() throws Exception {
+    void nextLeaderResumesTaskWithHigherEpoch() throws Exception {
         InMemoryNetwork network = new InMemoryNetwork();
         BlockingQueue<Sent> all = new LinkedBlockingQueue<>();
         Map<Integer, ZabNode> nodes = new TreeMap<>();
