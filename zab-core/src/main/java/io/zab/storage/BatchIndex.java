@@ -4,8 +4,8 @@ import io.zab.Zxid;
 import java.util.Arrays;
 
 /**
- * Where in a segment some of its batches begin: about one entry per {@value #SPACING} bytes of file, so that finding any batch reads little and the
- * index of a segment stays small. Holds at least the first batch of a segment that has one.
+ * A sparse index of batch offsets in a segment, with about one entry per {@value #SPACING} bytes. It stays small, and
+ * finding a batch needs only a short read. The first batch of a segment always has an entry.
  */
 final class BatchIndex {
     private static final int SPACING = 32 * 1024;
@@ -15,7 +15,7 @@ final class BatchIndex {
     private long[] groupEnds = new long[8];
     private int size;
 
-    /** Notes a batch, if the last one noted is far enough away: it follows {@code previous}, and its group ends at {@code groupEnd}. */
+    /** Adds an entry for the batch after {@code previous}, unless the last entry is too close. */
     void offer(Zxid previous, long offset, long groupEnd) {
         if (size > 0 && offset - offsets[size - 1] < SPACING) {
             return;
@@ -31,7 +31,7 @@ final class BatchIndex {
         size++;
     }
 
-    /** The last entry that does not lie behind {@code after}. */
+    /** Returns the last entry at or before {@code after}. */
     int floor(Zxid after) {
         int found = Arrays.binarySearch(before, 0, size, after.value());
         return found >= 0 ? found : -found - 2;

@@ -2,7 +2,7 @@ package io.zab.storage;
 
 import java.io.IOException;
 
-/** A place of the data directory that does not hold what it must, and that no crash explains. */
+/** Reports invalid content in the data directory that a crash cannot explain. */
 final class Corruption extends IOException {
     private static final long serialVersionUID = 1;
 
@@ -11,7 +11,7 @@ final class Corruption extends IOException {
     private final String why;
 
     Corruption(String file, long offset, String why) {
-        super(file + " is damaged at offset " + offset + ": " + why);
+        super(file + " is corrupt at offset " + offset + ": " + why);
         this.file = file;
         this.offset = offset;
         this.why = why;

@@ -5,24 +5,29 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * One data directory as the storage code sees it; the simulator has its own, so that it runs the same code. Names are relative, with {@code /}
- * between folder and file, and made by this library only.
+ * The file operations on one data directory. The simulator provides its own implementation, so that it can run the real
+ * storage code. Names are relative paths separated by {@code /}, and only this library generates them.
  *
- * <p>Guarantees: nothing is durable until {@link DiskFile#sync()} has returned for the content and {@link #syncDirectory} for the name of a file
- * that was created, renamed or deleted. No order is kept between unsynced writes. After a sync has failed nothing is known of what was written.
- * Used by the log thread, and beside it by one thread that writes a snapshot and by those that read one, each through files of its own.
+ * <p>File content is durable only after {@link DiskFile#sync()} returns. A create, rename or delete is durable only
+ * after {@link #syncDirectory} returns. Unsynced writes may reach the disk in any order. After a failed fsync, the
+ * state of the written data is unknown.
+ *
+ * <p>The log thread, one snapshot writer and any snapshot readers use a disk concurrently, each with its own files.
  */
 public interface Disk extends AutoCloseable {
-    /** Opens a file for reading and writing; creates it, empty, if {@code create} and it does not exist. */
+    /** Opens a file for reading and writing. If {@code create} is set, a missing file is created empty. */
     DiskFile open(String name, boolean create) throws IOException;
 
     /** Whether the file or folder exists. */
     boolean exists(String name) throws IOException;
 
-    /** The names of the files in a folder, without the folder, sorted; empty if the folder does not exist. */
+    /** Returns the sorted names of the files in a folder, without the path; empty if the folder does not exist. */
     List<String> list(String folder) throws IOException;
 
-    /** Makes a folder, if it does not exist; the one that holds it must. Its name is durable once that one was synced, and what is in it not before. */
+    /**
+     * Creates a folder if it is missing. The parent must exist. Neither the folder nor its content is durable until the
+     * parent has been synced.
+     */
     void createFolder(String folder) throws IOException;
 
     /** Renames a file, replacing the target atomically. */
@@ -31,32 +36,32 @@ public interface Disk extends AutoCloseable {
     /** Deletes a file, if it exists. */
     void delete(String name) throws IOException;
 
-    /** Makes the names in a folder durable; {@code ""} is the data directory itself. */
+    /** Fsyncs a folder, making its entries durable. {@code ""} is the data directory itself. */
     void syncDirectory(String folder) throws IOException;
 
-    /** Bytes that may still be written before the disk is full, as far as known. Any thread. */
+    /** Returns an estimate of the free space in bytes. Thread-safe. */
     long usableBytes() throws IOException;
 
     /**
-     * Takes the directory for this process, until it is closed.
+     * Locks the directory for this process until the disk is closed.
      *
-     * @param owner a line that names the process, for the message of the one who comes second
-     * @throws io.zab.DataDirectoryException if another process, or another node of this one, has it
+     * @param owner a one-line description of this process, shown to any other process that tries to take the lock
+     * @throws io.zab.DataDirectoryException if another process, or another node in this process, holds the lock
      */
     void lock(String owner) throws IOException;
 
-    /** A buffer that this disk writes from without copying it once more. */
+    /** Allocates a buffer that this disk can write without an extra copy. */
     default ByteBuffer newBuffer(int bytes) {
         return ByteBuffer.allocate(bytes);
     }
 
-    /** A branch with a story of its own was taken; only the simulator wants to know. */
+    /** Records that a notable code path was taken. The simulator uses this to measure coverage. */
     default void mark(StorageMark mark) {}
 
-    /** Where this is, for messages. */
+    /** Describes the location, for use in messages. */
     String describe();
 
-    /** Gives the directory free. Open files are closed by their owners. */
+    /** Releases the lock. Callers must close the files that they opened. */
     @Override
     void close() throws IOException;
 }

@@ -8,22 +8,22 @@ public interface DiskFile extends AutoCloseable {
     /** Writes all of {@code bytes} at {@code position}; the file grows as needed. */
     void write(long position, ByteBuffer bytes) throws IOException;
 
-    /** Reads into {@code bytes} until it is full or the file ends; returns how many bytes were read, 0 at the end. */
+    /** Reads until {@code bytes} is full or the file ends. Returns the number of bytes read, which is 0 at the end. */
     int read(long position, ByteBuffer bytes) throws IOException;
 
     /** The length in bytes. */
     long size() throws IOException;
 
-    /** Cuts the file to {@code size} bytes, or extends it with zeros that take up space on disk where the system can do that. */
+    /** Truncates the file to {@code size} bytes, or extends it with zeros, allocating disk space where possible. */
     void setSize(long size) throws IOException;
 
-    /** Makes the content and the length durable. */
+    /** Fsyncs the file, making its content and length durable. */
     void sync() throws IOException;
 
     @Override
     void close() throws IOException;
 
-    /** Closes a file that could not be made ready for use; what that fails with is added to {@code failure}, which the caller throws. */
+    /** Closes a file whose initialisation failed. An error from closing is added to {@code failure} as suppressed. */
     static void closeAfter(DiskFile file, Exception failure) {
         try {
             file.close();

@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A piece of a file in memory, for reading forward in few calls. The array of a piece is never written again once it is loaded, so that batches may
- * keep it.
+ * A read-ahead buffer over a file. Each load allocates a new array that is never modified, so batches may keep a
+ * reference to it.
  */
 final class FileWindow {
     private final DiskFile file;
@@ -16,19 +16,19 @@ final class FileWindow {
     private long start;
     private int length;
 
-    /** @param preferred how many bytes to read at once, if not more are needed */
+    /** Creates a window that reads at least {@code preferred} bytes at a time. */
     FileWindow(DiskFile file, int preferred) {
         this(file, preferred, Long.MAX_VALUE);
     }
 
-    /** @param end where reading ends, even if the file goes on: what it is filled with ahead need not be read */
+    /** Creates a window that stops at {@code end}, to avoid reading a segment's preallocated zeros. */
     FileWindow(DiskFile file, int preferred, long end) {
         this.file = file;
         this.preferred = preferred;
         this.end = end;
     }
 
-    /** Makes {@code count} bytes from {@code position} available; returns how many there are, fewer at the end of the file. */
+    /** Loads {@code count} bytes at {@code position}. Returns how many are available, fewer at the end of the file. */
     int load(long position, int count) throws IOException {
         if (position < start || position + count > start + length) {
             long rest = Math.max(0, Math.min(file.size(), end) - position);
@@ -39,7 +39,7 @@ final class FileWindow {
         return (int) Math.max(0, Math.min(count, start + length - position));
     }
 
-    /** Whether nothing but zeros follows, to the end of the file. */
+    /** Whether the file contains only zeros from {@code from} to its end. */
     boolean isZeroFrom(long from) throws IOException {
         long position = from;
         while (load(position, 1) > 0) {
@@ -52,7 +52,10 @@ final class FileWindow {
         return true;
     }
 
-    /** Whether these bytes, which were loaded, are zero: the first is, and each is as the one before it. A segment is mostly zeros, and the library compares many at a time. */
+    /**
+     * Whether a loaded range is all zeros. Compares the range with itself shifted by one byte, because
+     * {@code Arrays.equals} is vectorised and a segment is mostly zeros.
+     */
     boolean isZero(long from, int count) {
         int first = offsetOf(from);
         int last = first + count - 1;
@@ -63,7 +66,7 @@ final class FileWindow {
         return bytes;
     }
 
-    /** Where in {@link #array()} the byte at {@code position}, which was loaded, stands. */
+    /** Converts a loaded file position to an offset in {@link #array()}. */
     int offsetOf(long position) {
         return (int) (position - start);
     }

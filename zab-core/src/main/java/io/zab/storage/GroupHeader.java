@@ -6,7 +6,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What stands before the batches that one sync of this disk covered.
+ * The header of a group: the batches that were written together and covered by one fsync.
  *
  * <pre>
  *    0 int  "ZAB", format 1            4 int  CRC32C over bytes 8..64
@@ -17,17 +17,18 @@ import org.jspecify.annotations.Nullable;
  *   64      the batches, byte for byte, then zeros up to the next multiple of 512
  * </pre>
  *
- * A group begins on a sector of its own, so that writing it can tear nothing that is durable already, and a search for what stands behind a damaged place
- * has few places to look at. The batches have checksums of their own, and their zxids chain.
+ * <p>Each group starts on a sector boundary. Writing it therefore cannot tear durable data, and a search for groups
+ * after a corrupt region only needs to check those boundaries. Each batch has its own checksum and names the zxid that
+ * precedes it.
  *
- * @param generation which writing of the log this is; what is not of the generation that is read is old bytes, not data
- * @param number one more than that of the group before
- * @param metaNumber the number of the meta slot in force when it was written: proof that such a slot was durable
- * @param bound up to where this disk was durable before: proof that everything up to there was synced
+ * @param generation the log generation; a group of any other generation than the one being read is stale
+ * @param number the previous group's number plus one
+ * @param metaNumber the meta slot that was current when the group was written, which proves that slot was durable
+ * @param bound the last durable zxid before this group, which proves that the log was fsynced up to there
  * @param previous the zxid before the first record
  * @param last the zxid of the last record
- * @param length bytes of the batches
- * @param batches how many
+ * @param length the total size of the batches in bytes
+ * @param batches the number of batches
  */
 record GroupHeader(
         long generation, long number, long metaNumber, Zxid bound, Zxid previous, Zxid last, int length, int batches) {
@@ -35,12 +36,12 @@ record GroupHeader(
     private static final int MAGIC = 0x5A414201;
     private static final int ALIGNMENT = 512;
 
-    /** The first place at or behind {@code position} where a group may begin. */
+    /** Rounds {@code position} up to the next offset at which a group may start. */
     static long align(long position) {
         return (position + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
     }
 
-    /** Writes it at the position of {@code out}. */
+    /** Writes this header at the current position of {@code out}. */
     void put(ByteBuffer out) {
         int start = out.position();
         out.putInt(MAGIC).putInt(0).putLong(generation).putLong(number).putLong(metaNumber);
@@ -55,7 +56,7 @@ record GroupHeader(
     }
 
     /**
-     * The header at {@code offset}, or null if what stands there is none.
+     * Returns the header at {@code offset}, or null if there is no valid header.
      *
      * @throws NewerFormat if a newer version wrote it
      */

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reading groups from a file. */
+/** Reads and validates the groups in a segment file. */
 final class Groups {
     private Groups() {}
 
-    /** The header at {@code position}, or null if none stands there. */
+    /** Returns the header at {@code position}, or null if there is no valid header. */
     static @Nullable GroupHeader headerAt(FileWindow window, long position) throws IOException {
         int available = window.load(position, GroupHeader.BYTES);
         return available < GroupHeader.BYTES
@@ -21,18 +21,14 @@ final class Groups {
                 : GroupHeader.read(window.array(), window.offsetOf(position), available);
     }
 
-    /**
-     * A batch and where it stands.
-     *
-     * @param position its first byte in the file
-     */
+    /** A batch and the file offset of its first byte. */
     record Placed(Batch batch, long position) {}
 
     /**
-     * Reads the batches of the group at {@code position} up to {@code stop}, and checks each of them, and that they are what the header says.
+     * Reads the batches of the group at {@code position}, validating each one and checking them against the header.
      *
-     * @param stop where what is data ends; at or behind the group's end for a whole group
-     * @throws Corruption if one is not what it must be
+     * @param stop the last zxid to read; at or after the group's last zxid to read the whole group
+     * @throws Corruption if validation fails
      */
     static List<Placed> read(String file, FileWindow window, long position, GroupHeader header, Zxid stop)
             throws IOException {
@@ -55,8 +51,8 @@ final class Groups {
                 throw new Corruption(
                         file,
                         position,
-                        "a group of " + found.size() + " batches up to " + previous
-                                + " that end at offset " + at + ", but its header says " + header.batches() + ", "
+                        "the group has " + found.size() + " batches up to " + previous
+                                + " ending at offset " + at + ", but its header says " + header.batches() + ", "
                                 + header.last()
                                 + " and " + groupEnd);
             }
@@ -65,7 +61,7 @@ final class Groups {
         return found;
     }
 
-    /** The batch at {@code position}, which must follow {@code previous}. */
+    /** Reads the batch at {@code position}, which must follow {@code previous}. */
     static Batch batchAt(String file, FileWindow window, long position, long groupEnd, Zxid previous)
             throws IOException {
         int claimed = claimedLength(file, window, position, groupEnd);
@@ -80,24 +76,22 @@ final class Groups {
         }
         if (!batch.previous().equals(previous)) {
             throw new Corruption(
-                    file,
-                    position,
-                    "a batch that follows " + batch.previous() + " where one that follows " + previous + " must be");
+                    file, position, "the batch follows " + batch.previous() + " but should follow " + previous);
         }
         return batch;
     }
 
-    /** The length that a batch at {@code position} claims. */
+    /** Reads the length field of the batch at {@code position} and checks that it fits the group. */
     static int claimedLength(String file, FileWindow window, long position, long groupEnd) throws IOException {
         if (window.load(position, Integer.BYTES) < Integer.BYTES) {
-            throw new Corruption(file, position, "the file ends where a batch must be");
+            throw new Corruption(file, position, "the file ends where a batch was expected");
         }
         int claimed = ByteBuffer.wrap(window.array()).getInt(window.offsetOf(position));
         if (claimed < Batch.HEADER_BYTES || claimed > groupEnd - position) {
             throw new Corruption(
                     file,
                     position,
-                    "a batch claims " + claimed + " bytes where its group has " + (groupEnd - position) + " left");
+                    "a batch claims " + claimed + " bytes but its group has only " + (groupEnd - position) + " left");
         }
         return claimed;
     }
@@ -109,7 +103,7 @@ final class Groups {
         }
         for (int i = 0; i < available; i++) {
             if (window.array()[window.offsetOf(from) + i] != 0) {
-                throw new Corruption(file, from + i, "a byte that is not zero behind the end of a group");
+                throw new Corruption(file, from + i, "non-zero byte in the padding after a group");
             }
         }
     }

@@ -11,23 +11,23 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * What a data directory holds, read without changing anything. Every file is read to its end.
+ * The result of reading and verifying every file in a data directory, without modifying it.
  *
- * @param cluster whose it is, {@code "?"} if the identity cannot be read
- * @param peer the peer's number, 0 if the identity cannot be read
- * @param storage the identity of the directory, zeros if it cannot be read
- * @param promise the last promise
- * @param first the first record that can be read, {@link Zxid#NONE} if there is none
- * @param last the last record or the end of the snapshot
- * @param bound up to here everything is known to have been durable
- * @param records how many records can be read
- * @param segments how many log files hold them
- * @param snapshot the snapshot from which the peer would start, {@link Zxid#NONE} if there is none
+ * @param cluster the cluster name, or {@code "?"} if the identity file is unreadable
+ * @param peer the peer id, or 0 if the identity file is unreadable
+ * @param storage the storage id, or all zeros if the identity file is unreadable
+ * @param promise the accepted epoch
+ * @param first the first readable record, or {@link Zxid#NONE} if there is none
+ * @param last the last record, or the snapshot's zxid if no record follows it
+ * @param bound the zxid up to which the log is known to have been durable
+ * @param records the number of readable records
+ * @param segments the number of segment files that hold them
+ * @param snapshot the snapshot from which the peer would start, or {@link Zxid#NONE} if there is none
  * @param snapshots all snapshots, oldest first
- * @param quarantine the folders with files of damaged directories in whose place this one was begun; each can be inspected like a directory
- * @param damages every damage found, and that the directory is condemned (rule B9); unless it {@linkplain #isUsable is usable}, the next start
- *     sets it aside and begins an empty one
- * @param notes what a crash left, and the next start puts in order
+ * @param quarantine the folders that hold quarantined files; each can be inspected as a data directory
+ * @param damages all corruption found, and the rollback marker if present (rule B9). Unless the directory
+ *     {@linkplain #isUsable is usable}, the next start quarantines it and starts empty
+ * @param notes leftovers of a crash, which the next start cleans up
  */
 public record Inspection(
         String cluster,
@@ -45,16 +45,16 @@ public record Inspection(
         List<Found> damages,
         List<String> notes) {
     /**
-     * A damaged place.
+     * One problem found by an inspection.
      *
-     * @param file its name within the directory
-     * @param offset in bytes; -1 if nothing is damaged, but the directory as a whole must not be used
-     * @param why what is wrong there
+     * @param file the path relative to the data directory
+     * @param offset the byte offset of the corruption, or -1 if the file is intact but marks the directory as unusable
+     * @param why what is wrong
      */
     public record Found(String file, long offset, String why) {
         @Override
         public String toString() {
-            return offset < 0 ? file + ": " + why : file + " is damaged at offset " + offset + ": " + why;
+            return offset < 0 ? file + ": " + why : file + " is corrupt at offset " + offset + ": " + why;
         }
     }
 
@@ -65,12 +65,15 @@ public record Inspection(
         notes = List.copyOf(notes);
     }
 
-    /** Whether all checksums hold, and a peer could start from it. */
+    /** Whether no corruption and no rollback marker was found. */
     public boolean isSound() {
         return damages.isEmpty();
     }
 
-    /** Whether the next start takes it. Of two snapshots no start reads the older one, and the next one that is written replaces it. */
+    /**
+     * Whether the next start will use this directory. Corruption in the older of two snapshots is harmless: startup
+     * does not read it, and the next snapshot replaces it.
+     */
     public boolean isUsable() {
         return damages.stream()
                 .map(Found::file)
@@ -78,9 +81,9 @@ public record Inspection(
     }
 
     /**
-     * Looks at the directory of a stopped node.
+     * Inspects the directory of a stopped node.
      *
-     * @throws DataDirectoryException if it is in use, of a newer format, or no data directory at all
+     * @throws DataDirectoryException if it is in use, has a newer format, or is not a data directory
      * @throws IOException if it cannot be read
      */
     public static Inspection of(Path directory) throws IOException {
@@ -94,7 +97,7 @@ public record Inspection(
     }
 
     /**
-     * Looks at whatever is on that disk, and takes no lock.
+     * Inspects a disk without locking it.
      *
      * @throws IOException if it cannot be read
      */

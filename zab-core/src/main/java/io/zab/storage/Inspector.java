@@ -12,8 +12,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads everything in a directory, and goes on behind what is damaged. That a peer would start is decided by the same {@link LogScan} that decides it at a
- * start; what it does not say, since it stops at the first damage, is found by walking each file.
+ * Produces an {@link Inspection}. It runs the same {@link LogScan} as startup to decide whether a peer could start.
+ * That scan stops at the first corruption, so the inspector also walks each file to find the rest.
  */
 final class Inspector {
     private static final int WINDOW_BYTES = 1024 * 1024;
@@ -72,22 +72,22 @@ final class Inspector {
                 notes);
     }
 
-    /** What was set aside is no part of the directory: told of, not judged. */
+    /** Lists quarantined files without verifying them, because they are no longer part of the directory's data. */
     private void readQuarantine() throws IOException {
         for (int number = 1; number <= Quarantine.newest(disk); number++) {
             quarantine.add(Quarantine.path(number));
         }
         if (Quarantine.isUnfinished(disk)) {
-            notes.add(Quarantine.WHY_UNFINISHED + ". The next start sets aside what is left");
+            notes.add(Quarantine.WHY_UNFINISHED + ". The next start quarantines the remaining files");
         }
         if (RollbackMarker.exists(disk)) {
             damages.add(new Inspection.Found(
-                    RollbackMarker.NAME, -1, RollbackMarker.read(disk) + ". The next start sets the directory aside"));
+                    RollbackMarker.NAME, -1, RollbackMarker.read(disk) + ". The next start quarantines the directory"));
         }
     }
 
-    private void found(Corruption damage) {
-        Inspection.Found found = new Inspection.Found(damage.file(), damage.offset(), damage.why());
+    private void found(Corruption corruption) {
+        Inspection.Found found = new Inspection.Found(corruption.file(), corruption.offset(), corruption.why());
         if (damages.stream()
                 .noneMatch(known -> known.file().equals(found.file()) && known.offset() == found.offset())) {
             damages.add(found);
@@ -129,7 +129,7 @@ final class Inspector {
             Zxid zxid = Snapshots.parse(name);
             if (zxid == null) {
                 if (Snapshots.isTemporary(name)) {
-                    notes.add(Snapshots.FOLDER + "/" + name + " was not finished");
+                    notes.add(Snapshots.FOLDER + "/" + name + " is incomplete");
                 }
                 continue;
             }
@@ -175,13 +175,13 @@ final class Inspector {
         if (torn != null) {
             notes.add(torn.file() + " has a torn tail at offset " + torn.offset() + ": " + torn.why());
         }
-        scan.leftovers().forEach(path -> notes.add(path + " holds no data any more"));
+        scan.leftovers().forEach(path -> notes.add(path + " is obsolete"));
         if (!scan.unproven().isEmpty()) {
-            notes.add("the records behind " + scan.bound() + " will be written anew");
+            notes.add("the records after " + scan.bound() + " will be rewritten");
         }
     }
 
-    /** Walks the groups of each file by itself. */
+    /** Walks the groups of each segment independently. */
     private void walk(Meta meta, LogScan.@Nullable Torn torn) throws IOException {
         List<SegmentName> names;
         try {
@@ -214,7 +214,7 @@ final class Inspector {
                 }
                 try {
                     if (header == null) {
-                        throw new Corruption(name.path(), position, "no group header with a right checksum");
+                        throw new Corruption(name.path(), position, "no group header with a valid checksum");
                     }
                     for (Groups.Placed placed :
                             Groups.read(name.path(), window, position, header, stop == null ? header.last() : stop)) {
@@ -245,7 +245,7 @@ final class Inspector {
         last = Zxid.max(last, placed.batch().last());
     }
 
-    /** Where the next group begins behind a header that cannot be read. */
+    /** Finds the next group after an unreadable header. */
     private static long nextHeader(FileWindow window, long position, long size) throws IOException {
         long next = GroupHeader.align(position + 1);
         while (next < size && Groups.headerAt(window, next) == null) {

@@ -10,15 +10,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the whole log and decides what of it is data. Changes nothing.
+ * Reads the whole log and determines its valid content, without modifying it.
  *
  * <pre>
  *   older generations, up to meta.start | meta's generation: proven ... bound | unproven ... last | torn tail
  * </pre>
  *
- * A bad place is a torn tail only if all of this holds: it lies in the newest segment, at or above the durable bound, and no group that was written later
- * stands in that place or behind it. What should have been there was never reported durable then. Anything else that does not fit is {@link Corruption}: to cut
- * there would forget what was acknowledged.
+ * <p>Records up to the durable bound are <i>proven</i>: a later write shows that they were fsynced. Invalid bytes count
+ * as a torn tail only if they are in the newest segment, lie after the bound, and no later group is found at or after
+ * their position. In that case the data was never reported durable. Any other invalid content is {@link Corruption},
+ * because truncating there could lose acknowledged records.
  */
 final class LogScan {
     private static final int WINDOW_BYTES = 1024 * 1024;
@@ -37,7 +38,7 @@ final class LogScan {
     private long groupNumber;
     private @Nullable Torn torn;
 
-    /** Where the bytes begin that were not written to their end. */
+    /** The start of an incompletely written tail. */
     record Torn(String file, long offset, String why) {}
 
     private LogScan(Disk disk, Meta meta, LogSummary summary) throws IOException {
@@ -51,9 +52,9 @@ final class LogScan {
     }
 
     /**
-     * Reads the log that {@code meta} speaks of. The caller closes the segments.
+     * Reads the log that {@code meta} describes. The caller must close the segments.
      *
-     * @throws Corruption if it is not what only crashes could have left
+     * @throws Corruption if crashes alone cannot explain the log's content
      */
     static LogScan read(Disk disk, Meta meta, LogSummary summary) throws IOException {
         LogScan scan = new LogScan(disk, meta, summary);
@@ -67,7 +68,6 @@ final class LogScan {
         }
     }
 
-    /** Closes the segments. */
     void close() throws IOException {
         for (Segment segment : segments) {
             segment.close();
@@ -91,7 +91,7 @@ final class LogScan {
         }
     }
 
-    /** What is read first may be a group of any number: those before it are gone, and not needed. */
+    /** Starts the scan. The first group may have any number, because earlier segments may have been deleted. */
     private void startAt(Zxid start) {
         at = start;
         baseSeen = start.equals(meta.base());
@@ -107,13 +107,13 @@ final class LogScan {
                 if (window.isZeroFrom(position)) {
                     endedCleanly(index, position, stop);
                 } else {
-                    bad(index, position, position, "no group header with a right checksum");
+                    bad(index, position, position, "no group header with a valid checksum");
                 }
                 return;
             }
-            String unfit = unfit(header, segment.name(), index);
-            if (unfit != null) {
-                bad(index, position, position, unfit);
+            String mismatch = mismatch(header, segment.name(), index);
+            if (mismatch != null) {
+                bad(index, position, position, mismatch);
                 return;
             }
             SegmentChain.checkSlot(header, meta);
@@ -128,21 +128,21 @@ final class LogScan {
         }
     }
 
-    /** Why a header with a right checksum cannot be that of the next group, or null. */
-    private @Nullable String unfit(GroupHeader header, SegmentName name, int index) {
+    /** Returns why a header with a valid checksum cannot belong to the next group, or null if it can. */
+    private @Nullable String mismatch(GroupHeader header, SegmentName name, int index) {
         if (header.generation() != name.generation()) {
-            return "a group of generation " + header.generation();
+            return "unexpected group of generation " + header.generation();
         }
         boolean first = groupNumber == 0 && name.start().equals(meta.start()) && isCurrent(name);
         if ((groupNumber > 0 || first) && header.number() != groupNumber + 1) {
-            return "group number " + header.number() + " where " + (groupNumber + 1) + " must be";
+            return "found group number " + header.number() + " but expected " + (groupNumber + 1);
         }
         if (!header.previous().equals(at)) {
-            return "a group that follows " + header.previous() + " where one that follows " + at + " must be";
+            return "the group follows " + header.previous() + " but should follow " + at;
         }
         boolean nextIsSame = index + 1 < names.size() && names.get(index + 1).generation() == name.generation();
         if (nextIsSame && header.last().isAfter(names.get(index + 1).start())) {
-            return "a group up to " + header.last() + ", but the next segment starts at "
+            return "the group ends at " + header.last() + ", but the next segment starts at "
                     + names.get(index + 1).start();
         }
         return null;
@@ -173,7 +173,7 @@ final class LogScan {
         try {
             summary.add(placed.batch());
         } catch (MalformedBatchException | BufferUnderflowException e) {
-            throw new Corruption(file, placed.position(), "the configuration or seal in it cannot be read: " + e);
+            throw new Corruption(file, placed.position(), "cannot decode the configuration or seal record: " + e);
         }
     }
 
@@ -181,35 +181,33 @@ final class LogScan {
         return name.generation() == meta.generation();
     }
 
-    /** No more groups in this segment. */
+    /** Handles the end of a segment's groups. */
     private void endedCleanly(int index, long position, @Nullable Zxid stop) throws IOException {
         if (stop != null) {
-            bad(index, position, position, "the log ends at " + at + " there, but the next segment starts at " + stop);
+            bad(index, position, position, "the segment ends at " + at + ", but the next segment starts at " + stop);
         }
     }
 
-    /** Decides between a torn tail and damage. */
+    /** Classifies invalid bytes as a torn tail or as corruption. */
     private void bad(int index, long group, long offset, String why) throws IOException {
         String file = names.get(index).path();
         if (at.isBefore(bound)) {
-            throw new Corruption(file, offset, why + ", behind " + at + "; everything up to " + bound + " was durable");
+            throw new Corruption(file, offset, why + ", after " + at + "; everything up to " + bound + " was durable");
         }
         if (index < names.size() - 1) {
             throw new Corruption(
-                    file, offset, why + ", behind " + at + "; but a later segment was begun once this one was durable");
+                    file, offset, why + ", after " + at + "; this is not a torn tail, because a later segment exists");
         }
         if (isFollowedByGroup(group)) {
             throw new Corruption(
-                    file,
-                    offset,
-                    why + ", behind " + at + "; but a group that was written later stands there, or behind it");
+                    file, offset, why + ", after " + at + "; this is not a torn tail, because a later group exists");
         }
         torn = new Torn(file, offset, why);
     }
 
     /**
-     * Whether a group that was written after the one that must be at {@code position} stands behind it, or in its very place, where a write went that was meant for
-     * another: then that one was durable.
+     * Whether a later group than the expected one is found after {@code position}, or at it because of a misdirected
+     * write. Either proves that the expected group was once durable.
      */
     private boolean isFollowedByGroup(long position) throws IOException {
         DiskFile file = segments.get(segments.size() - 1).file();
@@ -225,7 +223,7 @@ final class LogScan {
         return false;
     }
 
-    /** The rules that hold between log, promise, bound and snapshot. */
+    /** Checks that the log, accepted epoch, durable bound and snapshot are consistent. */
     private void check() throws IOException {
         Segment newest = segments.get(segments.size() - 1);
         if (at.isBefore(bound)) {
@@ -236,8 +234,8 @@ final class LogScan {
             throw new Corruption(
                     newest.path(),
                     newest.end(),
-                    "the log ends at " + at + ", but no epoch above "
-                            + meta.promise().epoch() + " was promised");
+                    "the log ends at " + at + ", but the accepted epoch is only "
+                            + meta.promise().epoch());
         }
         SegmentName first = segments.get(0).name();
         if (first.start().isAfter(meta.base())) {
@@ -247,20 +245,20 @@ final class LogScan {
                     "the oldest segment starts at " + first.start()
                             + (meta.base().equals(Zxid.NONE)
                                     ? ", and there is no snapshot"
-                                    : ", behind the snapshot at " + meta.base()));
+                                    : ", after the snapshot at " + meta.base()));
         }
         if (!baseSeen) {
             throw new Corruption(
-                    newest.path(), newest.end(), "the log holds no batch that ends at the snapshot at " + meta.base());
+                    newest.path(), newest.end(), "no batch in the log ends at the snapshot's zxid " + meta.base());
         }
     }
 
-    /** The segments with data, oldest first; they belong to the caller. */
+    /** The segments that hold data, oldest first. The caller owns them. */
     List<Segment> segments() {
         return segments;
     }
 
-    /** Files that hold no data, left by something that a crash interrupted. */
+    /** Obsolete files left by an interrupted operation. */
     List<String> leftovers() {
         return leftovers;
     }
@@ -270,12 +268,12 @@ final class LogScan {
         return at;
     }
 
-    /** Everything up to here was durable when it was written. */
+    /** The zxid up to which the log is known to have been fsynced. */
     Zxid bound() {
         return bound;
     }
 
-    /** The batches behind the bound, in order: whole, but perhaps never synced. */
+    /** The batches after the bound, in order. They are intact but may never have been fsynced. */
     List<Batch> unproven() {
         return unproven;
     }

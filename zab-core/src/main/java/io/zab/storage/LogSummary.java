@@ -11,26 +11,26 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What the protocol must know of a history before it reads any of it: where its epochs end, and its configurations. */
+/** Collects what the protocol needs to know about a history at startup: its epoch ends and its configurations. */
 final class LogSummary {
     private final Zxid covered;
     private final EpochEnds coveredEnds;
     private final List<ConfigurationEntry> configurations;
     private List<Place> ends = new ArrayList<>();
 
-    /** @param snapshot what stands for everything up to its zxid, or null */
+    /** Starts from {@code snapshot}, which covers the history up to its zxid, or from nothing if it is null. */
     LogSummary(@Nullable SnapshotHeader snapshot) {
         covered = snapshot == null ? Zxid.NONE : snapshot.zxid();
         coveredEnds = snapshot == null ? EpochEnds.EMPTY : snapshot.ends();
         configurations = new ArrayList<>(snapshot == null ? List.of() : snapshot.configurations());
     }
 
-    /** The readable history starts behind {@code base}. */
+    /** Sets the zxid after which the readable log starts. */
     void startAt(Zxid base) {
         ends = new ArrayList<>(coveredEnds.cutAfter(base).ends());
     }
 
-    /** The next batch of the history. */
+    /** Adds the next batch of the history. */
     void add(Batch batch) {
         if (ends.get(ends.size() - 1).epoch() == batch.epoch()) {
             ends.remove(ends.size() - 1);

@@ -4,16 +4,16 @@ import io.zab.Zxid;
 import io.zab.message.Promise;
 
 /**
- * What the two slots of {@code meta} hold: the small facts whose change must be one step.
+ * The content of one slot of the {@code meta} file: the values that must change atomically.
  *
- * @param number one more than that of the slot before
- * @param promise the last promise
- * @param generation the generation of the log that is written now; it rises at every truncation, every installed snapshot and every re-writing
- * @param start up to this zxid older generations are data, behind it they are not
- * @param segment where the newest segment of this generation starts; it exists
- * @param base the snapshot from which this peer recovers, {@link Zxid#NONE} if there is none
- * @param bound everything up to here is durable
- * @param committed so much was known to be committed when the log was last cut
+ * @param number the previous slot's number plus one
+ * @param promise the accepted epoch
+ * @param generation the current log generation; incremented by each truncation, snapshot install and tail rewrite
+ * @param start the zxid after which this generation starts; older generations are valid only up to it
+ * @param segment the start of this generation's newest segment, whose file must exist
+ * @param base the snapshot from which this peer recovers, or {@link Zxid#NONE} if there is none
+ * @param bound the zxid up to which the log is durable
+ * @param committed the commit point known when the log was last truncated
  */
 record Meta(
         long number,
@@ -24,24 +24,24 @@ record Meta(
         Zxid base,
         Zxid bound,
         Zxid committed) {
-    /** Of a directory that has just been made. */
+    /** The first slot of a new directory. */
     static final Meta FIRST = new Meta(1, Promise.NONE, 1, Zxid.NONE, Zxid.NONE, Zxid.NONE, Zxid.NONE, Zxid.NONE);
 
     Meta withPromise(Promise next, Zxid durable) {
         return new Meta(number + 1, next, generation, start, segment, base, durable, committed);
     }
 
-    /** A new segment of this generation starts. */
+    /** Starts a new segment in this generation. */
     Meta withSegment(Zxid next, Zxid durable) {
         return new Meta(number + 1, promise, generation, start, next, base, durable, committed);
     }
 
-    /** A new generation starts behind {@code from}: older ones are data only up to there. */
+    /** Starts a new generation after {@code from}. */
     Meta withGeneration(Zxid from, Zxid durable) {
         return new Meta(number + 1, promise, generation + 1, from, from, base, durable, committed);
     }
 
-    /** Everything behind {@code to} is cut off. */
+    /** Truncates the log after {@code to}. */
     Meta cutTo(Zxid to, Zxid known) {
         return new Meta(number + 1, promise, generation + 1, to, to, base, to, Zxid.max(committed, known));
     }
@@ -50,7 +50,7 @@ record Meta(
         return new Meta(number + 1, promise, generation, start, segment, snapshot, durable, committed);
     }
 
-    /** A snapshot takes the place of everything. */
+    /** Replaces the whole log with a snapshot. */
     Meta replacedBy(Zxid snapshot) {
         return new Meta(number + 1, promise, generation + 1, snapshot, snapshot, snapshot, snapshot, committed);
     }

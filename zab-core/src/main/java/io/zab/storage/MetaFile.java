@@ -11,19 +11,20 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code meta}: two slots, one per sector and 4 KiB apart, written in turn, so that a write that a power loss tears leaves the one before.
+ * Reads and writes the {@code meta} file. Its two slots are one sector each, lie 4 KiB apart and are written
+ * alternately, so a torn write leaves the previous slot intact.
  *
  * <pre>
  *   slot of number n at (n mod 2) * 4096      slot = the same 256 bytes twice
  *    0 int  "ZME", format 1      4 int  CRC32C over bytes 8..256
- *    8 long number              16 long promised epoch     24 int leader (0: none)    28 int 0
+ *    8 long number              16 long accepted epoch     24 int leader (0: none)    28 int 0
  *   32 long generation          40 long start              48 long segment
- *   56 long base snapshot       64 long durable bound      72 long known committed at the last cut
+ *   56 long base snapshot       64 long durable bound      72 long commit point at the last truncation
  *   80 zeros
  * </pre>
  *
- * A torn write and a rotten byte look alike to a checksum. Two copies tell them apart where it matters: a single damaged byte in the newest slot leaves
- * a copy, and no promise is forgotten.
+ * <p>A checksum cannot distinguish a torn write from later corruption. Each slot therefore holds two copies: one
+ * corrupt byte in the newest slot leaves a valid copy, so the accepted epoch is not lost.
  */
 final class MetaFile {
     static final String NAME = "meta";
@@ -35,14 +36,14 @@ final class MetaFile {
     private MetaFile() {}
 
     /**
-     * What was found.
+     * The result of reading the file.
      *
      * @param meta the newest slot
-     * @param notes what is not as a clean stop leaves it, in words
+     * @param notes descriptions of anomalies that a clean shutdown would not leave
      */
     record Found(Meta meta, List<String> notes) {}
 
-    /** Writes one slot and makes it durable. The other slot, which holds the number before, is not touched. */
+    /** Writes and fsyncs one slot, leaving the previous slot untouched. */
     static void write(DiskFile file, Meta meta) throws IOException {
         ByteBuffer slot = ByteBuffer.allocate(SLOT_BYTES);
         for (int copy = 0; copy < SLOT_BYTES; copy += COPY_BYTES) {
@@ -73,19 +74,19 @@ final class MetaFile {
     /**
      * Reads the newest slot.
      *
-     * @throws Corruption if there is none
-     * @throws NewerFormat if a newer version wrote one of them
+     * @throws Corruption if neither slot is valid
+     * @throws NewerFormat if a newer version wrote either slot
      */
     static Found read(DiskFile file) throws IOException {
         List<String> notes = new ArrayList<>();
         Meta newest = find(file, notes);
         if (newest == null) {
-            throw new Corruption(NAME, 0, "neither slot has a copy with a right checksum");
+            throw new Corruption(NAME, 0, "neither slot has a copy with a valid checksum");
         }
         return new Found(newest, notes);
     }
 
-    /** The newest slot, or null if there is none; what is not as it should be goes to {@code notes}. */
+    /** Returns the newest valid slot, or null if there is none. Adds anomalies to {@code notes}. */
     static @Nullable Meta find(DiskFile file, List<String> notes) throws IOException {
         Meta newest = null;
         for (int parity = 0; parity < 2; parity++) {
@@ -107,15 +108,15 @@ final class MetaFile {
             if (first.equals(second)) {
                 return first;
             }
-            notes.add("meta: the write of the slot at offset " + offset + " was cut off");
+            notes.add("meta: the write of the slot at offset " + offset + " was interrupted");
             return first.number() > second.number() ? first : second;
         }
         if (first != null || second != null) {
-            notes.add("meta: a copy in the slot at offset " + offset + " is damaged, the other one is used");
+            notes.add("meta: a copy in the slot at offset " + offset + " is corrupt; using the other copy");
             return first != null ? first : second;
         }
         if (length > 0 && !isZero(slot)) {
-            notes.add("meta: the slot at offset " + offset + " is damaged, or its write was cut off");
+            notes.add("meta: the slot at offset " + offset + " is corrupt, or its write was interrupted");
         }
         return null;
     }
@@ -136,7 +137,7 @@ final class MetaFile {
         }
         long number = slot.getLong(at + 8);
         if (number % 2 != parity) {
-            return null; // a good slot in the wrong place was written by a disk that mistook it
+            return null; // a valid slot at the wrong offset comes from a misdirected write
         }
         int leader = slot.getInt(at + 24);
         return new Meta(

@@ -5,10 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /**
- * A newer version of the library wrote this. That is no damage: the version that wrote it can read it, so the directory is refused and left as it is.
+ * Reports data written by a newer version of the library. This is not corruption, so the directory is rejected and left
+ * unchanged.
  *
- * <p>What begins with three letters and a format, and has its checksum behind that, keeps this form in every later format, and from format 2 on the checksum
- * covers the letters and the format, too. So a newer format is told from a rotten byte in the place where the format stands.
+ * <p>Every structure starts with three letters, a format byte and a checksum, and must keep that layout in later
+ * formats. From format 2 on, the checksum also covers the letters and the format byte. That distinguishes a newer
+ * format from a corrupt format byte.
  */
 final class NewerFormat extends IOException {
     private static final long serialVersionUID = 1;
@@ -19,9 +21,10 @@ final class NewerFormat extends IOException {
     }
 
     /**
-     * Throws if {@code length} bytes at {@code at} are of a newer format than {@code magic}, whose last byte is the format.
+     * Throws if the {@code length} bytes at {@code at} have a newer format than {@code magic}.
      *
-     * @param what for the message
+     * @param what names the structure in the message
+     * @param magic three letters followed by the known format
      */
     static void check(String what, ByteBuffer bytes, int at, int length, int magic) throws NewerFormat {
         int found = bytes.getInt(at);

@@ -5,24 +5,25 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Sets the files of a damaged or condemned directory aside, so that a new one can be begun in its place and nothing is lost that a person may still want to look at.
+ * Moves the files of a corrupt or rolled-back directory into a sub-folder, so that the node can start empty while the
+ * files remain available for inspection.
  *
  * <pre>
- *   quarantine/1/   identity, meta, log/, snapshots/      as they were found: a directory that can be verified like any other
- *   quarantine/2/   ...                                   the next time
+ *   quarantine/1/   identity, meta, log/, snapshots/      unchanged; can be verified like a data directory
+ *   quarantine/2/   ...                                   the next quarantine
  * </pre>
  *
- * <p>{@code identity} is moved first: without it nobody takes what is left for a directory that counts. So a crash half way is recognised at the next start,
- * by a folder {@code quarantine} where no identity is, and the rest is moved then.
+ * <p>{@code identity} moves first, so the remaining files can never be mistaken for a voting member's directory. If a
+ * crash interrupts the move, the next start finds a {@code quarantine} folder but no identity, and moves the rest.
  */
 final class Quarantine {
     static final String FOLDER = "quarantine";
 
-    /** What {@link #isUnfinished} comes to, in words: the two look alike. */
-    static final String WHY_UNFINISHED = "beside the folder " + FOLDER + " the file " + Identity.NAME
-            + " is missing: setting files aside was interrupted, or somebody has deleted it";
+    /** Describes {@link #isUnfinished}, whose two causes cannot be distinguished. */
+    static final String WHY_UNFINISHED = "the file " + Identity.NAME + " is missing and the folder " + FOLDER
+            + " exists: a quarantine was interrupted, or the file was deleted";
 
-    /** What is moved out of the directory itself, in this order. What is not ours stays. */
+    /** The top-level files to move, in order. Unknown files stay. */
     private static final List<String> FILES =
             List.of(Identity.NAME, Identity.TEMPORARY, MetaFile.NAME, RollbackMarker.NAME);
 
@@ -30,12 +31,12 @@ final class Quarantine {
 
     private Quarantine() {}
 
-    /** The folder of that number, within the directory. */
+    /** Returns the relative path of a quarantine folder. */
     static String path(int number) {
         return FOLDER + "/" + number;
     }
 
-    /** The number of the last folder, 0 if there is none. */
+    /** Returns the number of the newest quarantine folder, or 0 if there is none. */
     static int newest(Disk disk) throws IOException {
         int number = 0;
         while (disk.exists(path(number + 1))) {
@@ -44,13 +45,13 @@ final class Quarantine {
         return number;
     }
 
-    /** Whether a quarantine was begun and not brought to its end, or the identity was lost afterwards. */
+    /** Whether a quarantine was interrupted, or the identity file was lost after an earlier one. */
     static boolean isUnfinished(Disk disk) throws IOException {
         return !disk.exists(Identity.NAME) && disk.exists(FOLDER);
     }
 
     /**
-     * Moves everything that is ours into the next free folder, or into the newest if a crash interrupted that; durable when it returns.
+     * Durably moves the node's files into the next free folder, or into the newest one to resume an interrupted move.
      *
      * @return the number of the folder
      */
@@ -62,11 +63,12 @@ final class Quarantine {
         makeFolders(disk, path(number));
         for (String name : names) {
             if (disk.exists(path(number) + "/" + name)) {
-                continue; // an empty file of the new directory, which a crash has left half made
+                continue; // an empty file left by a crash while the new directory was being created
             }
             disk.rename(name, path(number) + "/" + name);
             if (name.equals(Identity.NAME)) {
-                // Durable before anything else moves, or a power loss could keep it where it was and take the rest.
+                // Sync before moving anything else. Otherwise a power loss could undo this move and keep the later
+                // ones.
                 disk.syncDirectory(path(number));
                 disk.syncDirectory("");
             }
@@ -76,8 +78,8 @@ final class Quarantine {
     }
 
     /**
-     * What a killed process has moved is moved only in the page cache. It must be durable before a new directory is begun, or a power loss could bring the old files
-     * back into it.
+     * Fsyncs the moves of a killed process, which may exist only in the page cache. Otherwise a power loss could bring
+     * the old files back into the new directory.
      */
     static void resume(Disk disk) throws IOException {
         int newest = newest(disk);
@@ -114,7 +116,7 @@ final class Quarantine {
         return names;
     }
 
-    /** Whether what is moved now belongs into the folder that is there: that is a matter of one damage, and never replaces a file. */
+    /** Whether the files belong in the existing folder. A folder holds one incident, and no file is overwritten. */
     private static boolean isOpen(Disk disk, int number, List<String> names) throws IOException {
         if (names.contains(Identity.NAME)) {
             return holdsNothing(disk, path(number));
@@ -142,7 +144,7 @@ final class Quarantine {
         return disk.list(folder).isEmpty();
     }
 
-    /** Each folder is durable in the one that holds it before anything is moved into it. */
+    /** Creates the folders and makes them durable before anything is moved into them. */
     private static void makeFolders(Disk disk, String folder) throws IOException {
         disk.createFolder(FOLDER);
         disk.syncDirectory("");

@@ -5,8 +5,11 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The file {@code condemned}: this directory is older than others saw it (rule B9), and the next start sets it aside like a damaged one. Text, so that a person can
- * read why. That it is there is all that counts: a crash may leave it empty, and its bytes prove nothing.
+ * The file {@code condemned}, which marks a directory as rolled back: older than other peers observed it to be (rule
+ * B9). The next start quarantines the directory.
+ *
+ * <p>Only the file's existence matters, because a crash may leave it empty. Its text explains the reason to the
+ * operator.
  */
 final class RollbackMarker {
     static final String NAME = "condemned";
@@ -14,7 +17,7 @@ final class RollbackMarker {
 
     private RollbackMarker() {}
 
-    /** Condemns the directory; durable when it returns. */
+    /** Durably marks the directory as rolled back. */
     static void write(Disk disk, String why) throws IOException {
         try (DiskFile file = disk.open(NAME, true)) {
             file.setSize(0);
@@ -28,13 +31,14 @@ final class RollbackMarker {
         return disk.exists(NAME);
     }
 
-    /** Why, in one line. */
+    /** Returns the reason as one line. */
     static String read(Disk disk) throws IOException {
         try (DiskFile file = disk.open(NAME, false)) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES));
             file.read(0, bytes);
             String why = new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8).strip();
-            return "the directory is older than other peers saw it" + (why.isEmpty() ? "" : ": " + why);
+            return "the directory was rolled back to an older state than other peers observed"
+                    + (why.isEmpty() ? "" : ": " + why);
         }
     }
 }

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** One file of the log: groups of one generation, one behind the other, and zeros behind them. Confined to the log thread. */
+/** One file of the log: consecutive groups of one generation, followed by zeros. Confined to the log thread. */
 final class Segment {
     private static final long FIRST_FILL_BYTES = 64 * 1024;
 
@@ -26,7 +26,7 @@ final class Segment {
         this.filled = file.size();
     }
 
-    /** The segment in a file that exists. */
+    /** Opens an existing segment file. */
     static Segment open(Disk disk, SegmentName name) throws IOException {
         DiskFile file = disk.open(name.path(), false);
         try {
@@ -53,17 +53,17 @@ final class Segment {
         return index;
     }
 
-    /** The zxid of its last record that is data; its start if there is none. */
+    /** The zxid of the last valid record, or the segment's start if it is empty. */
     Zxid last() {
         return last;
     }
 
-    /** Where its data ends, in bytes. */
+    /** The byte offset at which the data ends. */
     long end() {
         return end;
     }
 
-    /** Notes a batch that stands in the file at {@code position}, behind all that was noted before. */
+    /** Registers the next batch, which is stored at {@code position}. */
     void noted(Batch batch, long position, long groupEnd) {
         index.offer(batch.previous(), position, groupEnd);
         last = batch.last();
@@ -71,10 +71,11 @@ final class Segment {
     }
 
     /**
-     * Writes a group behind the last one. Not yet durable.
+     * Appends a group without fsyncing it.
      *
-     * @param staging in which the bytes are put together, so that a group is one write; a larger group takes several
-     * @param fillBytesMax in which steps, at most, the file is filled with zeros ahead, so that a sync in steady state changes no metadata
+     * @param staging the buffer in which the group is assembled; a group that fits needs only one write
+     * @param fillBytesMax the largest step by which the file is preallocated with zeros, so that an fsync usually
+     *     changes no metadata
      */
     void write(GroupHeader header, List<Batch> batches, ByteBuffer staging, long fillBytesMax) throws IOException {
         long position = GroupHeader.align(end);
@@ -98,8 +99,7 @@ final class Segment {
                 bytes.position(bytes.position() + count);
             }
         }
-        // The rest of its last sector, too: what a write to the wrong place has left there would make the group look
-        // torn.
+        // Pad the last sector with zeros. Bytes left there by a misdirected write would make the group look torn.
         for (; at < GroupHeader.align(groupEnd); at++) {
             if (!staging.hasRemaining()) {
                 written += drain(staging, written);
@@ -108,7 +108,7 @@ final class Segment {
         }
         written += drain(staging, written);
         if (written > filled) {
-            // In steps that grow with the file: a young log does not wait for megabytes of zeros.
+            // The step grows with the file, so that a small log does not wait for megabytes of zeros.
             long step = Math.min(fillBytesMax, Math.max(FIRST_FILL_BYTES, Long.highestOneBit(written)));
             filled = (written + step - 1) / step * step;
             file.setSize(filled);
@@ -123,7 +123,7 @@ final class Segment {
         return count;
     }
 
-    /** Forgets and cuts off everything behind {@code to}, a batch end within this segment, and makes the cut durable. Nothing is written to it any more. */
+    /** Durably truncates the segment after {@code to}, which must end a batch. No more writes may follow. */
     void cutAfter(Zxid to) throws IOException {
         end = to.equals(name.start()) ? 0 : endOf(to);
         last = to;
@@ -132,7 +132,7 @@ final class Segment {
         filled = end;
     }
 
-    /** Gives back the zeros behind the last group. Nothing is written to it any more. */
+    /** Releases the preallocated space after the last group. No more writes may follow. */
     void trim() throws IOException {
         if (end < filled) {
             file.setSize(end);
@@ -141,9 +141,9 @@ final class Segment {
     }
 
     /**
-     * Where in the file the batch that ends at {@code batchEnd} ends.
+     * Returns the file offset just after the batch that ends at {@code batchEnd}.
      *
-     * @throws IllegalStateException if none does
+     * @throws IllegalStateException if no batch ends there
      */
     long endOf(Zxid batchEnd) throws IOException {
         int entry = index.floor(new Zxid(batchEnd.value() - 1));

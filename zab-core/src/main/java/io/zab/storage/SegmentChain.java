@@ -7,16 +7,16 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Which files of the log may hold data, as far as their names and {@code meta} say.
+ * Classifies the log's files using their names and {@code meta}.
  *
- * @param segments those that may, in the order of their history
- * @param leftovers those that do not any more, or not yet: a crash interrupted a change before or after its moment, the slot
+ * @param segments the files that may hold data, in history order
+ * @param leftovers files left by a change that crashed just before or just after its commit point, the meta write
  */
 record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
     /**
-     * Looks at the names.
+     * Lists and classifies the segment files.
      *
-     * @throws Corruption if they cannot be what crashes leave
+     * @throws Corruption if crashes alone cannot explain the set of files
      */
     static SegmentChain of(Disk disk, Meta meta) throws IOException {
         List<SegmentName> segments = new ArrayList<>();
@@ -34,7 +34,10 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
             } else if (segment.generation() == meta.generation()
                     && segment.start().isBefore(meta.start())) {
                 throw new Corruption(
-                        segment.path(), 0, "generation " + meta.generation() + " starts at " + meta.start() + " only");
+                        segment.path(),
+                        0,
+                        "the segment starts before its generation " + meta.generation() + ", which starts at "
+                                + meta.start());
             } else {
                 segments.add(segment);
             }
@@ -47,7 +50,7 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
         return new SegmentChain(segments, leftovers);
     }
 
-    /** Whether the slot that began this generation made the older segment superfluous: a cut, or a snapshot in place of the log. */
+    /** Whether the truncation or snapshot install that began this generation made the older segment obsolete. */
     private static boolean isReplaced(SegmentName older, Meta meta) {
         boolean snapshotReplacedLog =
                 meta.start().equals(meta.base()) && !meta.base().equals(Zxid.NONE);
@@ -63,13 +66,16 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
         }
     }
 
-    /** A group proves that the slot that it names was durable: if only older ones can be read, a promise may be lost. */
+    /**
+     * A group proves that the meta slot it names was durable. If only older slots are readable, the accepted epoch may
+     * have been lost.
+     */
     static void checkSlot(GroupHeader header, Meta meta) throws Corruption {
         if (header.metaNumber() > meta.number()) {
             throw new Corruption(
                     MetaFile.NAME,
                     0,
-                    "slot number " + header.metaNumber() + " was durable once, but the newest that can be read is "
+                    "slot number " + header.metaNumber() + " was once durable, but the newest readable slot is "
                             + meta.number());
         }
     }

@@ -12,7 +12,7 @@ final class SegmentCursor {
     private long position;
     private long groupEnd;
 
-    /** Starts at the batch that follows {@code after}, a batch end within the segment but not its last. */
+    /** Starts after {@code after}, which must be a batch boundary in the segment other than its end. */
     SegmentCursor(Segment segment, Zxid after, int windowBytes) throws IOException {
         this.segment = segment;
         this.window = new FileWindow(segment.file(), windowBytes, segment.end());
@@ -28,7 +28,7 @@ final class SegmentCursor {
         }
     }
 
-    /** Where the last batch ended, or the group of the next one begins. */
+    /** The file offset just after the last batch read, or of the next batch once its group has been entered. */
     long position() {
         return position;
     }
@@ -37,7 +37,6 @@ final class SegmentCursor {
         return at.isBefore(segment.last());
     }
 
-    /** The next batch. */
     Batch next() throws IOException {
         enterGroupIfDue();
         Batch batch = Groups.batchAt(segment.path(), window, position, groupEnd, at);
@@ -59,8 +58,7 @@ final class SegmentCursor {
         position = GroupHeader.align(position);
         GroupHeader header = Groups.headerAt(window, position);
         if (header == null || header.generation() != segment.name().generation()) {
-            throw new Corruption(
-                    segment.path(), position, "no group header where the group that follows " + at + " must be");
+            throw new Corruption(segment.path(), position, "missing header of the group after " + at);
         }
         position += GroupHeader.BYTES;
         groupEnd = position + header.length();

@@ -7,16 +7,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name of a segment: {@code log/<start as 16 hex digits>-<generation>.log}.
+ * The file name of a segment: {@code log/<start as 16 hex digits>-<generation>.log}.
  *
- * @param start the zxid before its first record
- * @param generation of all its groups
+ * @param start the zxid before the segment's first record
+ * @param generation the generation of all its groups
  */
 record SegmentName(Zxid start, long generation) {
     static final String FOLDER = "log";
     private static final Pattern FORM = Pattern.compile("([0-7][0-9a-f]{15})-([0-9]{1,18})\\.log");
 
-    /** The segment that a name in the folder stands for, or null if it is not ours. */
+    /** Parses a file name, or returns null if it is not a segment name. */
     static @Nullable SegmentName parse(String name) {
         Matcher matcher = FORM.matcher(name);
         return matcher.matches()

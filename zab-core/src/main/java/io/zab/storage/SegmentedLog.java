@@ -10,18 +10,18 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history on disk: segments in order, each continuing the one before, and behind them what was appended and is not yet written. Confined to the log
- * thread.
+ * The log: a sequence of contiguous segments, followed by appended batches that are not yet written. Confined to the
+ * log thread.
  *
  * <pre>
  *   base ... segment | segment | newest segment ... written = durable | pending ... last
  * </pre>
  *
- * It knows nothing of {@code meta}: {@link DiskStore} keeps the order between the two.
+ * <p>This class does not use {@code meta}. {@link DiskStore} orders log writes and meta writes.
  */
 final class SegmentedLog implements AutoCloseable {
     private static final int STAGING_BYTES = 1024 * 1024;
-    /** Whole sectors, as every power of two above it: so a group and the zeros behind it are one write. */
+    /** A multiple of the sector size, as are all larger buffers, so a group and its padding fit in one write. */
     private static final int FIRST_STAGING_BYTES = 4096;
 
     private static final int FILL_BYTES = 4 * 1024 * 1024;
@@ -33,7 +33,7 @@ final class SegmentedLog implements AutoCloseable {
     private final List<Segment> segments;
     private final List<Batch> pending = new ArrayList<>();
     private ByteBuffer staging = ByteBuffer.allocate(0);
-    /** The file of a segment that was prepared and is not yet put to use. */
+    /** The file of a prepared segment that is not yet in use. */
     private @Nullable DiskFile prepared;
 
     private long groupNumber;
@@ -41,9 +41,11 @@ final class SegmentedLog implements AutoCloseable {
     private Zxid durable;
 
     /**
-     * @param segments what was found, oldest first; all of it durable; may be empty
-     * @param last where the history ends
-     * @param groupNumber of the last group of this generation, 0 if it has none
+     * Creates a log from recovered segments.
+     *
+     * @param segments the durable segments, oldest first; may be empty
+     * @param last the last zxid of the history
+     * @param groupNumber the number of this generation's last group, or 0 if it has none
      */
     SegmentedLog(Disk disk, long segmentBytes, AtomicLong syncs, List<Segment> segments, Zxid last, long groupNumber) {
         this.disk = disk;
@@ -60,7 +62,7 @@ final class SegmentedLog implements AutoCloseable {
         return segments.get(0).name().start();
     }
 
-    /** The end of the history, with what is not yet written. */
+    /** The last zxid, including pending batches. */
     Zxid last() {
         return last;
     }
@@ -74,7 +76,7 @@ final class SegmentedLog implements AutoCloseable {
         return !pending.isEmpty();
     }
 
-    /** Whether the next group belongs into a new segment. */
+    /** Whether the next group needs a new segment. */
     boolean isSegmentFull() {
         return newest().end() >= segmentBytes;
     }
@@ -83,7 +85,7 @@ final class SegmentedLog implements AutoCloseable {
         return segments.get(segments.size() - 1);
     }
 
-    /** Takes a batch, by reference, to be written with the next group. */
+    /** Queues a batch for the next group, without copying it. */
     void append(Batch batch) {
         if (!batch.previous().equals(last)) {
             throw new IllegalStateException(
@@ -93,10 +95,10 @@ final class SegmentedLog implements AutoCloseable {
         last = batch.last();
     }
 
-    /** Writes all that is pending as one group, and makes it durable. */
+    /** Writes all pending batches as one group and fsyncs it. */
     void writePending(long metaNumber) throws IOException {
         writeGroup(newest(), pending, durable, groupNumber + 1, metaNumber);
-        // Only now: what is reported durable must be on disk, and the next group's header says that this one is.
+        // Advance only after the fsync: this value is reported as durable and goes into the next group's header.
         durable = last;
         groupNumber++;
         pending.clear();
@@ -131,8 +133,10 @@ final class SegmentedLog implements AutoCloseable {
     }
 
     /**
-     * Makes an empty segment, its name durable. Nothing is in it that counts before {@code meta} names it; then {@link #roll}, {@link #replaceBehind} or
-     * {@link #replaceAll} puts it to use. The same sync makes durable what was deleted before: no name of an older generation comes back under a newer one.
+     * Creates an empty segment with a durable name. Its content is ignored until {@code meta} refers to it. After that,
+     * {@link #roll}, {@link #replaceBehind} or {@link #replaceAll} starts using it.
+     *
+     * <p>The folder sync also makes earlier deletions durable, so no file of an older generation can reappear.
      */
     Segment prepare(SegmentName name) throws IOException {
         DiskFile file = disk.open(name.path(), true);
@@ -142,7 +146,7 @@ final class SegmentedLog implements AutoCloseable {
         return new Segment(name, file);
     }
 
-    /** Writes batches that are in this log already into a segment of the next generation, and makes them durable there. */
+    /** Durably copies batches of this log into a segment of the next generation. */
     void copyInto(Segment next, List<Batch> batches, long metaNumber) throws IOException {
         if (batches.isEmpty()) {
             return;
@@ -150,12 +154,12 @@ final class SegmentedLog implements AutoCloseable {
         writeGroup(next, batches, next.name().start(), 1, metaNumber);
     }
 
-    /** The history goes on in {@code next}, of the same generation, which starts where the written history ends. */
+    /** Continues the log in {@code next}, which has the same generation and starts at the last written zxid. */
     void roll(Segment next) throws IOException {
         Segment before = newest();
         if (before.name().equals(next.name())) {
             disk.mark(StorageMark.EMPTY_SEGMENT_MADE_ANEW);
-            segments.remove(before); // it was empty, and has just been made anew
+            segments.remove(before); // it was empty and has just been recreated
             before.close();
         } else {
             before.trim();
@@ -169,9 +173,9 @@ final class SegmentedLog implements AutoCloseable {
     }
 
     /**
-     * Checks that the history can be cut behind {@code to}.
+     * Checks that the log can be truncated after {@code to}.
      *
-     * @throws IllegalStateException if it is not the end of a batch that is written, or the base
+     * @throws IllegalStateException if {@code to} is neither the base nor the end of a written batch
      */
     void requireBatchEnd(Zxid to) throws IOException {
         if (to.equals(base())) {
@@ -190,12 +194,12 @@ final class SegmentedLog implements AutoCloseable {
                 return segments.get(i);
             }
         }
-        throw new IllegalStateException(zxid + " is not behind the base " + base());
+        throw new IllegalStateException(zxid + " is not after the base " + base());
     }
 
     /**
-     * Removes everything behind the start of {@code next}, the first segment of a new generation, and goes on there. {@code meta} says already that it is no
-     * data; this makes it vanish for good, before a later generation could take it for its own.
+     * Removes everything after the start of {@code next}, the first segment of a new generation, and continues there.
+     * {@code meta} already excludes that data. Removing it durably keeps a later generation from treating it as valid.
      */
     void replaceBehind(Segment next) throws IOException {
         Zxid to = next.name().start();
@@ -211,7 +215,7 @@ final class SegmentedLog implements AutoCloseable {
         startGeneration(next);
     }
 
-    /** A snapshot takes the place of the whole history, which goes on in {@code next}. */
+    /** Removes all segments after a snapshot install, and continues in {@code next}. */
     void replaceAll(Segment next) throws IOException {
         while (!segments.isEmpty()) {
             remove(newest());
@@ -228,8 +232,8 @@ final class SegmentedLog implements AutoCloseable {
     }
 
     /**
-     * Deletes the segments whose records all lie at or before {@code keepFrom}, but never the one that is written. Each removal is durable before the next: a power
-     * loss keeps some names and loses others, and what it leaves must continue from file to file.
+     * Deletes the segments whose records are all at or before {@code keepFrom}, except the newest segment. Each
+     * deletion is synced before the next, because a power loss could otherwise leave a gap between the remaining files.
      */
     void deleteBefore(Zxid keepFrom) throws IOException {
         while (segments.size() > 1 && !segments.get(1).name().start().isAfter(keepFrom)) {
@@ -251,39 +255,40 @@ final class SegmentedLog implements AutoCloseable {
     }
 
     /**
-     * Batches behind {@code after}, which is a batch end at or above the base and before the end: at least one, and more while they fit.
+     * Reads at least one batch after {@code after}, and more while they fit in {@code maxBytes}.
      *
-     * @throws Corruption if one is not what was written
+     * @param after a batch boundary at or after the base and before the end of the log
+     * @throws Corruption if a batch is corrupt
      */
     List<Batch> read(Zxid after, int maxBytes) throws IOException {
         List<Batch> found = new ArrayList<>();
-        long room = maxBytes;
+        long remainingBytes = maxBytes;
         Zxid at = after;
-        for (int i = firstBehind(after); i < segments.size(); i++) {
+        for (int i = firstSegmentAfter(after); i < segments.size(); i++) {
             Segment segment = segments.get(i);
             if (!at.isBefore(segment.last())) {
                 continue;
             }
             SegmentCursor cursor = new SegmentCursor(segment, at, WINDOW_BYTES);
             while (cursor.hasNext()) {
-                if (!found.isEmpty() && cursor.peekLength() > room) {
+                if (!found.isEmpty() && cursor.peekLength() > remainingBytes) {
                     return found;
                 }
                 Batch batch = cursor.next();
                 found.add(batch);
-                room -= batch.lengthBytes();
+                remainingBytes -= batch.lengthBytes();
                 at = batch.last();
             }
         }
-        addPending(found, at, room);
+        addPending(found, at, remainingBytes);
         if (found.isEmpty()) {
             throw new IllegalStateException(after + " is not the end of a batch in the log, " + base() + " to " + last);
         }
         return found;
     }
 
-    /** The first segment that may hold what follows {@code after}. */
-    private int firstBehind(Zxid after) {
+    /** Returns the index of the first segment that may hold records after {@code after}. */
+    private int firstSegmentAfter(Zxid after) {
         int i = segments.size() - 1;
         while (i > 0 && segments.get(i).name().start().isAfter(after)) {
             i--;
@@ -291,9 +296,9 @@ final class SegmentedLog implements AutoCloseable {
         return i;
     }
 
-    private void addPending(List<Batch> found, Zxid after, long room) {
+    private void addPending(List<Batch> found, Zxid after, long remainingBytes) {
         Zxid at = after;
-        long left = room;
+        long left = remainingBytes;
         for (Batch batch : pending) {
             if (batch.previous().equals(at)) {
                 if (!found.isEmpty() && batch.lengthBytes() > left) {

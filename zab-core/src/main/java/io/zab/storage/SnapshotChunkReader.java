@@ -7,8 +7,10 @@ import java.nio.ByteBuffer;
 import java.util.Locale;
 
 /**
- * The bytes of a snapshot's file, piece by piece, for another peer. What is handed out is what was verified, from the same memory: whoever gets it would take damage for its own
- * disk's, and between two reads of a file it may rot.
+ * Reads a snapshot file in pieces for sending to another peer.
+ *
+ * <p>It returns bytes from the same buffer that it verified, because the file could become corrupt between two reads.
+ * The receiver would blame corrupt bytes on its own disk.
  */
 final class SnapshotChunkReader {
     private static final int FULL_CHUNK_BYTES = SnapshotFormat.CHUNK_HEAD_BYTES + SnapshotFormat.CHUNK_BYTES;
@@ -19,12 +21,12 @@ final class SnapshotChunkReader {
     private final int headBytes;
     private final long size;
 
-    /** The head, one chunk, or the end. */
+    /** The verified part in memory: the head, one chunk, or the end marker. */
     private byte[] part = new byte[0];
 
     private long start;
 
-    /** @param zxid of the snapshot that must be there */
+    /** Opens the file, which must hold the snapshot at {@code zxid}. */
     SnapshotChunkReader(DiskFile file, String name, Zxid zxid) throws IOException {
         this.file = file;
         this.name = name;
@@ -33,7 +35,7 @@ final class SnapshotChunkReader {
         headBytes = input.headBytes();
         size = file.size();
         if (size < headBytes + SnapshotFormat.END_BYTES) {
-            throw new Corruption(name, size, "it ends there, and must not");
+            throw new Corruption(name, size, "unexpected end of file");
         }
     }
 
@@ -42,9 +44,9 @@ final class SnapshotChunkReader {
     }
 
     /**
-     * Up to {@code maxBytes} from {@code offset} on; fewer at the end.
+     * Reads up to {@code maxBytes} at {@code offset}, fewer at the end of the file.
      *
-     * @throws Corruption if they are not as they were written
+     * @throws Corruption if the bytes are corrupt
      */
     ByteBuffer read(long offset, int maxBytes) throws IOException {
         ByteBuffer piece = ByteBuffer.allocate((int) Math.max(0, Math.min(size - offset, maxBytes)));
@@ -59,7 +61,7 @@ final class SnapshotChunkReader {
         return piece.flip().asReadOnlyBuffer();
     }
 
-    /** All chunks but the last are full, so the one that holds a byte is found by its place. */
+    /** Loads the part that contains offset {@code at}. All chunks but the last are full, so it can be computed. */
     private void load(long at) throws IOException {
         long end = size - SnapshotFormat.END_BYTES;
         if (at < headBytes) {
@@ -85,15 +87,15 @@ final class SnapshotChunkReader {
     private byte[] bytes(long from, int length) throws IOException {
         byte[] bytes = new byte[length];
         if (file.read(from, ByteBuffer.wrap(bytes)) < length) {
-            throw new Corruption(name, from, "it ends there, and must not");
+            throw new Corruption(name, from, "unexpected end of file");
         }
         return bytes;
     }
 
-    /** @param data so many bytes the chunk must say that it holds; 0 for the end */
+    /** Reads and verifies a chunk whose length field must equal {@code data}, which is 0 for the end marker. */
     private byte[] chunk(long from, int length, long number, int data) throws IOException {
         if (length < SnapshotFormat.CHUNK_HEAD_BYTES) {
-            throw new Corruption(name, from, "it ends within chunk " + number);
+            throw new Corruption(name, from, "the file ends within chunk " + number);
         }
         byte[] bytes = bytes(from, length);
         ByteBuffer head = ByteBuffer.wrap(bytes);

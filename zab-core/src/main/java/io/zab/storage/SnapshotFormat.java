@@ -22,16 +22,18 @@ import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
- * The bytes of a snapshot: the same on disk and on the wire.
+ * The snapshot format, which is the same on disk and on the wire.
  *
  * <pre>
- *   head:   0 int "ZSN", format 1    4 int CRC32C over bytes 8..length    8 int length of the head, these bytes included    12 the header
+ *   head:   0 int "ZSN", format 1    4 int CRC32C over bytes 8..length
+ *           8 int length of the head, including these bytes              12 the header
  *   chunk:  0 int length, 1..65536   4 int CRC32C                         8 data
- *   end:    0 int 0                  4 int CRC32C                         8 long total, the bytes of all chunks
+ *   end:    0 int 0                  4 int CRC32C                         8 long total bytes of all chunks
  * </pre>
  *
- * The checksums of chunks and end cover, before the data or the total, the zxid of the snapshot, the number of the chunk from 0 on (both are longs that are not stored there), and the
- * length: so a chunk in a wrong place, or of another snapshot, is noticed, and a chunk is never taken for an end.
+ * <p>The checksum of a chunk or end marker covers the snapshot's zxid, the chunk number (from 0), the length, and then
+ * the data or total. The zxid and chunk number are longs that are not stored in the chunk. This detects a chunk at the
+ * wrong offset or from another snapshot, and keeps a chunk from being mistaken for the end marker.
  */
 final class SnapshotFormat {
     static final int CHUNK_BYTES = 64 * 1024;
@@ -82,26 +84,26 @@ final class SnapshotFormat {
         return (int) crc.getValue();
     }
 
-    /** The length of the head whose first {@value #HEAD_PREFIX_BYTES} bytes these are. */
+    /** Returns the length of the head, given its first {@value #HEAD_PREFIX_BYTES} bytes. */
     static int headLength(String file, ByteBuffer prefix) throws Corruption {
         int magic = prefix.getInt(0);
         int length = prefix.getInt(8);
         if ((magic & 0xFFFFFF00) != FAMILY || length < HEAD_PREFIX_BYTES || length > MAX_HEAD_BYTES) {
-            throw new Corruption(file, 0, "it does not begin as a snapshot does");
+            throw new Corruption(file, 0, "the file does not start with a snapshot header");
         }
         return length;
     }
 
     /**
-     * The header in a head.
+     * Decodes a head written by {@link #encodeHead}.
      *
-     * @throws Corruption if it is not what {@link #encodeHead} made
-     * @throws NewerFormat if a newer version made it
+     * @throws Corruption if it is invalid
+     * @throws NewerFormat if a newer version wrote it
      */
     static SnapshotHeader decodeHead(String file, ByteBuffer head) throws Corruption, NewerFormat {
         NewerFormat.check(file, head, 0, head.limit(), FAMILY | FORMAT);
         if (head.getInt(0) != (FAMILY | FORMAT)) {
-            throw new Corruption(file, 0, "it does not begin as a snapshot does");
+            throw new Corruption(file, 0, "the file does not start with a snapshot header");
         }
         if (head.getInt(4) != headChecksum(head)) {
             throw new Corruption(
@@ -147,7 +149,7 @@ final class SnapshotFormat {
         }
     }
 
-    /** Of a chunk's data; with length 0, of the end's total, eight bytes. */
+    /** Computes the checksum of a chunk, or of the end marker's eight-byte total if {@code length} is 0. */
     static int chunkChecksum(Zxid snapshot, long number, int length, byte[] data, int offset) {
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES)

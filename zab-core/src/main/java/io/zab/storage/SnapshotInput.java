@@ -7,7 +7,10 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Locale;
 
-/** Reads the state in a snapshot, verifying each chunk before its first byte is handed out, and at its end that nothing is missing or left over. */
+/**
+ * Streams the application state from a snapshot. It verifies each chunk before returning any of its bytes, and checks
+ * at the end that no bytes are missing or extra.
+ */
 final class SnapshotInput extends InputStream {
     private final DiskFile file;
     private final String name;
@@ -15,7 +18,7 @@ final class SnapshotInput extends InputStream {
     private final SnapshotHeader header;
     private final int headBytes;
     private final ByteBuffer small = ByteBuffer.allocate(SnapshotFormat.END_BYTES);
-    /** As long as the longest chunk so far: most snapshots are shorter than a whole one. */
+    /** Grows to the longest chunk read so far, because most snapshots are smaller than a full chunk. */
     private byte[] chunk = new byte[0];
 
     private long position;
@@ -27,10 +30,10 @@ final class SnapshotInput extends InputStream {
     private boolean closed;
 
     /**
-     * Begins to read.
+     * Reads and verifies the head.
      *
-     * @param zxid of the snapshot that must be there: a write that went to the wrong place leaves one that is valid by itself
-     * @param onClose run once, when the stream is closed
+     * @param zxid the expected snapshot; checked because a misdirected write can leave another, valid snapshot here
+     * @param onClose runs once, when the stream is closed
      */
     SnapshotInput(DiskFile file, String name, Zxid zxid, Runnable onClose) throws IOException {
         this.file = file;
@@ -40,7 +43,7 @@ final class SnapshotInput extends InputStream {
         ByteBuffer head = exactly(0, ByteBuffer.allocate(boundedBySize(SnapshotFormat.headLength(name, prefix))));
         header = SnapshotFormat.decodeHead(name, head);
         if (!header.zxid().equals(zxid)) {
-            throw new Corruption(name, 0, "it is the snapshot at " + header.zxid());
+            throw new Corruption(name, 0, "the file contains the snapshot at " + header.zxid());
         }
         headBytes = head.limit();
         position = headBytes;
@@ -53,7 +56,7 @@ final class SnapshotInput extends InputStream {
         return headLength;
     }
 
-    /** Reads the whole snapshot at {@code zxid}. */
+    /** Reads and verifies the whole snapshot at {@code zxid}. */
     static SnapshotHeader verify(DiskFile file, String name, Zxid zxid) throws IOException {
         SnapshotInput input = new SnapshotInput(file, name, zxid, () -> {});
         while (input.fill()) {
@@ -66,7 +69,7 @@ final class SnapshotInput extends InputStream {
         return header;
     }
 
-    /** Where the first chunk begins. */
+    /** The offset of the first chunk. */
     int headBytes() {
         return headBytes;
     }
@@ -90,7 +93,7 @@ final class SnapshotInput extends InputStream {
         return count;
     }
 
-    /** Whether there is a byte to be taken. */
+    /** Loads the next chunk if needed, and returns whether a byte is available. */
     private boolean fill() throws IOException {
         if (closed) {
             throw new IOException("The snapshot is closed");
@@ -142,12 +145,16 @@ final class SnapshotInput extends InputStream {
     private void end(long storedTotal) throws IOException {
         if (storedTotal != total) {
             throw new Corruption(
-                    name, position, "it holds " + total + " bytes of state, and its end says " + storedTotal);
+                    name,
+                    position,
+                    "the file holds " + total + " bytes of state, but its end marker says " + storedTotal);
         }
         long size = file.size();
         if (size != position + SnapshotFormat.END_BYTES) {
             throw new Corruption(
-                    name, position, "it has " + (size - position - SnapshotFormat.END_BYTES) + " bytes behind its end");
+                    name,
+                    position,
+                    "the file has " + (size - position - SnapshotFormat.END_BYTES) + " bytes after its end marker");
         }
         ended = true;
     }
@@ -156,7 +163,7 @@ final class SnapshotInput extends InputStream {
         int wanted = into.remaining();
         int count = file.read(from, into);
         if (count < wanted) {
-            throw new Corruption(name, from + count, "it ends there, and must not");
+            throw new Corruption(name, from + count, "unexpected end of file");
         }
         return into;
     }

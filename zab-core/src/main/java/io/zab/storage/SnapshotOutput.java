@@ -8,12 +8,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Writes a snapshot under a temporary name. Closing it makes it durable and reads it again; a stream that failed leaves an unfinished file, which closing
- * does not make whole.
+ * Writes a snapshot under a temporary name. Closing the stream fsyncs the file and reads it back to verify it. After a
+ * failed write the file stays incomplete, even when closed.
  */
 final class SnapshotOutput extends OutputStream {
     private static final int FIRST_BYTES = 4096;
-    /** Not all of it at the end: the log on the same disk would wait for gigabytes. */
+    /** Fsync at this interval. One fsync of gigabytes at the end would stall the log on the same disk. */
     private static final long SYNC_BYTES = 32 << 20;
 
     private static final int MAX_BYTES = SnapshotFormat.CHUNK_HEAD_BYTES + SnapshotFormat.CHUNK_BYTES;
@@ -22,7 +22,7 @@ final class SnapshotOutput extends OutputStream {
     private final String name;
     private final Zxid zxid;
     private final DiskFile file;
-    /** Grows up to a whole chunk: most snapshots are shorter than one. */
+    /** Grows up to a full chunk, because most snapshots are smaller than that. */
     private byte[] chunk = new byte[FIRST_BYTES];
 
     private int filled = SnapshotFormat.CHUNK_HEAD_BYTES;
@@ -45,13 +45,16 @@ final class SnapshotOutput extends OutputStream {
             position = head.remaining();
             file.write(0, head);
         } catch (IOException | RuntimeException e) {
-            // A full disk, for instance, and then this is tried again and again.
+            // Do not leak the file: on a full disk, for example, this is retried repeatedly.
             DiskFile.closeAfter(file, e);
             throw e;
         }
     }
 
-    /** The directory is about to be somebody else's: from now on nothing is written to it. Any thread, also if this is closed already. */
+    /**
+     * Prevents further writes, because the directory is about to be unlocked. May be called from any thread, even after
+     * {@link #close}.
+     */
     void abandon() throws IOException {
         abandoned = true;
         file.close();
@@ -95,12 +98,12 @@ final class SnapshotOutput extends OutputStream {
 
     private void put(ByteBuffer bytes) throws IOException {
         if (failed) {
-            throw new IOException("The snapshot " + name + " was not written to its end");
+            throw new IOException("The snapshot " + name + " is incomplete because an earlier write failed");
         }
         int length = bytes.remaining();
-        failed = true; // until it has succeeded
+        failed = true; // cleared on success
         if (abandoned) {
-            throw new IOException("The snapshot " + name + " was given up, since the store is closed");
+            throw new IOException("The snapshot " + name + " was abandoned because the store is closed");
         }
         file.write(position, bytes);
         position += length;
@@ -125,7 +128,7 @@ final class SnapshotOutput extends OutputStream {
             ByteBuffer end = ByteBuffer.allocate(SnapshotFormat.END_BYTES);
             end.putInt(4, SnapshotFormat.chunkChecksum(zxid, chunks, 0, sum, 0)).putLong(8, total);
             put(end);
-            // Content before name: whoever finds the name after a power loss finds all of it.
+            // Sync the content before the name, so that a file found after a power loss is complete.
             file.sync();
             SnapshotInput.verify(file, name, zxid);
         }

@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The folder {@code snapshots}. A snapshot is written or received under a temporary name and renamed when it is whole; what is being read is deleted only
- * when its last reader has closed it. Safe for use by several threads.
+ * Manages the {@code snapshots} folder. A snapshot is written or received under a temporary name and renamed when
+ * complete. Deleting an open snapshot is deferred until its last reader closes it. Thread-safe.
  */
 final class Snapshots implements AutoCloseable {
     static final String FOLDER = "snapshots";
@@ -33,7 +33,7 @@ final class Snapshots implements AutoCloseable {
     private static final class Opened {
         final DiskFile file;
         int readers;
-        /** For those to whom it is sent; null before anybody was. */
+        /** Reads the snapshot for sending to peers; created on first use. */
         @Nullable
         SnapshotChunkReader chunks;
 
@@ -64,18 +64,18 @@ final class Snapshots implements AutoCloseable {
         return FOLDER + "/" + HexFormat.of().toHexDigits(zxid.value()) + "." + form;
     }
 
-    /** The snapshot that a name in the folder stands for, or null if it is none that is whole. */
+    /** Returns the zxid in the file name of a complete snapshot, or null for any other name. */
     static @Nullable Zxid parse(String name) {
         Matcher matcher = FORM.matcher(name);
         return matcher.matches() ? new Zxid(Long.parseLong(matcher.group(1), 16)) : null;
     }
 
-    /** Whether a name in the folder is one that we give while a snapshot is not yet whole. */
+    /** Whether this is the temporary name of an incomplete snapshot. */
     static boolean isTemporary(String name) {
         return name.endsWith(".written") || name.endsWith(".received");
     }
 
-    /** Keeps a piece of a snapshot that comes from a leader. Pieces come in order; offset 0 begins anew. */
+    /** Stores a piece of a snapshot sent by the leader. Pieces arrive in order; offset 0 starts a new transfer. */
     synchronized void receive(Zxid zxid, long offset, ByteBuffer bytes) throws IOException {
         if (offset == 0) {
             dropReceived();
@@ -94,15 +94,16 @@ final class Snapshots implements AutoCloseable {
     }
 
     /**
-     * Makes the received snapshot durable under its own name, after it was read again as a whole.
+     * Fsyncs and verifies the received snapshot, then gives it its final name.
      *
-     * @throws Corruption if it is not the snapshot with this header
+     * @throws Corruption if it is corrupt or does not match {@code header}
      */
     synchronized void keepReceived(SnapshotHeader header) throws IOException {
         Receiving current = receiving;
         Zxid zxid = header.zxid();
         if (current == null || !current.zxid.equals(zxid)) {
-            throw new IllegalStateException("Snapshot " + zxid + " was not received, but " + current);
+            throw new IllegalStateException(
+                    "Cannot install snapshot " + zxid + ": the transfer in progress is " + current);
         }
         receiving = null;
         try (DiskFile file = current.file) {
@@ -110,16 +111,18 @@ final class Snapshots implements AutoCloseable {
             SnapshotHeader found = SnapshotInput.verify(file, receivedPath(zxid), zxid);
             if (!found.equals(header)) {
                 throw new Corruption(
-                        receivedPath(zxid), 0, "it holds the header " + found + ", but " + header + " was announced");
+                        receivedPath(zxid),
+                        0,
+                        "the file has the header " + found + ", but " + header + " was announced");
             }
         }
-        giveName(receivedPath(zxid), zxid);
+        renameToFinal(receivedPath(zxid), zxid);
     }
 
-    /** Begins to write a snapshot under a temporary name; nothing more is written once this is closed. */
+    /** Starts writing a snapshot under a temporary name. The stream stops writing once this object is closed. */
     SnapshotOutput write(SnapshotHeader header) throws IOException {
         requireOpen();
-        // Without the lock: the log thread shall not wait for this.
+        // Open the file outside the lock, so that the log thread does not wait for it.
         SnapshotOutput output = new SnapshotOutput(disk, writtenPath(header.zxid()), header);
         synchronized (this) {
             writing = output;
@@ -136,19 +139,22 @@ final class Snapshots implements AutoCloseable {
         }
     }
 
-    /** Removes what was written and nobody will publish. Not behind {@link #close}: the next start does, and its file may have this name. */
+    /**
+     * Deletes a written snapshot that will not be published. Does nothing after {@link #close}: the next start cleans
+     * up, and may already be using the same file name.
+     */
     synchronized void discardWritten(Zxid zxid) throws IOException {
         if (!closed) {
             disk.delete(writtenPath(zxid));
         }
     }
 
-    /** Gives the snapshot that was written here, and is durable, its own name. */
+    /** Gives a locally written, durable snapshot its final name. */
     synchronized void keepWritten(Zxid zxid) throws IOException {
-        giveName(writtenPath(zxid), zxid);
+        renameToFinal(writtenPath(zxid), zxid);
     }
 
-    private void giveName(String temporary, Zxid zxid) throws IOException {
+    private void renameToFinal(String temporary, Zxid zxid) throws IOException {
         retired.remove(zxid);
         disk.rename(temporary, path(zxid));
         disk.syncDirectory(FOLDER);
@@ -165,15 +171,15 @@ final class Snapshots implements AutoCloseable {
         return entry.file;
     }
 
-    /** The header of a snapshot that is open. */
+    /** Returns the header of an open snapshot. */
     synchronized SnapshotHeader header(Zxid zxid) throws IOException {
         return pieces(zxid, Objects.requireNonNull(opened.get(zxid))).header();
     }
 
     /**
-     * Reads a piece of a snapshot that is open; null if it is not.
+     * Reads a piece of a snapshot, or returns null if the snapshot is not open.
      *
-     * @throws Corruption if it is not as it was written
+     * @throws Corruption if the piece is corrupt
      */
     synchronized @Nullable ByteBuffer read(Zxid zxid, long offset, int maxBytes) throws IOException {
         Opened entry = opened.get(zxid);
@@ -219,7 +225,7 @@ final class Snapshots implements AutoCloseable {
         }
     }
 
-    /** Deletes the snapshots before {@code first}; those that are open when they are closed. */
+    /** Deletes the snapshots before {@code first}. Open ones are deleted when they are released. */
     synchronized void deleteBefore(Zxid first) throws IOException {
         for (String name : disk.list(FOLDER)) {
             Zxid zxid = parse(name);
@@ -233,7 +239,7 @@ final class Snapshots implements AutoCloseable {
         }
     }
 
-    /** Deletes what has been received of a snapshot whose end never came. */
+    /** Deletes a partially received snapshot. */
     synchronized void dropReceived() throws IOException {
         if (receiving != null) {
             disk.mark(StorageMark.HALF_A_SNAPSHOT_DROPPED);
@@ -255,7 +261,7 @@ final class Snapshots implements AutoCloseable {
         }
         closed = true;
         if (writing != null) {
-            // By an application that hangs: it may go on when the directory has been opened anew.
+            // A blocked snapshot writer could resume after the directory has been reopened.
             writing.abandon();
             writing = null;
         }

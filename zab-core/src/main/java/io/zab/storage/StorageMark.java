@@ -1,35 +1,35 @@
 package io.zab.storage;
 
-/** Branches of the storage that a set of simulated runs must have taken, so that nobody mistakes "never tried" for "never failed". */
+/** Coverage marks: storage code paths that the simulation runs must reach, to show that they were tested. */
 public enum StorageMark {
-    /** A group that was not written to its end was cut off the log. */
+    /** An incompletely written group was truncated from the log. */
     TORN_TAIL_CUT,
-    /** Records that perhaps stood in the page cache only were written once more. */
+    /** Records that may have existed only in the page cache were rewritten. */
     UNPROVEN_COPIED,
-    /** All records of the log were proven to be durable, and the log went on behind them. */
+    /** All records were proven durable, so recovery rewrote nothing. */
     NOTHING_UNPROVEN,
-    /** A file of the log that counts no more was found and deleted. */
+    /** Recovery deleted an obsolete segment. */
     LEFTOVER_SEGMENT_DELETED,
-    /** A snapshot that was not finished, or not yet counted, was found and deleted. */
+    /** Recovery deleted an incomplete or unpublished snapshot. */
     LEFTOVER_SNAPSHOT_DELETED,
-    /** A directory that a crash had left half made was made anew. */
+    /** A directory whose creation was interrupted by a crash was created again. */
     MADE_AGAIN,
-    /** A damaged directory was set aside. */
+    /** A directory was quarantined. */
     SET_ASIDE,
-    /** A directory was set aside, and another one lies there already. */
+    /** A directory was quarantined for at least the second time. */
     SET_ASIDE_AGAIN,
-    /** A file of the log was full, and another one was begun. */
+    /** A segment was full and a new one was started. */
     ROLLED,
-    /** The newest file of the log was empty, and took the place of itself. */
+    /** The newest segment was empty and was recreated. */
     EMPTY_SEGMENT_MADE_ANEW,
-    /** A cut ended within a file of the log. */
+    /** A truncation ended inside a segment. */
     CUT_IN_THE_MIDDLE,
-    /** A cut removed whole files of the log. */
+    /** A truncation removed whole segments. */
     CUT_WHOLE_SEGMENTS,
-    /** Records were read that had been given to the log and not been written yet. */
+    /** A read returned records that were appended but not yet written. */
     READ_BEFORE_IT_WAS_WRITTEN,
-    /** What had been received of a snapshot was deleted: its end never came. */
+    /** A partially received snapshot was deleted. */
     HALF_A_SNAPSHOT_DROPPED,
-    /** Files of the log were deleted, since a snapshot covers them. */
+    /** Segments covered by a snapshot were deleted. */
     OLD_SEGMENTS_DELETED
 }

@@ -1,20 +1,22 @@
 /**
- * Keeps batches, promises and snapshots across crashes.
+ * Stores the log, the accepted epoch and snapshots so that they survive crashes. Internal.
  *
  * <pre>
- *   Store = DiskStore: the order of writes
- *      |-- SegmentedLog   log/&lt;zxid&gt;-&lt;gen&gt;.log    Segment = group*    group = GroupHeader, batch*  (what one sync of this disk covered)
- *      |-- MetaFile       meta, two slots           the moment of every change but an append
- *      |-- Snapshots      snapshots/&lt;zxid&gt;.snap     SnapshotOutput, SnapshotInput
- *      '-- Recovery       LogScan reads and judges, changing nothing; then Recovery puts in order what crashes left,
- *                         or Quarantine moves a damaged directory, or a Condemned one, to quarantine/&lt;n&gt;/ and an
- *                         empty one is begun
- *   Disk = FileDisk | InMemoryDisk | the simulator's
+ *   DiskStore (implements Store)               orders the writes
+ *      |-- SegmentedLog   log/&lt;zxid&gt;-&lt;gen&gt;.log   segments of groups; a group is the batches of one fsync
+ *      |-- MetaFile       meta                   two slots; the commit point of every change except an append
+ *      |-- Snapshots      snapshots/&lt;zxid&gt;.snap  written by SnapshotOutput, read by SnapshotInput
+ *      '-- Recovery       validates with LogScan, then cleans up after a crash; Quarantine moves a corrupt
+ *                         or rolled-back directory to quarantine/&lt;n&gt;/
+ *   Disk                  FileDisk, InMemoryDisk or the simulator's disk
  * </pre>
  *
- * Start with {@link io.zab.storage.DiskStore}; {@code docs/reference/formats.md} has the bytes and the rules. Uses the values of {@code io.zab} and {@code
- * io.zab.message}; wired by {@code io.zab.runtime}; never sees a role. One thread (the log thread) at a time, but for snapshots, which are written and
- * restored by others. After a crash there is a prefix of what was appended, with at least all that was reported durable.
+ * <p>Start with {@link io.zab.storage.DiskStore}. {@code docs/reference/formats.md} specifies the formats and recovery
+ * rules. After a crash, the log is a prefix of what was appended and includes everything reported durable.
+ *
+ * <p>This package uses the value types of {@code io.zab} and {@code io.zab.message}, knows nothing about roles, and is
+ * wired up by {@code io.zab.runtime}. Only the log thread uses it, except that other threads write and restore
+ * snapshots.
  */
 @NullMarked
 package io.zab.storage;

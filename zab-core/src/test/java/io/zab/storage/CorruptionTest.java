@@ -27,11 +27,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Every damage is noticed: the directory is set aside where data is in it, and the place mentioned where a copy or nothing is. */
+/** All corruption is detected. It causes a quarantine if it affects needed data, and is only reported otherwise. */
 class CorruptionTest {
     private static final long SEGMENT_BYTES = 1024;
 
-    /** A directory with two snapshots, segments of two generations, and a clean end. */
+    /** A cleanly closed directory with two snapshots and segments of two generations. */
     private static CrashingDisk stopped() throws IOException {
         CrashingDisk disk = new CrashingDisk();
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
@@ -57,7 +57,7 @@ class CorruptionTest {
     }
 
     @Test
-    void aSoundDirectoryIsSaidToBeSound() throws IOException {
+    void inspectionOfIntactDirectoryFindsNoProblems() throws IOException {
         Inspection inspection = Inspection.of(stopped());
         assertThat(inspection.damages()).isEmpty();
         assertThat(inspection.notes()).isEmpty();
@@ -70,7 +70,7 @@ class CorruptionTest {
     }
 
     @Test
-    void aFlippedBitAnywhereIsNoticed() throws IOException {
+    void detectsFlippedBitAtAnyOffset() throws IOException {
         CrashingDisk original = stopped();
         Recovered expected;
         try (DiskStore store = open(original.afterKill(), SEGMENT_BYTES)) {
@@ -80,39 +80,39 @@ class CorruptionTest {
             byte[] bytes = original.bytes(name);
             for (int offset = 0; offset < bytes.length; offset++) {
                 if (name.equals("meta") && offset >= 512 && offset < 4096) {
-                    continue; // between the slots nothing is ever written or read
+                    continue; // the gap between the slots is never read or written
                 }
                 if (bytes[offset] == 0 && offset % 8 != 0) {
-                    continue; // one in eight of the many zeros is enough
+                    continue; // testing one in eight zero bytes is enough
                 }
                 CrashingDisk disk = original.afterKill();
                 disk.flip(name, offset, 1 << offset / 8 % 8);
-                checkNoticed(disk, name, offset, expected);
+                checkDetected(disk, name, offset, expected);
             }
         }
     }
 
-    private static void checkNoticed(CrashingDisk disk, String name, int offset, Recovered expected)
+    private static void checkDetected(CrashingDisk disk, String name, int offset, Recovered expected)
             throws IOException {
         String where = name + " offset " + offset;
-        List<String> told = new ArrayList<>();
+        List<String> reported = new ArrayList<>();
         boolean usable = false;
         try {
             Inspection inspection = Inspection.of(disk);
             usable = inspection.isUsable();
-            inspection.damages().forEach(damage -> told.add(damage.toString()));
-            told.addAll(inspection.notes());
+            inspection.damages().forEach(damage -> reported.add(damage.toString()));
+            reported.addAll(inspection.notes());
         } catch (DataDirectoryException newer) {
-            told.add(name + newer.getMessage());
+            reported.add(name + newer.getMessage());
         }
-        assertThat(told).as(where).isNotEmpty().allMatch(line -> line.contains(name));
+        assertThat(reported).as(where).isNotEmpty().allMatch(line -> line.contains(name));
         Map<String, byte[]> before = Quarantined.files(disk);
         try (DiskStore store = reopen(disk, SEGMENT_BYTES)) {
             assertThat(usable)
-                    .as("said to be usable: " + where)
+                    .as("reported as usable: " + where)
                     .isEqualTo(!store.recovered().replacesDamaged());
             if (!store.recovered().replacesDamaged()) {
-                // It has a copy, or is not needed: then nothing may have changed.
+                // The byte has a copy or is not needed, so the recovered state must be unchanged.
                 assertThat(store.recovered()).as(where).isEqualTo(expected);
                 return;
             }
@@ -121,7 +121,7 @@ class CorruptionTest {
     }
 
     @Test
-    void aFileThatIsNeededAndMissingIsMissed() throws IOException {
+    void missingRequiredFileCausesQuarantine() throws IOException {
         CrashingDisk original = stopped();
         int needed = 0;
         for (String name : original.names()) {
@@ -141,7 +141,7 @@ class CorruptionTest {
         assertThat(needed).isGreaterThan(4);
     }
 
-    /** Snapshots before the base, and log that ends at or before it, go when they are not needed any more. */
+    /** Snapshots before the base, and segments that end at or before it, are not needed. */
     private static boolean isNeeded(String name, CrashingDisk disk) {
         if (name.startsWith("snapshots/")) {
             return name.equals(Snapshots.path(z(1, 4)));
@@ -155,9 +155,9 @@ class CorruptionTest {
                 .noneMatch(next -> next.isAfter(start) && !next.isAfter(z(1, 4)));
     }
 
-    /** The last group is not yet proven by one behind it: damaged, it looks as a crash leaves it. The one before is proven. */
+    /** No later group proves the last group durable, so corruption in it looks like a torn write. */
     @Test
-    void aDamagedByteInTheLastTwoGroupsIsATornTailOnlyInTheLast() throws IOException {
+    void corruptByteCountsAsTornTailOnlyInLastGroup() throws IOException {
         CrashingDisk original = new CrashingDisk();
         DiskStore store = open(original, 1 << 20);
         promise(store, 1);
@@ -182,7 +182,7 @@ class CorruptionTest {
     }
 
     @Test
-    void aLogCutAtAnyByteOfTheLastTwoGroupsKeepsWhatIsWhole() throws IOException {
+    void logTruncatedAtAnyByteKeepsCompleteGroups() throws IOException {
         CrashingDisk original = new CrashingDisk();
         DiskStore store = open(original, 1 << 20);
         promise(store, 1);
@@ -201,7 +201,7 @@ class CorruptionTest {
     }
 
     @Test
-    void onceProvenNothingOfTheLogIsTakenForATornTail() throws IOException {
+    void provenLogIsNeverTreatedAsTornTail() throws IOException {
         CrashingDisk original = new CrashingDisk();
         DiskStore store = open(original, 1 << 20);
         promise(store, 1);
@@ -219,7 +219,7 @@ class CorruptionTest {
     }
 
     @Test
-    void onceProvenEitherSlotMayBeLost() throws IOException {
+    void eitherMetaSlotMayBeLostAfterProve() throws IOException {
         CrashingDisk original = new CrashingDisk();
         DiskStore store = open(original);
         promise(store, 1);
@@ -237,9 +237,9 @@ class CorruptionTest {
         }
     }
 
-    /** What a start has written again stands in files that only the new slot speaks of, and the originals are gone. */
+    /** Recovery rewrites the tail into files that only the new slot refers to, and deletes the originals. */
     @Test
-    void afterAStartEitherSlotMayBeLost() throws IOException {
+    void eitherMetaSlotMayBeLostAfterRecovery() throws IOException {
         CrashingDisk original = new CrashingDisk();
         DiskStore store = open(original);
         promise(store, 1);
@@ -259,7 +259,7 @@ class CorruptionTest {
     }
 
     @Test
-    void whatIsProvenAlreadyIsNotWrittenAgain() throws IOException {
+    void secondProveWritesNothing() throws IOException {
         DiskStore store = open(new CrashingDisk());
         promise(store, 1);
         append(store, epoch(Zxid.NONE, 1));
@@ -270,7 +270,7 @@ class CorruptionTest {
     }
 
     @Test
-    void aNewestSlotThatIsLostIsMissedOnceAGroupWasWrittenUnderIt() throws IOException {
+    void detectsLostMetaSlotThatAGroupRefersTo() throws IOException {
         CrashingDisk disk = new CrashingDisk();
         DiskStore store = open(disk);
         promise(store, 1);
@@ -279,12 +279,12 @@ class CorruptionTest {
         append(store, batch(z(1, 0)));
         int slot = disk.bytes("meta")[15] > disk.bytes("meta")[4096 + 15] ? 0 : 4096;
         loseSlot(disk, slot);
-        assertThat(Inspection.of(disk).damages().toString()).contains("meta", "was durable once");
+        assertThat(Inspection.of(disk).damages().toString()).contains("meta", "was once durable");
         Quarantined.checkAtStart(disk, 1 << 20, "meta");
     }
 
     @Test
-    void anotherClusterOrPeerIsRefusedWithBothValues() throws IOException {
+    void rejectsDirectoryOfAnotherClusterOrPeerNamingBothValues() throws IOException {
         InMemoryDisk disk = new InMemoryDisk();
         open(disk).close();
         assertThatThrownBy(() -> DiskStore.open(disk, "t", "shop", Histories.PEER, () -> Histories.STORAGE, 1 << 20))

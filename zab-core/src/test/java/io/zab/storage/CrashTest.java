@@ -27,14 +27,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A crash at every disk operation of a script, and at every operation of the recovery from it. What is found must be what was after one of the script's
- * steps: not before the last one that was reported durable, and not after the one that ran.
+ * Crashes at every disk operation of a script, and at every operation of the recovery that follows. The recovered state
+ * must match the state after some step between the last durable one and the interrupted one.
  */
 class CrashTest {
     private static final long SEGMENT_BYTES = 2048;
-    private static final int LUCKS = 4;
+    private static final int VARIANTS = 4;
 
-    /** What a peer is after a step: all of its history, whether it can still be read or not. */
+    /** The expected state after a step. The history includes records that are no longer in the log. */
     private record State(Promise promise, Zxid snapshot, List<Batch> history, Zxid origin) {
         Zxid last() {
             return history.isEmpty() ? origin : history.get(history.size() - 1).last();
@@ -70,7 +70,7 @@ class CrashTest {
     private interface Step {
         State run(Store store, State before) throws IOException;
 
-        /** Whether it is reported durable when it returns. */
+        /** Whether the step's effect is durable when it returns. */
         default boolean durable() {
             return true;
         }
@@ -196,7 +196,7 @@ class CrashTest {
         script.add(promise(6));
         script.add(append(epoch(z(4, 2), 6)));
         script.add(sync());
-        script.add(install(z(5, 7))); // below the end of the log: what was there is no prefix of it
+        script.add(install(z(5, 7))); // below the end of the log, so the existing log is not a prefix of it
         script.add(prove());
         script.add(prove());
         script.add(promise(7));
@@ -210,7 +210,7 @@ class CrashTest {
 
     private static final State EMPTY = new State(Promise.NONE, Zxid.NONE, List.of(), Zxid.NONE);
 
-    /** The states that may be found, from the last one that is durable on. */
+    /** Returns the states that recovery may find, starting with the last durable one. */
     private static List<State> runUntilPowerLoss(CrashingDisk disk, int crashAt) throws IOException {
         return runUntilPowerLoss(disk, crashAt, EMPTY, script());
     }
@@ -232,20 +232,20 @@ class CrashTest {
             }
             store.close();
         } catch (CrashingDisk.PowerLoss e) {
-            // as planned
+            // expected
         }
         return possible;
     }
 
-    /** The state behind a step, without its effects. */
+    /** Computes the state after a step without running it on the disk. */
     private static State peek(Step step, State before) throws IOException {
         DiskStoreStub stub = new DiskStoreStub();
         return step.run(stub, before);
     }
 
-    /** A node that fails and is built again in the same process, on a disk that is full for hours, must not run out of descriptors. */
+    /** A node that is restarted in the same process for hours on a full disk must not run out of descriptors. */
     @Test
-    void aFailureAtAnyOperationLeavesNoFileOpen() throws IOException {
+    void failureAtAnyOperationLeavesNoFileOpen() throws IOException {
         boolean failed = true;
         for (int failAt = 1; failed; failAt++) {
             InMemoryDisk disk = new InMemoryDisk();
@@ -280,14 +280,14 @@ class CrashTest {
     }
 
     @Test
-    void aPowerLossAtAnyOperationLeavesOneOfTheStatesThatMayBe() throws IOException {
+    void powerLossAtAnyOperationRecoversToAnAllowedState() throws IOException {
         int operations = countOperations();
         for (int crashAt = 1; crashAt <= operations; crashAt++) {
-            for (int luck = 0; luck < LUCKS; luck++) {
+            for (int variant = 0; variant < VARIANTS; variant++) {
                 CrashingDisk disk = new CrashingDisk();
                 List<State> possible = runUntilPowerLoss(disk, crashAt);
-                Random random = random(crashAt * 1000L + luck);
-                String where = "crash at operation " + crashAt + ", luck " + luck + ": " + last(disk);
+                Random random = random(crashAt * 1000L + variant);
+                String where = "crash at operation " + crashAt + ", variant " + variant + ": " + last(disk);
                 State found = recover(disk.afterPowerLoss(random), possible, where);
                 assertThat(found).isNotNull();
             }
@@ -295,7 +295,7 @@ class CrashTest {
     }
 
     @Test
-    void aKillAtAnyOperationAndAPowerLossSoonAfterTheRestartLoseNothingThatWasFound() throws IOException {
+    void stateRecoveredAfterKillSurvivesLaterPowerLoss() throws IOException {
         int operations = countOperations();
         for (int crashAt = 1; crashAt <= operations; crashAt++) {
             CrashingDisk disk = new CrashingDisk();
@@ -303,15 +303,18 @@ class CrashTest {
             String where = "kill at operation " + crashAt + ": " + last(disk);
             CrashingDisk killed = disk.afterKill();
             State found = recover(killed, possible, where);
-            State later = goOn(killed, found);
-            for (int luck = 0; luck < LUCKS; luck++) {
-                recover(killed.afterPowerLoss(random(luck)), List.of(later), where + ", then power loss, luck " + luck);
+            State later = writeMore(killed, found);
+            for (int variant = 0; variant < VARIANTS; variant++) {
+                recover(
+                        killed.afterPowerLoss(random(variant)),
+                        List.of(later),
+                        where + ", then power loss, variant " + variant);
             }
         }
     }
 
-    /** What a peer does next: were anything of what it has found in the page cache only, this would stand on nothing. */
-    private static State goOn(CrashingDisk disk, State found) throws IOException {
+    /** Writes on top of the recovered state, which exposes any part of it that is only in the page cache. */
+    private static State writeMore(CrashingDisk disk, State found) throws IOException {
         DiskStore store = Histories.open(disk, SEGMENT_BYTES);
         State later = promise(9).run(store, found);
         later = append(epoch(found.last(), 9)).run(store, later);
@@ -321,7 +324,7 @@ class CrashTest {
 
     @Test
     @Tag("long")
-    void aPowerLossAtAnyOperationOfARecoveryChangesNothing() throws IOException {
+    void powerLossDuringRecoveryRecoversToAnAllowedState() throws IOException {
         int operations = countOperations();
         for (int crashAt = 1; crashAt <= operations; crashAt++) {
             CrashingDisk disk = new CrashingDisk();
@@ -335,28 +338,31 @@ class CrashTest {
     }
 
     /**
-     * What the first crash leaves is what the second finds; and names are lost and kept independently. Of several files removed together one came back whose
-     * successor did not, with a torn tail that was taken for damage.
+     * The second crash starts from what the first left, and directory entries are lost independently. Regression test:
+     * of several files deleted together, one reappeared without its successor, and its torn tail looked like
+     * corruption.
      */
     @Test
     @Tag("long")
-    void aPowerLossInALifeThatBeganWithOneLeavesOneOfTheStatesThatMayBe() throws IOException {
-        int operations = countOperations(FIRST_LIFE);
+    void secondPowerLossAfterRecoveryRecoversToAnAllowedState() throws IOException {
+        int operations = countOperations(FIRST_RUN);
         for (int crashAt = 1; crashAt <= operations; crashAt++) {
-            for (int luck = 0; luck < LUCKS; luck++) {
+            for (int variant = 0; variant < VARIANTS; variant++) {
                 CrashingDisk disk = new CrashingDisk();
-                List<State> possible = runUntilPowerLoss(disk, crashAt, EMPTY, FIRST_LIFE);
-                CrashingDisk image = disk.afterPowerLoss(random(crashAt * 1000L + luck));
-                crashSecondLifeEverywhere(
-                        image, possible, "first crash at operation " + crashAt + ", luck " + luck + ": " + last(disk));
+                List<State> possible = runUntilPowerLoss(disk, crashAt, EMPTY, FIRST_RUN);
+                CrashingDisk image = disk.afterPowerLoss(random(crashAt * 1000L + variant));
+                crashSecondRunEverywhere(
+                        image,
+                        possible,
+                        "first crash at operation " + crashAt + ", variant " + variant + ": " + last(disk));
             }
         }
     }
 
-    private static void crashSecondLifeEverywhere(CrashingDisk image, List<State> possible, String where)
+    private static void crashSecondRunEverywhere(CrashingDisk image, List<State> possible, String where)
             throws IOException {
         State found = recover(image.afterKill(), possible, where);
-        List<Step> script = secondLife(found.last());
+        List<Step> script = secondRun(found.last());
         for (int again = 1; ; again++) {
             CrashingDisk disk = image.afterKill();
             List<State> possibleThen = runUntilPowerLoss(disk, again, found, script);
@@ -364,13 +370,13 @@ class CrashTest {
                 return;
             }
             String twice = where + ", second crash at operation " + again + ": " + last(disk);
-            for (int luck = 0; luck < LUCKS; luck++) {
-                recover(disk.afterPowerLoss(random(luck)), possibleThen, twice + ", luck " + luck);
+            for (int variant = 0; variant < VARIANTS; variant++) {
+                recover(disk.afterPowerLoss(random(variant)), possibleThen, twice + ", variant " + variant);
             }
         }
     }
 
-    private static final List<Step> FIRST_LIFE = List.of(
+    private static final List<Step> FIRST_RUN = List.of(
             promise(1),
             append(epoch(Zxid.NONE, 1)),
             sync(),
@@ -380,8 +386,8 @@ class CrashTest {
             sync(),
             prove());
 
-    /** Fills several files, which a snapshot then makes superfluous. */
-    private static List<Step> secondLife(Zxid last) {
+    /** Fills several segments, which a snapshot then makes obsolete. */
+    private static List<Step> secondRun(Zxid last) {
         return List.of(
                 promise(3),
                 append(epoch(last, 3)),
@@ -395,9 +401,9 @@ class CrashTest {
                 publish(z(3, 3), z(3, 3)));
     }
 
-    /** A sync that fails leaves pages that count as clean: what is found after the restart must be on disk, or not be found. */
+    /** A failed fsync leaves unwritten pages marked clean. Whatever recovery finds must really be on disk. */
     @Test
-    void whatIsFoundAfterAFailedSyncSurvivesAPowerLoss() throws IOException {
+    void stateRecoveredAfterFailedSyncSurvivesPowerLoss() throws IOException {
         for (int number = 1; ; number++) {
             CrashingDisk disk = new CrashingDisk();
             disk.failSync(number);
@@ -408,16 +414,16 @@ class CrashTest {
             String where = "sync " + number + " failed: " + last(disk);
             CrashingDisk restarted = disk.afterKill();
             State found = recover(restarted, possible, where);
-            for (int luck = 0; luck < LUCKS; luck++) {
+            for (int variant = 0; variant < VARIANTS; variant++) {
                 recover(
-                        restarted.afterPowerLoss(random(luck)),
+                        restarted.afterPowerLoss(random(variant)),
                         List.of(found),
-                        where + ", then power loss, luck " + luck);
+                        where + ", then power loss, variant " + variant);
             }
         }
     }
 
-    /** Whether the script came to its end. */
+    /** Returns whether the script ran to completion. */
     private static boolean runUntilFailure(CrashingDisk disk, List<State> possible) throws IOException {
         State state = EMPTY;
         possible.add(EMPTY);
@@ -439,7 +445,7 @@ class CrashTest {
             store.close();
             return true;
         } catch (IOException e) {
-            if (!last(disk).endsWith(".written")) { // that one is written beside the log, which goes on
+            if (!last(disk).endsWith(".written")) { // a failed snapshot write does not stop the log
                 assertThatThrownBy(store::sync).isInstanceOf(IOException.class).hasMessageContaining("failed before");
             }
             store.close();
@@ -477,7 +483,7 @@ class CrashTest {
         return disk.operations().size();
     }
 
-    /** Small seeds next to each other begin alike: of {@code Random}, the first bit of all of them is the same. */
+    /** Spreads the seed, because {@code Random} yields the same first bit for all small consecutive seeds. */
     private static Random random(long seed) {
         return new Random(seed * 0x9E37_79B9_7F4A_7C15L);
     }

@@ -11,14 +11,17 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * A disk that can lose its power at any operation. A folder is a name that ends in a slash. It remembers what was synced and every version since: after the power is back each sector has one of
- * them, or a mixture of two, a file's length is that of any, and each name is as before or after each change of its folder, all independent of one another.
+ * A disk that can lose power at any operation. Folders are stored as names that end in a slash.
+ *
+ * <p>It keeps each file's synced version and every later one. After a power loss, each sector holds one version or a
+ * mix of two, each file has the length of any version, and each unsynced directory change is kept or lost. All these
+ * choices are independent.
  */
 final class CrashingDisk implements Disk {
     private static final int SECTOR = 512;
     private static final int NEVER = Integer.MAX_VALUE;
 
-    /** The power has gone. */
+    /** Thrown by the operation during which power is lost. */
     static final class PowerLoss extends RuntimeException {
         private static final long serialVersionUID = 1;
     }
@@ -49,7 +52,7 @@ final class CrashingDisk implements Disk {
             dirty.set((int) (from / SECTOR), (int) ((to + SECTOR - 1) / SECTOR));
         }
 
-        /** After a failed sync the cache counts as clean: only what is written from then on gets to the disk. */
+        /** After a failed sync the cached pages count as clean, so only later writes reach the disk. */
         void failSync() {
             syncFailed = true;
             dirty.clear();
@@ -87,13 +90,13 @@ final class CrashingDisk implements Disk {
         crashAt = operation;
     }
 
-    /** Lets the {@code number}th sync of a file from now fail, once. The cache keeps what was written, and counts it as clean. */
+    /** Makes the {@code number}th file sync from now fail. The cache keeps the data and marks it clean. */
     void failSync(int number) {
         syncsSeen = 0;
         failSyncAt = number;
     }
 
-    /** The operations since {@link #crashAt} in words. */
+    /** Describes the operations since {@link #crashAt} was called. */
     List<String> operations() {
         return log;
     }
@@ -105,7 +108,7 @@ final class CrashingDisk implements Disk {
         }
     }
 
-    /** What a machine finds after it lost power and came up again. */
+    /** Returns the disk as found after a power loss. */
     CrashingDisk afterPowerLoss(Random random) {
         TreeMap<String, Content> survivors = new TreeMap<>(syncedNames);
         for (NameChange change : changes) {
@@ -152,7 +155,7 @@ final class CrashingDisk implements Disk {
         }
     }
 
-    /** What the next process finds after this one was killed: everything, but what was not synced still is not. */
+    /** Returns the disk as found after a process kill: all writes are visible, but unsynced ones are still unsynced. */
     CrashingDisk afterKill() {
         CrashingDisk after = new CrashingDisk();
         TreeMap<Integer, Content> copies = new TreeMap<>();
@@ -194,21 +197,21 @@ final class CrashingDisk implements Disk {
         return names.get(name).newest().clone();
     }
 
-    /** Changes a byte under the hands of everybody. */
+    /** Corrupts a byte in all versions of a file. */
     void flip(String name, int offset, int mask) {
         for (byte[] version : names.get(name).versions) {
             version[offset] ^= (byte) mask;
         }
     }
 
-    /** A file is gone, and no power loss brings it back. */
+    /** Removes a file permanently. */
     void lose(String name) {
         names.remove(name);
         syncedNames.remove(name);
         changes.removeIf(change -> name.equals(change.added));
     }
 
-    /** Cuts a file and makes that durable. */
+    /** Durably truncates a file. */
     void cut(String name, int size) {
         Content content = names.get(name);
         byte[] shorter = Arrays.copyOf(content.newest(), size);
@@ -216,7 +219,7 @@ final class CrashingDisk implements Disk {
         content.versions.add(shorter);
     }
 
-    /** The files. */
+    /** The names of all files, without folders. */
     List<String> names() {
         return names.keySet().stream().filter(name -> !name.endsWith("/")).toList();
     }

@@ -29,7 +29,7 @@ class DiskStoreTest {
     private final InMemoryDisk disk = new InMemoryDisk();
 
     @Test
-    void aNewDirectoryHoldsNothingAndKeepsTheIdentityItWasGiven() throws IOException {
+    void newDirectoryIsEmptyAndKeepsItsStorageId() throws IOException {
         try (DiskStore store = open(disk)) {
             assertThat(store.recovered()).isEqualTo(Recovered.empty(Histories.STORAGE));
         }
@@ -39,7 +39,7 @@ class DiskStoreTest {
     }
 
     @Test
-    void whatWasAppendedIsReadBackBeforeAndAfterSyncAndAfterReopening() throws IOException {
+    void appendedBatchesAreReadableBeforeSyncAndAfterReopen() throws IOException {
         List<Batch> batches = new ArrayList<>();
         try (DiskStore store = open(disk)) {
             promise(store, 1);
@@ -63,7 +63,7 @@ class DiskStoreTest {
     }
 
     @Test
-    void aReadBeginsAtAnyBatchEndAndStopsAtTheAskedSize() throws IOException {
+    void readStartsAtAnyBatchEndAndRespectsSizeLimit() throws IOException {
         try (DiskStore store = open(disk)) {
             promise(store, 1);
             store.perform(new StoreOp.Append(epoch(Zxid.NONE, 1)));
@@ -83,7 +83,7 @@ class DiskStoreTest {
     }
 
     @Test
-    void aCutLogGoesOnFromTheCutAlsoWithinAGroup() throws IOException {
+    void logContinuesAfterTruncationInsideAGroup() throws IOException {
         Batch first = batch(z(1, 0));
         Batch kept = batch(z(1, 1));
         Batch other = epoch(z(1, 2), 3);
@@ -106,9 +106,9 @@ class DiskStoreTest {
         }
     }
 
-    /** A seal may have proven it, and be cut off. */
+    /** The truncation may remove the seal record that proved the commit point. */
     @Test
-    void whatWasKnownToBeCommittedWhenTheLogWasCutStaysKnown() throws IOException {
+    void commitPointRecordedAtTruncationSurvivesRestarts() throws IOException {
         try (DiskStore store = open(disk)) {
             promise(store, 1);
             append(store, epoch(Zxid.NONE, 1), batch(z(1, 0)), batch(z(1, 1)), batch(z(1, 2)));
@@ -124,7 +124,7 @@ class DiskStoreTest {
     }
 
     @Test
-    void aLogOfManySegmentsIsOneHistory() throws IOException {
+    void readsAndTruncatesAcrossSegments() throws IOException {
         List<Batch> batches = new ArrayList<>(List.of(epoch(Zxid.NONE, 1)));
         try (DiskStore store = open(disk, 2000)) {
             promise(store, 1);
@@ -146,7 +146,7 @@ class DiskStoreTest {
     }
 
     @Test
-    void theDirectoryIsFreeOnlyOnceItsFilesAreClosed() throws IOException {
+    void releasesLockOnlyAfterClosingFiles() throws IOException {
         List<String> closed = new ArrayList<>();
         Disk recording = recordsClosing(Disk.class, disk, "disk", closed);
         try (DiskStore store = open(recording)) {

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Lets one operation that changes something fail, or whatever reads a certain byte; and knows which files are open. */
+/** Fails one modifying operation, or every read of one byte, and tracks which files are open. */
 final class FailingDisk {
     static final String FAILURE = "failed by a test";
 
@@ -22,16 +22,14 @@ final class FailingDisk {
     private String unreadable = "";
     private long unreadableAt;
 
-    /** All can be written, and one sector of a file no more be read. */
+    /** Creates a disk on which writes succeed but reads of one offset in one file fail. */
     FailingDisk(Disk on, String unreadable, long unreadableAt) {
         this(on, Integer.MAX_VALUE);
         this.unreadable = unreadable;
         this.unreadableAt = unreadableAt;
     }
 
-    /**
-     * @param failAt the how manieth change fails
-     */
+    /** Creates a disk on which modifying operation number {@code failAt} fails, counting from 1. */
     FailingDisk(Disk on, int failAt) {
         this.on = on;
         this.left = failAt;

@@ -38,7 +38,7 @@ class FileDiskTest {
     private Path temporary;
 
     @Test
-    void aDirectoryIsMadeForItsOwnerAloneAndIsFoundAgain() throws IOException {
+    void createsOwnerOnlyDirectoryAndReopensIt() throws IOException {
         Path directory = temporary.resolve("deep/data");
         List<Batch> batches;
         try (DiskStore store = open(new FileDisk(directory))) {
@@ -58,9 +58,9 @@ class FileDiskTest {
         }
     }
 
-    /** Mishandled clusters found it, on a drive that lied. */
+    /** Regression test for a bug found by the operator-error simulation on a disk that lost synced writes. */
     @Test
-    void theEmptyFolderForSnapshotsIsMadeAgainIfACopyHasLeftItOut() throws IOException {
+    void recreatesMissingSnapshotsFolder() throws IOException {
         try (DiskStore store = open(new FileDisk(temporary))) {
             promise(store, 1);
         }
@@ -77,7 +77,7 @@ class FileDiskTest {
     }
 
     @Test
-    void aBatchStandsInTheLogByteForByte() throws IOException {
+    void storesBatchInLogByteForByte() throws IOException {
         Batch batch = batch(z(1, 0), 3, 50);
         try (DiskStore store = open(new FileDisk(temporary))) {
             promise(store, 1);
@@ -93,7 +93,7 @@ class FileDiskTest {
     }
 
     @Test
-    void aSecondNodeOfTheSameProcessIsTurnedAwayAndTheFirstKeepsItsLock() throws IOException {
+    void rejectsSecondNodeInSameProcessAndKeepsLock() throws IOException {
         try (DiskStore first = open(new FileDisk(temporary))) {
             for (int i = 0; i < 2; i++) {
                 assertThatThrownBy(() -> open(new FileDisk(temporary)))
@@ -108,7 +108,7 @@ class FileDiskTest {
     }
 
     @Test
-    void aDirectoryHeldByAnotherProcessIsRefusedWithItsOwner() throws IOException, InterruptedException {
+    void rejectsDirectoryLockedByAnotherProcessNamingTheOwner() throws IOException, InterruptedException {
         open(new FileDisk(temporary)).close();
         Process holder = holder(ProcessBuilder.Redirect.INHERIT);
         try {
@@ -128,9 +128,9 @@ class FileDiskTest {
         open(new FileDisk(temporary)).close();
     }
 
-    /** An application that is deployed anew, while its former node runs. To close the file again would take the lock from that node. */
+    /** Models a redeployment while the old node still runs. Closing the lock file would release that node's lock. */
     @Test
-    void aDirectoryHeldByAnotherClassLoaderIsRefused() throws Exception {
+    void rejectsDirectoryLockedByAnotherClassLoader() throws Exception {
         URL classes = FileDisk.class.getProtectionDomain().getCodeSource().getLocation();
         try (DiskStore store = open(new FileDisk(temporary));
                 URLClassLoader other = new URLClassLoader(new URL[] {classes}, ClassLoader.getPlatformClassLoader())) {
@@ -142,18 +142,18 @@ class FileDiskTest {
                 assertThatThrownBy(() -> lock.invoke(disk, "another"))
                         .cause()
                         .hasMessageContaining("in use by this process, by a node of another class loader");
-                assertThat(lockedByAnotherProcess()).isFalse();
+                assertThat(anotherProcessCanLock()).isFalse();
             }
             store.close();
             lock.invoke(disk, "another");
-            assertThat(lockedByAnotherProcess()).isFalse();
+            assertThat(anotherProcessCanLock()).isFalse();
             type.getMethod("close").invoke(disk);
-            assertThat(lockedByAnotherProcess()).isTrue();
+            assertThat(anotherProcessCanLock()).isTrue();
         }
     }
 
     @Test
-    void aDirectoryThatIsDeletedUnderItIsNoticed() throws IOException {
+    void detectsDirectoryDeletedWhileOpen() throws IOException {
         try (DiskStore store = open(new FileDisk(temporary))) {
             Files.delete(temporary.resolve("identity"));
             assertThat(store.exists()).isFalse();
@@ -171,8 +171,8 @@ class FileDiskTest {
                 .start();
     }
 
-    /** Whether another process could. */
-    private boolean lockedByAnotherProcess() throws IOException, InterruptedException {
+    /** Whether another process can take the lock. */
+    private boolean anotherProcessCanLock() throws IOException, InterruptedException {
         Process holder = holder(ProcessBuilder.Redirect.DISCARD);
         holder.getOutputStream().close();
         String said = new String(holder.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -180,21 +180,21 @@ class FileDiskTest {
         return said.startsWith("locked");
     }
 
-    /** Another process: holds the directory until its input ends. */
+    /** A separate process that holds the lock until its standard input is closed. */
     static final class Holder {
         public static void main(String[] args) throws IOException {
             try (FileDisk disk = new FileDisk(Path.of(args[0]))) {
                 disk.lock("the holder of this test");
                 System.out.println("locked");
                 while (System.in.read() >= 0) {
-                    // until it ends
+                    // wait for end of input
                 }
             }
         }
     }
 
     @Test
-    void anInspectionChangesNothing() throws IOException {
+    void inspectionModifiesNothing() throws IOException {
         try (DiskStore store = open(new FileDisk(temporary))) {
             promise(store, 1);
             append(store, epoch(Zxid.NONE, 1), batch(z(1, 0)));
@@ -224,7 +224,7 @@ class FileDiskTest {
     }
 
     @Test
-    void aDirectoryThatIsNoneIsRefusedWithAReason() {
+    void inspectionRejectsPathThatIsNotADataDirectory() {
         assertThatThrownBy(() -> Inspection.of(temporary.resolve("nothing")))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("not a directory");

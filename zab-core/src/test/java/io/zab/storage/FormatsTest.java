@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** One example of each format, byte for byte as docs/reference/formats.md describes it: who changes one of these changes what is on disks. */
+/** Pins one example of each format in docs/reference/formats.md. Changing one changes the on-disk format. */
 class FormatsTest {
     private final InMemoryDisk disk = new InMemoryDisk();
 
@@ -39,7 +39,7 @@ class FormatsTest {
     }
 
     @Test
-    void identity() throws IOException {
+    void identityFormatIsStable() throws IOException {
         new Identity("orders", PeerId.of(1), Histories.STORAGE, 0).write(disk);
         assertThat(text("identity"))
                 .isEqualTo("zab data directory\nformat=1\ncluster=orders\npeer=1\n"
@@ -47,7 +47,7 @@ class FormatsTest {
     }
 
     @Test
-    void identityInPlaceOfADamagedDirectory() throws IOException {
+    void identityWithQuarantineFormatIsStable() throws IOException {
         Identity identity = new Identity("orders", PeerId.of(1), Histories.STORAGE, 3);
         identity.write(disk);
         assertThat(text("identity"))
@@ -64,7 +64,7 @@ class FormatsTest {
     }
 
     @Test
-    void slot() throws IOException {
+    void metaSlotFormatIsStable() throws IOException {
         Meta meta = new Meta(5, new Promise(3, PeerId.of(2)), 4, z(1, 2), z(2, 3), z(1, 7), z(2, 9), z(1, 8));
         MetaFile.write(disk.open("meta", true), meta);
         String copy = hex("meta", 4096, 256);
@@ -77,7 +77,7 @@ class FormatsTest {
     }
 
     @Test
-    void group() {
+    void groupHeaderFormatIsStable() {
         ByteBuffer out = ByteBuffer.allocate(64);
         new GroupHeader(4, 2, 5, z(1, 1), z(1, 1), z(1, 3), 200, 2).put(out);
         assertThat(HexFormat.of().formatHex(out.array()))
@@ -86,7 +86,7 @@ class FormatsTest {
     }
 
     @Test
-    void batch() {
+    void batchFormatIsStable() {
         Batch batch = new BatchBuilder(z(1, 0), z(1, 1), 1000, 9)
                 .add(RecordKind.TRANSACTION, ByteBuffer.wrap(new byte[] {1, 2, 3}))
                 .build();
@@ -99,7 +99,7 @@ class FormatsTest {
     }
 
     @Test
-    void snapshot() throws IOException {
+    void snapshotFormatIsStable() throws IOException {
         Configuration configuration = new Configuration(
                 new FormationId(new UUID(1, 2)),
                 new TreeMap<>(Map.of(PeerId.of(1), new StorageId(new UUID(3, 4)))),

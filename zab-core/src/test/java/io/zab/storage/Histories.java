@@ -16,11 +16,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
-/** Batches and stores for tests, in few words. */
+/** Shorthands for creating batches and stores in tests. */
 final class Histories {
     static final PeerId PEER = PeerId.of(1);
     static final StorageId STORAGE = new StorageId(new UUID(7, 7));
-    /** What {@link #reopen} draws, if it draws one. */
+    /** The storage id that {@link #reopen} assigns if it creates a new directory. */
     static final StorageId NEXT_STORAGE = new StorageId(new UUID(8, 8));
 
     private Histories() {}
@@ -37,19 +37,19 @@ final class Histories {
         return DiskStore.open(disk, "a test", "orders", PEER, () -> STORAGE, segmentBytes);
     }
 
-    /** A later start, which draws another storage id if it has to begin anew. */
+    /** Opens the store again, using {@link #NEXT_STORAGE} if it has to create a new directory. */
     static DiskStore reopen(Disk disk, long segmentBytes) throws IOException {
         return DiskStore.open(disk, "a test", "orders", PEER, () -> NEXT_STORAGE, segmentBytes);
     }
 
-    /** The epoch record of {@code epoch}, behind {@code previous}. */
+    /** The epoch record of {@code epoch}, following {@code previous}. */
     static Batch epoch(Zxid previous, long epoch) {
         return new BatchBuilder(previous, Zxid.of(epoch, 0), 0, 0)
                 .add(RecordKind.EPOCH, ByteBuffer.allocate(0))
                 .build();
     }
 
-    /** A batch of {@code count} transactions behind {@code previous}, with payloads that name their places. */
+    /** A batch of {@code count} transactions after {@code previous}. Each payload is filled with its zxid counter. */
     static Batch batch(Zxid previous, int count, int payloadBytes) {
         BatchBuilder builder = new BatchBuilder(previous, previous.plus(1), 0, 0);
         for (int i = 1; i <= count; i++) {
@@ -77,7 +77,7 @@ final class Histories {
         return List.of(batches);
     }
 
-    /** Everything in the log behind {@code base}. */
+    /** Reads the whole log after {@code base}. */
     static List<Batch> all(Store store, Zxid base) throws IOException {
         List<Batch> found = new ArrayList<>();
         Zxid at = base;

@@ -15,9 +15,9 @@ class LogSummaryTest {
     private final LogSummary summary =
             new LogSummary(new SnapshotHeader(Zxid.of(3, 4), Ends.parse("1:9#7 2:5#6 3:4#8"), List.of(), List.of()));
 
-    /** Else whoever has another history of the epoch in which the log starts would be taken for one who has this one (rule B10). */
+    /** Otherwise a different history of the log's first epoch could be mistaken for this one (rule B10). */
     @Test
-    void whoLedTheEpochsBeforeTheLogTheSnapshotTells() {
+    void takesLeadershipOfEarlierEpochsFromSnapshot() {
         summary.startAt(Zxid.of(2, 5));
         assertThat(summary.ends()).isEqualTo(Ends.parse("1:9#7 2:5#6"));
         summary.add(new BatchBuilder(Zxid.of(2, 5), Zxid.of(3, 0), 0, 8)
@@ -27,7 +27,7 @@ class LogSummaryTest {
     }
 
     @Test
-    void alsoIfTheLogStartsWithinAnEpoch() {
+    void takesLeadershipFromSnapshotWhenLogStartsMidEpoch() {
         summary.startAt(Zxid.of(3, 2));
         assertThat(summary.ends()).isEqualTo(Ends.parse("1:9#7 2:5#6 3:2#8"));
     }

@@ -18,7 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A write that went to the wrong place leaves there what is whole and valid by itself, and at its own place what stood there before. */
+/** Tests misdirected writes, which put valid data at the wrong offset and leave the old data at the right one. */
 class MisplacedTest {
     private static final int SECTOR = 512;
     private static final long SEGMENT_BYTES = 2048;
@@ -39,7 +39,7 @@ class MisplacedTest {
     }
 
     @Test
-    void aSectorOfTheLogAtThePlaceOfAnotherIsNoticedOrNotNeeded() throws IOException {
+    void misdirectedLogSectorIsDetectedOrHarmless() throws IOException {
         CrashingDisk original = stopped();
         List<Batch> history = history(original.afterKill());
         List<String> segments = original.names().stream()
@@ -54,9 +54,12 @@ class MisplacedTest {
         assertThat(tried).isGreaterThan(50);
     }
 
-    /** The last group, which nothing later proves, stands where one before it was, and not at its own place: that is no torn tail, since it was written once that one was durable. */
+    /**
+     * The last group overwrites an earlier one and is missing at its own offset. This is not a torn tail, because the
+     * last group was written after the earlier one was durable.
+     */
     @Test
-    void theLastWriteAtThePlaceOfAnEarlierOneDoesNotLookTorn() throws IOException {
+    void lastGroupMisdirectedOverEarlierGroupIsCorruption() throws IOException {
         CrashingDisk disk = new CrashingDisk();
         DiskStore store = open(disk, SEGMENT_BYTES);
         promise(store, 1);
@@ -75,9 +78,9 @@ class MisplacedTest {
         }
     }
 
-    /** It went ahead of the log, into the zeros with which a segment is filled. A shorter group that is written there later is whole all the same. */
+    /** A misdirected write lands in the preallocated zeros. A shorter group written there later must be valid. */
     @Test
-    void whatStandsWhereAGroupIsWrittenLaterIsWrittenOver() throws IOException {
+    void newGroupOverwritesStrayBytesInItsSector() throws IOException {
         CrashingDisk disk = new CrashingDisk();
         DiskStore store = open(disk, SEGMENT_BYTES);
         promise(store, 1);
@@ -106,7 +109,7 @@ class MisplacedTest {
                     file.sync();
                 }
                 if (Inspection.of(disk).damages().isEmpty()) {
-                    // Behind a cut stands what nobody reads any more.
+                    // Bytes after a truncation point are never read.
                     assertThat(history(disk))
                             .as("%d of %s at %d of %s", source, from, target, to)
                             .isEqualTo(history);

@@ -23,7 +23,7 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a newer version wrote is no damage: it is refused in a sentence, and nothing of it is moved. */
+/** Data from a newer version is rejected with an explanation. It is not corruption, so nothing is quarantined. */
 class NewerFormatTest {
     private final CrashingDisk disk = new CrashingDisk();
 
@@ -49,7 +49,7 @@ class NewerFormatTest {
         assertThat(disk.names()).isEqualTo(names);
     }
 
-    /** As a later version would: the format is one more, and the checksum covers it. */
+    /** Increments the format and recomputes the checksum over it, as a later version would. */
     private void raise(String name, int at, int length) {
         byte[] bytes = disk.bytes(name);
         bytes[at + 3]++;
@@ -68,7 +68,7 @@ class NewerFormatTest {
     }
 
     @Test
-    void ofTheDirectory() {
+    void rejectsIdentityOfNewerFormat() {
         String head = new String(disk.bytes("identity"), StandardCharsets.UTF_8)
                 .replace("format=1", "format=2")
                 .replaceFirst("crc32c=.*\n", "");
@@ -81,26 +81,26 @@ class NewerFormatTest {
     }
 
     @Test
-    void ofASlot() {
+    void rejectsMetaSlotOfNewerFormat() {
         raise("meta", 4096, 256);
         refused("meta");
     }
 
     @Test
-    void ofAGroup() {
+    void rejectsGroupOfNewerFormat() {
         raise("log/0000000000000000-1.log", 0, GroupHeader.BYTES);
         refused("a group in the log");
     }
 
     @Test
-    void ofASnapshot() {
+    void rejectsSnapshotOfNewerFormat() {
         String name = Snapshots.path(z(1, 1));
         raise(name, 0, ByteBuffer.wrap(disk.bytes(name)).getInt(8));
         refused(name);
     }
 
     @Test
-    void aRottenByteWhereTheFormatStandsIsDamage() throws IOException {
+    void corruptFormatByteIsTreatedAsCorruption() throws IOException {
         disk.flip("log/0000000000000000-1.log", 3, 2);
         Quarantined.checkAtStart(disk, 1 << 20, "log");
     }

@@ -13,60 +13,60 @@ import io.zab.Zxid;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-/** Directories that no crash of ours leaves: set aside, each for the rule that it breaks. */
+/** Directories that no crash can produce are quarantined. Each test violates one recovery rule. */
 class OpeningRulesTest {
     private static final long SEGMENT_BYTES = 1024;
 
     private final CrashingDisk disk = new CrashingDisk();
 
-    private void setAside(CrashingDisk where, String... words) throws IOException {
+    private void assertQuarantined(CrashingDisk where, String... words) throws IOException {
         assertThat(Inspection.of(where).damages().toString()).contains(words);
         Quarantined.checkAtStart(where, SEGMENT_BYTES, String.join(" ", words));
     }
 
     @Test
-    void aLogThatEndsBelowItsBoundWasCutByAnotherHand() throws IOException {
+    void logEndingBeforeDurableBoundIsCorruption() throws IOException {
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
             promise(store, 1);
             append(store, epoch(Zxid.NONE, 1), batch(z(1, 0)));
         }
         disk.cut("log/0000000000000000-1.log", 512);
-        setAside(disk, "log/0000000000000000-1.log", "ends at 1:0", "durable up to 1:1");
+        assertQuarantined(disk, "log/0000000000000000-1.log", "ends at 1:0", "durable up to 1:1");
     }
 
     @Test
-    void theNewestSegmentMustBeThereAlthoughNothingInItIsProven() throws IOException {
+    void missingNewestSegmentIsCorruptionEvenIfUnproven() throws IOException {
         DiskStore store = open(disk, SEGMENT_BYTES);
         promise(store, 1);
         append(store, epoch(Zxid.NONE, 1), batch(z(1, 0)), batch(z(1, 1)), batch(z(1, 2)));
         CrashingDisk killed = disk.afterKill();
         String newest = "log/" + killed.list("log").get(1);
         killed.delete(newest);
-        setAside(killed, newest, "missing");
+        assertQuarantined(killed, newest, "missing");
     }
 
     @Test
-    void aLogOfAnEpochThatWasNotPromisedIsDamage() throws IOException {
+    void logBeyondAcceptedEpochIsCorruption() throws IOException {
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
             promise(store, 1);
             append(store, epoch(Zxid.NONE, 1), epoch(z(1, 0), 2));
         }
-        setAside(disk, "ends at 2:0", "no epoch above 1 was promised");
+        assertQuarantined(disk, "ends at 2:0", "the accepted epoch is only 1");
     }
 
-    /** The new file is made once the one before is synced, so damage in that one is no torn write, although no slot says so yet. */
+    /** A segment is created only after the previous one is synced, which proves it durable before any slot does. */
     @Test
-    void damageBeforeASegmentThatWasJustBegunIsNoTornTail() throws IOException {
+    void badBytesBeforeNewlyCreatedSegmentAreCorruption() throws IOException {
         DiskStore store = open(disk, SEGMENT_BYTES);
         promise(store, 1);
         append(store, epoch(Zxid.NONE, 1), batch(z(1, 0)), batch(z(1, 1)));
-        disk.crashAt(3); // create, sync of the folder, then the slot
+        disk.crashAt(3); // create the file, sync the folder, write the slot
         assertThatThrownBy(() -> append(store, batch(z(1, 2)))).isInstanceOf(CrashingDisk.PowerLoss.class);
         assertThat(disk.operations().get(2)).startsWith("write meta");
         CrashingDisk killed = disk.afterKill();
         CrashingDisk oldSlot = withoutLastSlot(killed);
         oldSlot.flip("log/0000000000000000-1.log", 1024 + 100, 1);
-        setAside(oldSlot, "log/0000000000000000-1.log", "a later segment was begun");
+        assertQuarantined(oldSlot, "log/0000000000000000-1.log", "a later segment exists");
     }
 
     /** As if the write of the newest slot had not begun. */
@@ -79,7 +79,7 @@ class OpeningRulesTest {
     }
 
     @Test
-    void aSegmentMissingInTheMiddleIsDamage() throws IOException {
+    void missingMiddleSegmentIsCorruption() throws IOException {
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
             promise(store, 1);
             append(store, epoch(Zxid.NONE, 1));
@@ -89,21 +89,21 @@ class OpeningRulesTest {
         }
         assertThat(disk.list("log")).hasSizeGreaterThan(3);
         disk.delete("log/" + disk.list("log").get(1));
-        setAside(disk, "log/" + disk.list("log").get(0), "the next segment starts at");
+        assertQuarantined(disk, "log/" + disk.list("log").get(0), "the next segment starts at");
     }
 
     @Test
-    void theOldestSegmentMissingWithoutASnapshotIsDamage() throws IOException {
+    void missingOldestSegmentWithoutSnapshotIsCorruption() throws IOException {
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
             promise(store, 1);
             append(store, epoch(Zxid.NONE, 1), batch(z(1, 0)), batch(z(1, 1)), batch(z(1, 2)), batch(z(1, 3)));
         }
         disk.delete("log/" + disk.list("log").get(0));
-        setAside(disk, "oldest segment", "there is no snapshot");
+        assertQuarantined(disk, "oldest segment", "there is no snapshot");
     }
 
     @Test
-    void oneSegmentInThePlaceOfAnotherIsDamage() throws IOException {
+    void segmentUnderAnotherSegmentsNameIsCorruption() throws IOException {
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
             promise(store, 1);
             append(store, epoch(Zxid.NONE, 1));
@@ -114,6 +114,6 @@ class OpeningRulesTest {
         String first = "log/" + disk.list("log").get(0);
         String second = "log/" + disk.list("log").get(1);
         disk.rename(second, first);
-        setAside(disk, first, "offset 0");
+        assertQuarantined(disk, first, "offset 0");
     }
 }

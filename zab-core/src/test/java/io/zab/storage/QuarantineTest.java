@@ -33,16 +33,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Setting a damaged directory aside: whatever interrupts it, no file is lost, none is taken for a good directory, and the end is the same. */
+/** However a quarantine is interrupted, no file is lost, the old files are never used, and the result is the same. */
 class QuarantineTest {
     private static final long SEGMENT_BYTES = 1024;
-    private static final int LUCKS = 6;
+    private static final int VARIANTS = 6;
 
-    private interface Harm {
+    private interface Fault {
         void on(CrashingDisk disk) throws IOException;
     }
 
-    /** A directory with log, a promise and a snapshot; its files have names that those of an empty one have, too. */
+    /** A directory with a log, an accepted epoch and a snapshot. Some file names also occur in a new directory. */
     private static CrashingDisk stopped() throws IOException {
         CrashingDisk disk = new CrashingDisk();
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
@@ -54,10 +54,10 @@ class QuarantineTest {
             }
             store.perform(new StoreOp.PublishSnapshot(z(1, 2), Zxid.NONE));
         }
-        return disk.afterPowerLoss(new Random(1)); // nothing is in a cache only
+        return disk.afterPowerLoss(new Random(1)); // leaves nothing unsynced
     }
 
-    /** Promised, but holding nothing yet: no file but meta says that it ever took part. */
+    /** A directory with an accepted epoch and an empty log, so only meta shows that it was ever used. */
     private static CrashingDisk promised() throws IOException {
         CrashingDisk disk = new CrashingDisk();
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
@@ -66,54 +66,54 @@ class QuarantineTest {
         return disk;
     }
 
-    private static void rotMeta(CrashingDisk disk) {
+    private static void corruptMeta(CrashingDisk disk) {
         for (int copy : new int[] {0, 256, 4096, 4096 + 256}) {
             disk.flip("meta", copy + 20, 4);
         }
     }
 
-    private static Map<String, Harm> harms() {
-        Map<String, Harm> harms = new TreeMap<>();
-        harms.put("a byte of identity", disk -> disk.flip("identity", 40, 1));
-        harms.put("a byte of the log", disk -> disk.flip("log/0000000000000000-1.log", 100, 1));
-        harms.put("a byte of the snapshot", disk -> disk.flip(Snapshots.path(z(1, 2)), 150, 1));
-        harms.put("all of meta", QuarantineTest::rotMeta);
-        harms.put("condemned", disk -> RollbackMarker.write(disk, "it is older than it was"));
-        harms.put("no identity", disk -> disk.lose("identity"));
-        harms.put("no meta", disk -> disk.lose("meta"));
-        harms.put("no snapshot", disk -> disk.lose(Snapshots.path(z(1, 2))));
-        return harms;
+    private static Map<String, Fault> faults() {
+        Map<String, Fault> faults = new TreeMap<>();
+        faults.put("a byte of identity", disk -> disk.flip("identity", 40, 1));
+        faults.put("a byte of the log", disk -> disk.flip("log/0000000000000000-1.log", 100, 1));
+        faults.put("a byte of the snapshot", disk -> disk.flip(Snapshots.path(z(1, 2)), 150, 1));
+        faults.put("all of meta", QuarantineTest::corruptMeta);
+        faults.put("condemned", disk -> RollbackMarker.write(disk, "rolled back"));
+        faults.put("no identity", disk -> disk.lose("identity"));
+        faults.put("no meta", disk -> disk.lose("meta"));
+        faults.put("no snapshot", disk -> disk.lose(Snapshots.path(z(1, 2))));
+        return faults;
     }
 
     @Test
     @Tag("long")
-    void aCrashAtAnyOperationComesToTheSameEnd() throws IOException {
-        for (Map.Entry<String, Harm> harm : harms().entrySet()) {
+    void quarantineCompletesAfterCrashAtAnyOperation() throws IOException {
+        for (Map.Entry<String, Fault> fault : faults().entrySet()) {
             CrashingDisk damaged = stopped();
-            harm.getValue().on(damaged);
-            crashEverywhere(damaged, harm.getKey());
+            fault.getValue().on(damaged);
+            crashEverywhere(damaged, fault.getKey());
         }
     }
 
     @Test
-    void aRottenMetaIsKeptAlsoWhereNothingElseTellsThatItHeldAPromise() throws IOException {
+    void quarantinesCorruptMetaEvenWhenLogIsEmpty() throws IOException {
         CrashingDisk damaged = promised();
-        rotMeta(damaged);
+        corruptMeta(damaged);
         crashEverywhere(damaged, "all of meta, and no log");
     }
 
-    /** Behind the identity, the word is the last thing that tells that there was a directory: it goes, too, or the next one would be condemned. */
+    /** Once the identity has moved, only the marker remains. It must move too, or it would mark the new directory. */
     @Test
-    void aCondemnedDirectoryThatHoldsNothingElseComesToTheSameEnd() throws IOException {
+    void quarantineOfEmptyRolledBackDirectoryCompletesAfterCrash() throws IOException {
         CrashingDisk disk = new CrashingDisk();
         open(disk, SEGMENT_BYTES).close();
-        RollbackMarker.write(disk, "it is older than it was");
+        RollbackMarker.write(disk, "rolled back");
         crashEverywhere(disk.afterPowerLoss(new Random(1)), "condemned, and empty");
     }
 
     private static void crashEverywhere(CrashingDisk damaged, String where) throws IOException {
         Map<String, byte[]> before = Quarantined.files(damaged);
-        before.values().removeIf(bytes -> bytes.length == 0); // nothing is lost with those
+        before.values().removeIf(bytes -> bytes.length == 0); // empty files hold nothing to lose
         Random random = new Random(where.hashCode());
         for (int operation = 1; ; operation++) {
             CrashingDisk disk = damaged.afterKill();
@@ -124,19 +124,19 @@ class QuarantineTest {
                 return;
             } catch (CrashingDisk.PowerLoss crash) {
                 String at = where + ", crash at " + disk.operations().get(operation - 1);
-                goesOn(disk.afterKill(), before, at + ", killed");
+                checkRecovers(disk.afterKill(), before, at + ", killed");
                 killedAndThenWithoutPower(disk.afterKill(), before, at, random);
-                for (int luck = 0; luck < LUCKS; luck++) {
-                    goesOn(disk.afterPowerLoss(random), before, at + ", power loss " + luck);
+                for (int variant = 0; variant < VARIANTS; variant++) {
+                    checkRecovers(disk.afterPowerLoss(random), before, at + ", power loss " + variant);
                 }
             }
         }
     }
 
-    /** What a killed process leaves in the page cache, the next one sees, and a power loss takes away all the same: wherever it strikes. */
+    /** The next process sees what a killed one left in the page cache, but a power loss can still remove it. */
     private static void killedAndThenWithoutPower(
             CrashingDisk killed, Map<String, byte[]> before, String where, Random random) throws IOException {
-        for (int luck = 0; luck < LUCKS; luck++) {
+        for (int variant = 0; variant < VARIANTS; variant++) {
             CrashingDisk disk = killed.afterKill();
             disk.crashAt(1 + random.nextInt(60));
             String at = where + ", killed, and then a power loss ";
@@ -150,12 +150,12 @@ class QuarantineTest {
                 }
             } catch (CrashingDisk.PowerLoss crash) {
                 at += "at " + disk.operations().get(disk.operations().size() - 1);
-                goesOn(disk.afterPowerLoss(random), before, at);
+                checkRecovers(disk.afterPowerLoss(random), before, at);
             }
         }
     }
 
-    private static void goesOn(CrashingDisk disk, Map<String, byte[]> before, String where) throws IOException {
+    private static void checkRecovers(CrashingDisk disk, Map<String, byte[]> before, String where) throws IOException {
         disk.crashAt(Integer.MAX_VALUE);
         try (DiskStore store = reopen(disk, SEGMENT_BYTES)) {
             Quarantined.check(store, disk, before, where);
@@ -170,7 +170,7 @@ class QuarantineTest {
     }
 
     @Test
-    void aFullDiskLosesNothingAndTheNextStartGoesOn() throws IOException {
+    void quarantineOnFullDiskLosesNothingAndResumesAtNextStart() throws IOException {
         CrashingDisk damaged = stopped();
         damaged.flip("identity", 40, 1);
         Map<String, byte[]> before = Quarantined.files(damaged);
@@ -185,11 +185,11 @@ class QuarantineTest {
             } catch (Exception refused) {
                 assertThat(refused).as("change %s", change).hasMessageContaining("No space left");
             }
-            goesOn(disk, before, "full at change " + change);
+            checkRecovers(disk, before, "full at change " + change);
         }
     }
 
-    /** From some change of names on there is no space. */
+    /** Fails every operation that adds a directory entry, starting with a given one. */
     private static final class FullDisk {
         private static final Set<String> CHANGES = Set.of("createFolder", "rename", "open");
         private final CrashingDisk on;
@@ -217,9 +217,9 @@ class QuarantineTest {
         }
     }
 
-    /** It may be sound, once a cable is plugged in. */
+    /** A read error may be temporary, such as a loose cable. */
     @Test
-    void whatCannotBeReadIsLeftWhereItIs() throws IOException {
+    void readErrorDoesNotCauseQuarantine() throws IOException {
         CrashingDisk disk = stopped();
         List<String> names = disk.names();
         Disk unreadable = (Disk) Proxy.newProxyInstance(
@@ -272,7 +272,7 @@ class QuarantineTest {
     }
 
     @Test
-    void eachDamageHasAFolderOfItsOwn() throws IOException {
+    void eachQuarantineUsesANewFolder() throws IOException {
         CrashingDisk disk = stopped();
         disk.flip("identity", 40, 1);
         Map<String, byte[]> first = Quarantined.files(disk);
@@ -289,7 +289,7 @@ class QuarantineTest {
     }
 
     @Test
-    void somebodyWhoDeletesAllButTheQuarantineHasNoNewDirectory() throws IOException {
+    void directoryWithOnlyQuarantineLeftStillCountsAsReplacement() throws IOException {
         CrashingDisk disk = stopped();
         disk.flip("identity", 40, 1);
         reopen(disk, SEGMENT_BYTES).close();
@@ -300,7 +300,7 @@ class QuarantineTest {
     }
 
     @Test
-    void onceAllIsDeletedTheDirectoryIsNewLikeAnyOther() throws IOException {
+    void completelyEmptiedDirectoryCountsAsNew() throws IOException {
         CrashingDisk disk = stopped();
         disk.flip("identity", 40, 1);
         reopen(disk, SEGMENT_BYTES).close();
@@ -310,22 +310,22 @@ class QuarantineTest {
         }
     }
 
-    /** A crash half way looks the same: both are said, since nobody knows which it was. */
+    /** An interrupted quarantine looks the same, so the message names both causes. */
     @Test
-    void anIdentityThatSomebodyHasDeletedBesideAnOldQuarantineIsNotCalledAnInterruption() throws IOException {
+    void missingIdentityBesideOldQuarantineReportsBothPossibleCauses() throws IOException {
         CrashingDisk disk = stopped();
         disk.flip("identity", 40, 1);
         try (DiskStore store = reopen(disk, SEGMENT_BYTES)) {
             promise(store, 5);
         }
         disk.lose("identity");
-        assertThat(Inspection.of(disk).notes().toString()).contains("or somebody has deleted it");
+        assertThat(Inspection.of(disk).notes().toString()).contains("or the file was deleted");
 
         assertThat(linesWhile(() -> reopen(disk, SEGMENT_BYTES).close()))
                 .singleElement()
                 .asString()
                 .contains(
-                        "the file identity is missing: setting files aside was interrupted, or somebody has deleted it")
+                        "the file identity is missing and the folder quarantine exists: a quarantine was interrupted, or the file was deleted")
                 .contains("set aside in quarantine/2")
                 .contains("once it does, they may be deleted");
     }
@@ -334,7 +334,7 @@ class QuarantineTest {
         void run() throws IOException;
     }
 
-    /** What recovery tells the operator. */
+    /** Captures the warnings that recovery logs. */
     private static List<String> linesWhile(Action action) throws IOException {
         Logger logger = (Logger) LoggerFactory.getLogger(Recovery.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
@@ -351,7 +351,7 @@ class QuarantineTest {
     }
 
     @Test
-    void anInspectionTellsOfAnInterruptedQuarantineAndChangesNothing() throws IOException {
+    void inspectionReportsInterruptedQuarantineWithoutChanges() throws IOException {
         CrashingDisk disk = stopped();
         disk.flip("identity", 40, 1);
         disk.crashAt(12);
@@ -361,7 +361,8 @@ class QuarantineTest {
         List<String> names = killed.names();
         Inspection inspection = Inspection.of(killed);
         assertThat(inspection.isSound()).isFalse();
-        assertThat(inspection.notes().toString()).contains("interrupted", "The next start sets aside what is left");
+        assertThat(inspection.notes().toString())
+                .contains("interrupted", "The next start quarantines the remaining files");
         assertThat(inspection.quarantine()).containsExactly("quarantine/1");
         assertThat(killed.names()).isEqualTo(names);
     }

@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What has to be true once a damaged directory was opened. */
+/** Assertions about a corrupt directory after it has been opened. */
 final class Quarantined {
     private Quarantined() {}
 
-    /** All files, with what is in them. */
+    /** Returns all files and their content. */
     static Map<String, byte[]> files(CrashingDisk disk) {
         Map<String, byte[]> files = new TreeMap<>();
         disk.names().forEach(name -> files.put(name, disk.bytes(name)));
         return files;
     }
 
-    /** The next start sets the directory aside. */
+    /** Checks that the next start quarantines the directory. */
     static void checkAtStart(CrashingDisk disk, long segmentBytes, String where) throws IOException {
         Map<String, byte[]> before = files(disk);
         try (DiskStore store = Histories.reopen(disk, segmentBytes)) {
@@ -28,7 +28,7 @@ final class Quarantined {
         }
     }
 
-    /** An empty directory with a storage id of its own has been begun, and each file of before is in one folder, as it was. */
+    /** Checks that the store is empty with a new storage id, and that all earlier files are unchanged in one folder. */
     static void check(DiskStore store, CrashingDisk disk, Map<String, byte[]> before, String where) {
         Recovered empty = Recovered.empty(Histories.NEXT_STORAGE);
         assertThat(store.recovered())

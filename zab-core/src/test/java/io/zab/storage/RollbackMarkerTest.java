@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Rule B9: a directory that others saw holding more is condemned by its own process, and set aside at the next start. */
+/** Rule B9: a node marks its own directory as rolled back, and the next start quarantines it. */
 class RollbackMarkerTest {
     private static final long SEGMENT_BYTES = 1024;
     private static final String WHY = "peer 1 was seen with a promise of epoch 7";
@@ -34,27 +34,27 @@ class RollbackMarkerTest {
         return disk;
     }
 
-    private static void condemn(CrashingDisk disk) throws IOException {
+    private static void markRolledBack(CrashingDisk disk) throws IOException {
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
             store.perform(new StoreOp.Condemn(WHY));
         }
     }
 
     @Test
-    void theNextStartSetsItAsideWithTheReasonAndBeginsAnEmptyOne() throws IOException {
+    void nextStartQuarantinesMarkedDirectoryAndStartsEmpty() throws IOException {
         CrashingDisk disk = directory();
-        condemn(disk);
+        markRolledBack(disk);
         Quarantined.checkAtStart(disk, SEGMENT_BYTES, "condemned");
         assertThat(new String(disk.bytes("quarantine/1/condemned"), StandardCharsets.UTF_8))
                 .isEqualTo(WHY + "\n");
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
-            assertThat(store.recovered().storage()).as("and only once").isEqualTo(Histories.NEXT_STORAGE);
+            assertThat(store.recovered().storage()).as("quarantined only once").isEqualTo(Histories.NEXT_STORAGE);
             assertThat(store.recovered().replacesDamaged()).isTrue();
         }
     }
 
     @Test
-    void aDirectoryInMemoryIsSetAsideLikewise() throws IOException {
+    void markedInMemoryDirectoryIsQuarantined() throws IOException {
         InMemoryDisk disk = new InMemoryDisk();
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
             promise(store, 1);
@@ -68,8 +68,8 @@ class RollbackMarkerTest {
     }
 
     @Test
-    void onceItIsCondemnedNoPowerLossBringsItBackAndBeforeThatItIsWhatItWas() throws IOException {
-        Random random = new Random(7); // one for all: the first draws of small seeds are all alike
+    void markerIsAtomicAndDurableAcrossPowerLoss() throws IOException {
+        Random random = new Random(7); // shared, because small seeds all yield similar first values
         for (int operation = 1; ; operation++) {
             CrashingDisk disk = directory().afterPowerLoss(new Random(1));
             DiskStore store = open(disk, SEGMENT_BYTES);
@@ -80,11 +80,11 @@ class RollbackMarkerTest {
             } catch (CrashingDisk.PowerLoss crash) {
                 crashed = true;
             }
-            for (int luck = 0; luck < 6; luck++) {
+            for (int variant = 0; variant < 6; variant++) {
                 CrashingDisk after = disk.afterPowerLoss(random);
                 boolean condemned = after.exists(RollbackMarker.NAME);
                 assertThat(condemned || crashed)
-                        .as("operation %s, luck %s", operation, luck)
+                        .as("operation %s, variant %s", operation, variant)
                         .isTrue();
                 try (DiskStore next = reopen(after, SEGMENT_BYTES)) {
                     assertThat(next.recovered().storage())
@@ -93,17 +93,17 @@ class RollbackMarkerTest {
                 }
             }
             if (!crashed) {
-                assertThat(operation).as("there was something to crash in").isGreaterThan(3);
+                assertThat(operation).as("the write had several crash points").isGreaterThan(3);
                 return;
             }
         }
     }
 
-    /** The name is what counts: a crash may leave it without a word. */
+    /** Only the file's existence matters, because a crash may leave it empty. */
     @Test
-    void anEmptyWordCondemnsToo() throws IOException {
+    void emptyMarkerFileAlsoCausesQuarantine() throws IOException {
         CrashingDisk disk = directory();
-        condemn(disk);
+        markRolledBack(disk);
         try (DiskFile file = disk.open(RollbackMarker.NAME, false)) {
             file.setSize(0);
         }
@@ -113,9 +113,9 @@ class RollbackMarkerTest {
     }
 
     @Test
-    void thatOfAnotherPeerIsRefusedAndLeftAsItIs() throws IOException {
+    void markedDirectoryOfAnotherClusterIsRejectedUnchanged() throws IOException {
         CrashingDisk disk = directory();
-        condemn(disk);
+        markRolledBack(disk);
         Map<String, byte[]> before = Quarantined.files(disk);
         assertThatThrownBy(() -> DiskStore.open(
                         disk, "a test", "payments", Histories.PEER, () -> Histories.NEXT_STORAGE, SEGMENT_BYTES))
@@ -125,10 +125,14 @@ class RollbackMarkerTest {
     }
 
     @Test
-    void anInspectionTellsWhy() throws IOException {
+    void inspectionReportsRollbackReason() throws IOException {
         CrashingDisk disk = directory();
-        condemn(disk);
+        markRolledBack(disk);
         assertThat(Inspection.of(disk).damages().toString())
-                .contains("condemned", "older than other peers saw it", WHY, "The next start sets the directory aside");
+                .contains(
+                        "condemned",
+                        "older state than other peers observed",
+                        WHY,
+                        "The next start quarantines the directory");
     }
 }

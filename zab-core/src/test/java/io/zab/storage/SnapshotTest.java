@@ -76,9 +76,9 @@ class SnapshotTest {
         store.perform(new StoreOp.PublishSnapshot(zxid, keepFrom));
     }
 
-    /** Files go one by one, each for good before the next, so that no power loss leaves this. */
+    /** Segments are deleted durably one at a time, so a power loss cannot leave a gap. */
     @Test
-    void aHoleInTheLogIsDamageBelowTheSnapshotToo() throws IOException {
+    void gapInLogBeforeSnapshotIsCorruption() throws IOException {
         CrashingDisk holed = new CrashingDisk();
         try (DiskStore store = Histories.open(holed, 1024)) {
             promise(store, 1);
@@ -94,7 +94,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aPublishedSnapshotIsWhatThePeerStartsFrom() throws IOException {
+    void recoveryStartsFromPublishedSnapshot() throws IOException {
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 6), z(1, 4));
         }
@@ -113,9 +113,9 @@ class SnapshotTest {
         }
     }
 
-    /** The base is named again when nobody reads the log before it any more. */
+    /** The base snapshot is published again once the log before it has no more readers. */
     @Test
-    void theLogMayGoLaterThanTheSnapshotCame() throws IOException {
+    void republishingSnapshotDeletesOldSegments() throws IOException {
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 8), Zxid.NONE);
             int before = disk.list("log").size();
@@ -129,7 +129,7 @@ class SnapshotTest {
     }
 
     @Test
-    void nothingIsLeftOfASnapshotThatIsOlderThanTheBaseOrDiscarded() throws IOException {
+    void outdatedAndDiscardedSnapshotsLeaveNoFiles() throws IOException {
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 8), Zxid.NONE);
             publish(store, z(1, 6), Zxid.NONE);
@@ -139,9 +139,9 @@ class SnapshotTest {
         }
     }
 
-    /** An application may hang while it writes, for longer than closing waits for it; meanwhile the node may have been started again. */
+    /** A snapshot writer may block for longer than close waits, and resume after the node has restarted. */
     @Test
-    void whoStillWritesASnapshotWhenTheStoreIsClosedDoesNotTouchThatOfTheNextOne() throws IOException {
+    void writerOfClosedStoreDoesNotTouchNextStoresSnapshot() throws IOException {
         OutputStream left;
         DiskStore former = withRecords();
         try (former) {
@@ -152,7 +152,7 @@ class SnapshotTest {
             OutputStream out = store.writeSnapshot(header(z(1, 6)));
             out.write(state);
 
-            assertThatThrownBy(left::close).isInstanceOf(IOException.class).hasMessageContaining("given up");
+            assertThatThrownBy(left::close).isInstanceOf(IOException.class).hasMessageContaining("abandoned");
             former.discardSnapshot(z(1, 6));
             assertThatThrownBy(() -> former.writeSnapshot(header(z(1, 6))))
                     .isInstanceOf(IOException.class)
@@ -167,7 +167,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aSnapshotThatCannotBeBegunLeavesNoFileOpen() {
+    void failedSnapshotCreationLeavesNoFileOpen() {
         List<String> calls = new ArrayList<>();
         DiskFile full = (DiskFile) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {DiskFile.class}, (proxy, method, arguments) -> {
@@ -186,7 +186,7 @@ class SnapshotTest {
     }
 
     @Test
-    void whatIsOpenIsReadableUntilItIsClosedAlthoughItWasReplaced() throws IOException {
+    void replacedSnapshotStaysReadableUntilClosed() throws IOException {
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 3), Zxid.NONE);
             ReadResult.SnapshotOpened opened = (ReadResult.SnapshotOpened) store.read(new ReadOp.OpenSnapshot());
@@ -212,7 +212,7 @@ class SnapshotTest {
     }
 
     @Test
-    void theBytesOfASnapshotInstallItElsewhere() throws IOException {
+    void transferredSnapshotInstallsOnAnotherStore() throws IOException {
         InMemoryDisk other = new InMemoryDisk();
         try (DiskStore store = withRecords();
                 DiskStore receiver = open(other)) {
@@ -239,9 +239,9 @@ class SnapshotTest {
         }
     }
 
-    /** Whoever leads next may need to send none, and this peer may run for months. */
+    /** The next leader may never send a snapshot, so the partial file could otherwise stay for months. */
     @Test
-    void halfASnapshotIsDeletedWithTheNextPromise() throws IOException {
+    void partialSnapshotIsDeletedWhenNextEpochIsAccepted() throws IOException {
         InMemoryDisk other = new InMemoryDisk();
         try (DiskStore receiver = open(other)) {
             promise(receiver, 1);
@@ -253,7 +253,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aSnapshotThatArrivesDamagedIsNotInstalled() throws IOException {
+    void corruptReceivedSnapshotIsNotInstalled() throws IOException {
         InMemoryDisk other = new InMemoryDisk();
         try (DiskStore store = withRecords();
                 DiskStore receiver = open(other)) {
@@ -274,17 +274,17 @@ class SnapshotTest {
         }
     }
 
-    /** The follower would take it for damage of its own disk, and stop. */
+    /** The follower would blame its own disk and stop. */
     @Test
-    void whatHasRottenSinceTheStartIsNotSent() throws IOException {
+    void chunkCorruptedAfterStartupIsNotSent() throws IOException {
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 6), z(1, 6));
             store.read(new ReadOp.OpenSnapshot());
             DiskFile file = disk.open(Snapshots.path(z(1, 6)), false);
-            ByteBuffer rotten = ByteBuffer.allocate(1);
-            file.read(150_000, rotten);
-            rotten.put(0, (byte) ~rotten.get(0));
-            file.write(150_000, rotten.rewind());
+            ByteBuffer corrupt = ByteBuffer.allocate(1);
+            file.read(150_000, corrupt);
+            corrupt.put(0, (byte) ~corrupt.get(0));
+            file.write(150_000, corrupt.rewind());
             int sent = 0;
             Corruption found = null;
             while (found == null) {
@@ -303,9 +303,9 @@ class SnapshotTest {
         }
     }
 
-    /** A chunk was verified when its first piece was sent, and its other pieces were read from the file later (seed 568239566211). */
+    /** Regression test: a chunk was verified for its first piece, but later pieces were read from the file again. */
     @Test
-    void whatRotsWhileItIsSentIsSentAsItWasWritten() throws IOException {
+    void chunkCorruptedDuringTransferIsSentAsVerified() throws IOException {
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 6), z(1, 6));
             store.read(new ReadOp.OpenSnapshot());
@@ -319,9 +319,9 @@ class SnapshotTest {
         }
     }
 
-    /** A single bit of its length turned over, and the end is as long as eight bytes more of the state. */
+    /** Flipping one bit in its length makes the end marker look like a chunk of eight bytes. */
     @Test
-    void anEndThatHasRottenIntoAChunkIsNotSent() throws IOException {
+    void endMarkerCorruptedIntoChunkIsNotSent() throws IOException {
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 6), z(1, 6));
             ReadResult.SnapshotOpened opened = (ReadResult.SnapshotOpened) store.read(new ReadOp.OpenSnapshot());
@@ -336,9 +336,9 @@ class SnapshotTest {
         }
     }
 
-    /** Of two snapshots only the last chunk differs, and a write of one went to the place of the other. */
+    /** Two snapshots differ only in their last chunk, and a misdirected write puts one's chunk into the other. */
     @Test
-    void aChunkOfAnotherSnapshotIsDamage() throws IOException {
+    void chunkOfAnotherSnapshotIsCorruption() throws IOException {
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 3), Zxid.NONE);
             state[state.length - 1]++;
@@ -354,9 +354,11 @@ class SnapshotTest {
         }
     }
 
-    /** A write that went to the wrong place leaves there what is valid by itself: to be damage, not one that is not open. */
+    /**
+     * A misdirected write leaves a valid head. It must be reported as corruption, not as a snapshot that is not open.
+     */
     @Test
-    void whatHasBecomeTheBeginningOfAnotherSnapshotSinceTheStartIsDamage() throws IOException {
+    void headOfAnotherSnapshotIsCorruption() throws IOException {
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 3), Zxid.NONE);
             ByteBuffer sector = ByteBuffer.allocate(512);
@@ -366,10 +368,10 @@ class SnapshotTest {
 
             assertThatThrownBy(() -> store.read(new ReadOp.OpenSnapshot()))
                     .isInstanceOf(Corruption.class)
-                    .hasMessageContaining("it is the snapshot at 1:3");
+                    .hasMessageContaining("contains the snapshot at 1:3");
             assertThatThrownBy(() -> store.openSnapshot(z(1, 6)).close())
                     .isInstanceOf(Corruption.class)
-                    .hasMessageContaining("it is the snapshot at 1:3");
+                    .hasMessageContaining("contains the snapshot at 1:3");
         }
         try (DiskStore repaired = Histories.reopen(disk, 1000)) {
             assertThat(repaired.recovered().replacesDamaged()).isTrue();
@@ -377,7 +379,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aSnapshotThatIsNotTheOneAnnouncedIsNotInstalled() throws IOException {
+    void snapshotNotMatchingAnnouncedHeaderIsNotInstalled() throws IOException {
         InMemoryDisk other = new InMemoryDisk();
         try (DiskStore store = withRecords();
                 DiskStore receiver = open(other)) {
@@ -394,7 +396,7 @@ class SnapshotTest {
     }
 
     @Test
-    void whatIsBehindTheSnapshotIsKeptWhateverIsAsked() throws IOException {
+    void recordsAfterSnapshotAreKeptRegardlessOfKeepFrom() throws IOException {
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 4), z(1, 9));
         }
@@ -405,7 +407,7 @@ class SnapshotTest {
     }
 
     @Test
-    void aSnapshotOlderThanTheBaseIsDroppedWhenItComesToPublishing() throws IOException {
+    void publishDropsSnapshotOlderThanBase() throws IOException {
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 6), Zxid.NONE);
             publish(store, z(1, 5), Zxid.NONE);
@@ -416,7 +418,7 @@ class SnapshotTest {
     }
 
     @Test
-    void configurationsAndSealsOfTheLogAreFoundBehindThoseOfTheSnapshot() throws IOException {
+    void recoveryMergesConfigurationsFromSnapshotAndLog() throws IOException {
         Batch forming = new BatchBuilder(Zxid.NONE, z(1, 0), 0, 0)
                 .add(RecordKind.EPOCH, CONFIGURATION.encode())
                 .build();

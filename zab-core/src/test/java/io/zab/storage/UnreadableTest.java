@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** A disk that cannot read a sector says so, unlike one that returns other bytes. What cannot be read today may be sound: nothing is set aside for it, and nothing is changed. */
+/** Unlike silent corruption, a read error may be temporary, so it causes no quarantine and changes nothing. */
 class UnreadableTest {
     private static final long SEGMENT_BYTES = 1 << 20;
 
     @Test
-    void aStartIsRefusedWhileASectorCannotBeReadAndFindsEverythingOnceItCan() throws IOException {
+    void startFailsWhileSectorIsUnreadableAndSucceedsLater() throws IOException {
         CrashingDisk disk = new CrashingDisk();
         List<Batch> written;
         try (DiskStore store = Histories.open(disk, SEGMENT_BYTES)) {

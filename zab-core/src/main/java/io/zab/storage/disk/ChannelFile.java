@@ -41,7 +41,10 @@ final class ChannelFile implements DiskFile {
         return channel.size();
     }
 
-    /** Extends by writing zeros: blocks that are allocated but not written make the next sync as slow as a growing file does. */
+    /**
+     * Extends the file by writing zeros. Allocating blocks without writing them would leave the next fsync as slow as
+     * for a growing file.
+     */
     @Override
     public void setSize(long size) throws IOException {
         long present = channel.size();
@@ -60,7 +63,7 @@ final class ChannelFile implements DiskFile {
 
     @Override
     public void sync() throws IOException {
-        channel.force(false); // fdatasync: the length goes with it, access times do not
+        channel.force(false); // fdatasync: includes the length but not the timestamps
     }
 
     @Override

@@ -29,20 +29,23 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory of the file system. What it makes is readable by its own user only, where the file system knows users.
+ * A {@link Disk} backed by a directory. On POSIX file systems, only the owner can access the files that it creates.
  *
- * <p>Its threads must not be interrupted: that closes the file under the hands of all of them.
+ * <p>Do not interrupt a thread that uses it: an interrupt closes the file channel for all threads.
  */
 public final class FileDisk implements Disk {
     private static final String LOCK = "LOCK";
 
     /**
-     * The directories that nodes of this process hold. A lock of the operating system belongs to the process, and is lost as soon as the process closes
-     * any descriptor of the file: so the second node must be turned away before it opens it. This is a fact about the process, hence static.
+     * The directories locked by nodes in this process. An OS file lock belongs to the process and is released when the
+     * process closes any descriptor of the file, so a second node must be rejected before it opens the lock file.
      */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
-    /** And if the first one is of another class loader, since the application was deployed anew, the file stays open until that has gone, or this class itself. */
+    /**
+     * Lock files that a node in another class loader holds, for example after a redeployment. Closing them would
+     * release that node's lock, so they stay open until the node is gone or this class is unloaded.
+     */
     private static final Map<Path, FileChannel> LEFT_OPEN = new ConcurrentHashMap<>();
 
     private final Path root;
@@ -51,7 +54,7 @@ public final class FileDisk implements Disk {
     private @Nullable Path held;
     private @Nullable FileChannel lockChannel;
 
-    /** A disk at {@code root}, which is made when it is locked. */
+    /** Creates a disk at {@code root}. The directory is created by {@link #lock}. */
     public FileDisk(Path root) {
         this(root, false);
     }
@@ -62,7 +65,7 @@ public final class FileDisk implements Disk {
         this.readOnly = readOnly;
     }
 
-    /** The disk at {@code root} to be looked at: it makes nothing, and opens every file for reading only. */
+    /** Returns a disk that creates nothing and opens all files read-only. */
     public static FileDisk readOnly(Path root) {
         return new FileDisk(root, true);
     }
@@ -97,7 +100,10 @@ public final class FileDisk implements Disk {
         return attributes(root.resolve(name)) != null;
     }
 
-    /** Null if there is nothing of that name. {@code Files.exists} would say so of a disk that cannot be read, too, and what is missing is taken for damage. */
+    /**
+     * Returns null if the file does not exist. {@code Files.exists} is unsuitable: it also returns false on an I/O
+     * error, and a missing file is treated as corruption.
+     */
     private static @Nullable BasicFileAttributes attributes(Path path) throws IOException {
         try {
             return Files.readAttributes(path, BasicFileAttributes.class);
@@ -156,7 +162,7 @@ public final class FileDisk implements Disk {
     }
 
     private void sync(Path folder) throws IOException {
-        if (posix) { // elsewhere a directory cannot be opened, and its entries are written through
+        if (posix) { // other systems cannot open a directory, and write its entries through
             try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
                 channel.force(true);
             }
@@ -165,8 +171,8 @@ public final class FileDisk implements Disk {
 
     @Override
     public long usableBytes() throws IOException {
-        // Asked each second: a FileStore would read the table of mounts each time. But only it tells "unknown" from
-        // "none".
+        // This runs every second, and FileStore reads the mount table on each call. Use it only when File returns 0,
+        // which can mean either "unknown" or "full".
         boolean usual = root.getFileSystem().equals(FileSystems.getDefault());
         long usable = usual ? root.toFile().getUsableSpace() : 0;
         return usable > 0 ? usable : Files.getFileStore(root).getUsableSpace();
@@ -192,7 +198,7 @@ public final class FileDisk implements Disk {
         }
     }
 
-    /** Makes a directory and those above it, each durable in the one that holds it: a name that a power loss takes away takes all data with it. */
+    /** Durably creates a directory and its parents. Losing any of these entries would lose all the data. */
     private void create(Path directory) throws IOException {
         if (Files.isDirectory(directory)) {
             return;
@@ -213,17 +219,17 @@ public final class FileDisk implements Disk {
             try {
                 left.tryLock(0, Long.MAX_VALUE, true);
             } catch (OverlappingFileLockException e) {
-                throw deployedAnew(e);
+                throw lockedByOtherClassLoader(e);
             }
             LEFT_OPEN.remove(real);
             left.close();
         }
     }
 
-    private DataDirectoryException deployedAnew(OverlappingFileLockException e) {
+    private DataDirectoryException lockedByOtherClassLoader(OverlappingFileLockException e) {
         return new DataDirectoryException(
                 root + " is in use by this process, by a node of another class loader or under another path. Close that"
-                        + " node first, when an application is deployed anew for instance.",
+                        + " node first; this can happen when an application is redeployed.",
                 e);
     }
 
@@ -240,15 +246,17 @@ public final class FileDisk implements Disk {
         } catch (OverlappingFileLockException e) {
             LEFT_OPEN.put(real, channel);
             lockChannel = null;
-            throw deployedAnew(e);
+            throw lockedByOtherClassLoader(e);
         }
         if (lock == null && !readOnly && channel.tryLock(0, Long.MAX_VALUE, true) != null) {
-            throw new DataDirectoryException(root + " is being inspected. Start again when that has ended.");
+            throw new DataDirectoryException(
+                    root + " is being inspected. Start the node again when the inspection has finished.");
         }
         if (lock == null) {
             throw new DataDirectoryException(root + " is in use by " + readOwner(channel)
-                    + ". Stop that process (in another container it may have the number of this one), or give this node a directory of its own. The lock ends with that process; to delete the file "
-                    + LOCK + " would let both write.");
+                    + ". Stop that process or give this node its own directory. (A process in another container may have"
+                    + " the same pid as this one.) The lock is released when that process ends. Do not delete the file "
+                    + LOCK + ": both processes could then write.");
         }
         if (!readOnly) {
             channel.truncate(0);

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** A disk in memory, for tests: what was written survives closing, and nothing survives the process. Safe for use by several threads. */
+/** An in-memory disk for tests. Its content survives {@link #close} but not the process. Thread-safe. */
 public final class InMemoryDisk implements Disk {
     private final Map<String, MemoryFile> files = new TreeMap<>();
     private final Set<String> folders = new TreeSet<>();
@@ -77,8 +77,8 @@ public final class InMemoryDisk implements Disk {
     @Override
     public synchronized void lock(String newOwner) {
         if (owner != null) {
-            throw new DataDirectoryException("This storage in memory is in use by " + owner
-                    + ". Close that node first, or give this one its own.");
+            throw new DataDirectoryException("This in-memory storage is in use by " + owner
+                    + ". Close that node first, or give this node its own storage.");
         }
         owner = newOwner;
     }
@@ -93,7 +93,7 @@ public final class InMemoryDisk implements Disk {
         owner = null;
     }
 
-    /** A file as blocks that exist only once something was written to them: zeros ahead of a log cost nothing. */
+    /** A sparse file: blocks are allocated on first write, so a segment's preallocated zeros use no memory. */
     private static final class MemoryFile implements DiskFile {
         private static final int BLOCK = 16 * 1024;
 
