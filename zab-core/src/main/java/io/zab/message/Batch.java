@@ -7,8 +7,8 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * The unit of wire, memory and log: records of one epoch with contiguous counters, encoded once, the same bytes everywhere. Histories
- * part and end, and snapshots are taken, at batch ends only.
+ * Consecutive records of one epoch, encoded once. The same bytes are used in memory, on the wire and in the log.
+ * Histories end and diverge only at batch boundaries, and snapshots are taken only there.
  *
  * <pre>
  *    0 int  length of the whole batch        4 int  CRC32C over bytes 0..3 and 8..length
@@ -17,19 +17,20 @@ import java.util.zip.CRC32C;
  *   36 int  leadership                      40      the records ({@link Records})
  * </pre>
  *
- * The leadership says which process led the epoch ({@link BootId#leadership()}). Where data directories were put back from older copies, an
- * epoch may have been led twice: the zxids of the two histories are the same, their leaderships are not.
+ * <p>The leadership id identifies the process that led the epoch (see {@link BootId#leadership()}). If data directories
+ * are restored from older copies, an epoch can be led twice. The two histories then share zxids but have different
+ * leadership ids.
  *
- * Immutable and safe to share between threads; the bytes are never copied by it.
+ * <p>A batch is immutable and thread-safe. It never copies its bytes.
  */
 public final class Batch {
-    /** Bytes before the first record. */
+    /** The length of the batch header in bytes. */
     public static final int HEADER_BYTES = 40;
 
     private final byte[] bytes;
     private final int offset;
     private final int length;
-    // Asked for again and again on the way of a batch, so read once.
+    // Decoded once, because these fields are read often.
     private final Zxid previous;
     private final Zxid first;
     private final Zxid last;
@@ -46,10 +47,13 @@ public final class Batch {
     }
 
     /**
-     * Reads a batch that stands in {@code bytes} at {@code offset} and is at most {@code available} bytes long. The array is used, not
-     * copied, and must not change afterwards.
+     * Validates and wraps the batch that starts at {@code offset}.
      *
-     * @throws MalformedBatchException if it is cut off, damaged, or not built as it should be
+     * @param bytes the encoded batch; the array is not copied and must not change afterwards
+     * @param offset the index of the batch's first byte
+     * @param available the most bytes that the batch may occupy
+     * @return the batch
+     * @throws MalformedBatchException if the batch is truncated, corrupt or structurally invalid
      */
     public static Batch read(byte[] bytes, int offset, int available) {
         if (available < HEADER_BYTES) {
@@ -85,7 +89,7 @@ public final class Batch {
         return batch;
     }
 
-    /** A batch of {@code count} records whose encoded bytes stand in {@code bodies}, one after the other; used by {@link BatchBuilder}. */
+    /** Encodes a batch from the {@code count} encoded records in {@code bodies}. Used by {@link BatchBuilder}. */
     static Batch encode(
             Zxid previous, Zxid first, int count, long leaderTimeMillis, int leadership, Iterable<ByteBuffer> bodies) {
         int length = HEADER_BYTES;
@@ -119,69 +123,72 @@ public final class Batch {
                 .slice();
     }
 
-    /** The zxid that stands before the first record in the log. */
+    /** Returns the zxid of the record that precedes this batch in the log. */
     public Zxid previous() {
         return previous;
     }
 
-    /** The zxid of the first record. */
+    /** Returns the zxid of the first record. */
     public Zxid first() {
         return first;
     }
 
-    /** The zxid of the last record. */
+    /** Returns the zxid of the last record. */
     public Zxid last() {
         return last;
     }
 
-    /** The epoch of all its records. */
+    /** Returns the epoch of the records. */
     public long epoch() {
         return first.epoch();
     }
 
-    /** How many records, at least one. */
+    /** Returns the number of records, at least one. */
     public int count() {
         return count;
     }
 
-    /** The leader's wall clock when it made the batch, in milliseconds since 1970: time for deterministic state machines. */
+    /**
+     * Returns the leader's wall-clock time when it created the batch, in milliseconds since 1970. State machines can
+     * use it as a deterministic clock.
+     */
     public long leaderTimeMillis() {
         return longAt(28);
     }
 
-    /** Which process led the epoch, as a short mark of it; 0 if that is not known. */
+    /** Returns the leadership id of the process that led the epoch, or 0 if it is unknown. */
     public int leadership() {
         return ByteBuffer.wrap(bytes, offset, length).slice().getInt(36);
     }
 
-    /** The length in bytes, header included. */
+    /** Returns the length in bytes, including the header. */
     public int lengthBytes() {
         return length;
     }
 
-    /** The encoded batch, read-only, from position 0. */
+    /** Returns a read-only view of the encoded batch, at position 0. */
     public ByteBuffer bytes() {
         return ByteBuffer.wrap(bytes, offset, length).slice().asReadOnlyBuffer();
     }
 
-    /** Hands every record, in order, to {@code consumer}; each is a view of this batch's bytes. */
+    /** Passes each record to {@code consumer} in order. Payloads are views of this batch's bytes. */
     public void forEach(Consumer<LogRecord> consumer) {
         Records.forEach(body(), count(), first(), consumer);
     }
 
-    /** The kind of the first record; a batch of several holds requests only. */
+    /** Returns the kind of the first record. A batch of several records contains only requests. */
     public RecordKind kind() {
         return RecordKind.of(bytes[offset + HEADER_BYTES]);
     }
 
-    /** The payload of the first record, read-only. */
+    /** Returns a read-only view of the first record's payload. */
     public ByteBuffer firstPayload() {
         ByteBuffer body = body();
         int payloadBytes = body.getInt(Records.HEADER_BYTES - Integer.BYTES);
         return body.slice(Records.HEADER_BYTES, payloadBytes).asReadOnlyBuffer();
     }
 
-    /** Equal bytes. */
+    /** Two batches are equal if their bytes are equal. */
     @Override
     public boolean equals(Object other) {
         return other instanceof Batch batch && bytes().equals(batch.bytes());

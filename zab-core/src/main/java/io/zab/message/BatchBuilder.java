@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Packs records and blocks of requests into one {@link Batch}. Confined to one thread, used once. */
+/** Builds one {@link Batch} from records and request blocks. Single-use and not thread-safe. */
 public final class BatchBuilder {
     private final Zxid previous;
     private final Zxid first;
@@ -15,7 +15,15 @@ public final class BatchBuilder {
     private int count;
     private int lengthBytes = Batch.HEADER_BYTES;
 
-    /** A batch whose first record stands at {@code first}, behind {@code previous}, made by the process of that {@code leadership}. */
+    /**
+     * Starts an empty batch.
+     *
+     * @param previous the zxid that precedes the batch in the log
+     * @param first the zxid of the first record
+     * @param leaderTimeMillis the leader's wall-clock time
+     * @param leadership the leader's {@linkplain BootId#leadership() leadership id}
+     * @throws IllegalArgumentException if {@code first} cannot follow {@code previous}
+     */
     public BatchBuilder(Zxid previous, Zxid first, long leaderTimeMillis, int leadership) {
         if (!previous.isFollowedBy(first)) {
             throw new IllegalArgumentException(first + " cannot follow " + previous);
@@ -26,14 +34,14 @@ public final class BatchBuilder {
         this.leadership = leadership;
     }
 
-    /** Adds a record that the leader itself makes. */
+    /** Adds a record that the leader creates itself. */
     public BatchBuilder add(RecordKind kind, ByteBuffer payload) {
         ByteBuffer body = ByteBuffer.allocate(Records.sizeOf(payload.remaining()));
         Records.put(body, kind, 0, 0, 0, 0, payload);
         return add(new RequestBlock(1, body.flip()));
     }
 
-    /** Adds the requests of a block; their bytes are copied once, by {@link #build()}. */
+    /** Adds the requests of a block. Their bytes are copied once, by {@link #build()}. */
     public BatchBuilder add(RequestBlock block) {
         bodies.add(block.body());
         count += block.count();
@@ -41,17 +49,21 @@ public final class BatchBuilder {
         return this;
     }
 
-    /** Records so far. */
+    /** Returns the number of records added so far. */
     public int count() {
         return count;
     }
 
-    /** Bytes so far, header included. */
+    /** Returns the current length in bytes, including the header. */
     public int lengthBytes() {
         return lengthBytes;
     }
 
-    /** The batch. */
+    /**
+     * Encodes the batch.
+     *
+     * @throws IllegalStateException if no record was added
+     */
     public Batch build() {
         if (count == 0) {
             throw new IllegalStateException("A batch holds at least one record");

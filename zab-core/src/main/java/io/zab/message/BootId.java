@@ -3,12 +3,16 @@ package io.zab.message;
 import java.util.UUID;
 
 /**
- * The identity of one process start, drawn anew each time (rule A1). Two living processes with one peer id differ in it.
+ * The identity of one process incarnation, chosen at random on every start (rule A1). It distinguishes two processes
+ * that use the same peer id.
  *
  * @param value 128 random bits
  */
 public record BootId(UUID value) implements Comparable<BootId> {
-    /** The mark of this process in the records of an epoch that it leads: its four ints, each XORed with the others; 1 if that gives 0. */
+    /**
+     * Returns the leadership id that this process writes into the batches of epochs it leads. The id is the XOR of the
+     * four 32-bit words of the boot id, or 1 if that is 0.
+     */
     public int leadership() {
         long half = value.getMostSignificantBits() ^ value.getLeastSignificantBits();
         int folded = (int) (half ^ half >>> 32);

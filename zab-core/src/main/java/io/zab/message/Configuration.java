@@ -8,11 +8,13 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /**
- * Who votes: the formation, and for each voter the directory that counts for it. A record of the log (rules B2, B7), never a local file.
+ * The cluster's voting members: the data directory registered for each voter. A configuration is always a log record,
+ * never a local file (rules B2, B7).
  *
- * @param formation which cluster this is
- * @param voters the storage id bound to each voter; unmodifiable, never empty
- * @param payloadBytesMax the largest payload that may be proposed, so that none can commit what another could not take
+ * @param formation the cluster identity
+ * @param voters the storage id registered for each voter; unmodifiable and never empty
+ * @param payloadBytesMax the largest payload that may be proposed, shared so that no peer commits a record that is too
+ *     large for another
  */
 public record Configuration(FormationId formation, SortedMap<PeerId, StorageId> voters, int payloadBytesMax) {
     private static final byte FORMAT = 1;
@@ -24,12 +26,12 @@ public record Configuration(FormationId formation, SortedMap<PeerId, StorageId> 
         }
     }
 
-    /** Whether {@code storage} is the directory that counts for {@code peer}. */
+    /** Returns whether {@code storage} is the directory registered for {@code peer}. */
     public boolean binds(PeerId peer, StorageId storage) {
         return storage.equals(voters.get(peer));
     }
 
-    /** The payload of a record. */
+    /** Encodes this configuration as a record payload. */
     public ByteBuffer encode() {
         ByteBuffer out = ByteBuffer.allocate(1 + 16 + 4 + 4 + voters.size() * 20);
         out.put(FORMAT);
@@ -43,9 +45,9 @@ public record Configuration(FormationId formation, SortedMap<PeerId, StorageId> 
     }
 
     /**
-     * Reads what {@link #encode()} wrote.
+     * Decodes a payload written by {@link #encode()}.
      *
-     * @throws MalformedBatchException if the bytes are something else
+     * @throws MalformedBatchException if the bytes are not a valid configuration
      */
     public static Configuration decode(ByteBuffer payload) {
         ByteBuffer in = payload.duplicate();

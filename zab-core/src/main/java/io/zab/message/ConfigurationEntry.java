@@ -4,25 +4,26 @@ import io.zab.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A configuration where it stands in the log. Its zxid is its identity.
+ * A configuration and its position in the log. The zxid identifies it.
  *
- * @param zxid the record that holds it
+ * @param zxid the zxid of the record that holds it
  * @param configuration the configuration
- * @param sealedAt where the seal record that names it stands in the log (rule B4), null if there is none: durable proof that it is committed
+ * @param sealedAt the zxid of its seal, or null if it has none. A seal is durable proof that the configuration is
+ *     committed (rule B4)
  */
 public record ConfigurationEntry(
         Zxid zxid, Configuration configuration, @Nullable Zxid sealedAt) {
-    /** Whether its seal stands in the log. */
+    /** Returns whether the log holds this configuration's seal. */
     public boolean sealed() {
         return sealedAt != null;
     }
 
-    /** This configuration after the seal at {@code at} was appended. */
+    /** Returns a copy that is sealed by the record at {@code at}. */
     public ConfigurationEntry sealedAt(Zxid at) {
         return new ConfigurationEntry(zxid, configuration, at);
     }
 
-    /** This configuration after everything behind {@code to} was cut: a seal that stood there is gone. */
+    /** Returns this entry as it is after truncating the log to {@code to}, which removes any later seal. */
     public ConfigurationEntry cutAfter(Zxid to) {
         return sealedAt != null && sealedAt.isAfter(to) ? new ConfigurationEntry(zxid, configuration, null) : this;
     }

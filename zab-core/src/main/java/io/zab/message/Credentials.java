@@ -5,11 +5,13 @@ import io.zab.Zxid;
 import java.util.Comparator;
 
 /**
- * What a candidate stands for in an election. The greater wins: epoch, then counter (both in {@code last}, since the epoch record is
- * part of the log), then configured priority, then id. Priority never beats a newer history.
+ * A candidate's rank in an election; the greater one wins.
  *
- * @param last the last durable zxid of the candidate
- * @param priority configured; 0 unless set
+ * <p>Credentials compare by last zxid, then priority, then peer id, so priority never beats a newer history. The zxid
+ * includes the current epoch, because the epoch record is part of the log.
+ *
+ * @param last the candidate's last durable zxid
+ * @param priority the configured priority, 0 by default
  * @param peer the candidate
  */
 public record Credentials(Zxid last, int priority, PeerId peer) implements Comparable<Credentials> {

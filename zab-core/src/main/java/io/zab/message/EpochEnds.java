@@ -6,17 +6,19 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where each epoch that a history knows has ended, oldest first: the index by which two peers find, in one message, the exact point
- * where their histories part. It holds the epoch of the history's base (for an empty base that is {@code 0:0}) and all later ones, the last of which is the end of the
- * history; and some that ended before the base, to tell whether it was the same history then.
+ * The last log position of each epoch in a history, oldest first. With this index, two peers find the exact point where
+ * their histories diverge in one message.
  *
- * @param ends strictly increasing in epoch; never empty
+ * <p>The list covers the epoch of the history's base ({@code 0:0} for an empty base) and all later epochs, so its last
+ * entry is the end of the history. It also keeps some epochs from before the base, to detect older conflicts.
+ *
+ * @param ends the positions, in strictly increasing epoch order; never empty
  */
 public record EpochEnds(List<Place> ends) {
-    /** Of a history without any record. */
+    /** The epoch ends of an empty history. */
     public static final EpochEnds EMPTY = of(Zxid.NONE, 0);
 
-    /** Of the epochs that ended before the base so many are known. */
+    /** The most epochs kept from before the base. */
     static final int EARLIER_MAX = 64;
 
     public EpochEnds {
@@ -31,22 +33,22 @@ public record EpochEnds(List<Place> ends) {
         }
     }
 
-    /** Of a history that starts and ends at {@code base}. */
+    /** Returns the epoch ends of a history that starts and ends at {@code base}. */
     public static EpochEnds of(Zxid base, int leadership) {
         return new EpochEnds(List.of(new Place(base, leadership)));
     }
 
-    /** The end of the history. */
+    /** Returns the last zxid of the history. */
     public Zxid last() {
         return ends.get(ends.size() - 1).zxid();
     }
 
-    /** Who led the last epoch, 0 if that is not known. */
+    /** Returns the leadership id of the last epoch, or 0 if it is unknown. */
     public int leadership() {
         return ends.get(ends.size() - 1).leadership();
     }
 
-    /** The end of the newest epoch below {@code epoch}; nothing at all if this history knows of none. */
+    /** Returns the end of the newest epoch before {@code epoch}, or {@link Zxid#NONE} if there is none. */
     public Zxid lastBefore(long epoch) {
         Zxid found = Zxid.NONE;
         for (Place end : ends) {
@@ -57,7 +59,7 @@ public record EpochEnds(List<Place> ends) {
         return found;
     }
 
-    /** These ends after records up to {@code last}, of one leadership, were appended. */
+    /** Returns the epoch ends after appending records of one epoch up to {@code last}. */
     public EpochEnds extendedTo(Zxid last, int leadership) {
         List<Place> longer = new ArrayList<>(ends);
         if (last.epoch() == last().epoch()) {
@@ -67,7 +69,7 @@ public record EpochEnds(List<Place> ends) {
         return new EpochEnds(longer);
     }
 
-    /** These ends after everything behind {@code zxid} was cut off. */
+    /** Returns the epoch ends after truncating the history to {@code zxid}. */
     public EpochEnds cutAfter(Zxid zxid) {
         List<Place> shorter = new ArrayList<>();
         for (Place end : ends) {
@@ -79,16 +81,18 @@ public record EpochEnds(List<Place> ends) {
         return new EpochEnds(shorter);
     }
 
-    /** These ends of a history that is read from {@code base} on: without what is long past. */
+    /**
+     * Returns the epoch ends after moving the base to {@code base}, dropping the oldest epochs if there are too many.
+     */
     public EpochEnds from(Zxid base) {
         if (ends.size() <= EARLIER_MAX) {
-            return this; // without counting: few histories know more epochs
+            return this; // Fast path: most histories have few epochs.
         }
         long earlier = ends.stream().filter(end -> end.epoch() < base.epoch()).count();
         return earlier <= EARLIER_MAX ? this : new EpochEnds(ends.subList((int) earlier - EARLIER_MAX, ends.size()));
     }
 
-    /** Who led that epoch, 0 if that is not known. */
+    /** Returns the leadership id of that epoch, or 0 if it is unknown. */
     public int leadershipOf(long epoch) {
         for (Place end : ends) {
             if (end.epoch() == epoch) {
@@ -98,7 +102,7 @@ public record EpochEnds(List<Place> ends) {
         return 0;
     }
 
-    /** Whether a history with these ends and nothing before {@code base} has a record at {@code zxid}, or its base there. */
+    /** Returns whether {@code zxid} is the base or a record of the history that starts at {@code base}. */
     public boolean cover(Zxid zxid, Zxid base) {
         if (zxid.isBefore(base)) {
             return false;
@@ -111,7 +115,7 @@ public record EpochEnds(List<Place> ends) {
         return false;
     }
 
-    /** Whether no history with these ends can hold that record. */
+    /** Returns whether this history has the epoch of {@code other} from a different leader process. */
     public boolean contradict(Place other) {
         for (Place end : ends) {
             if (end.contradicts(other)) {
@@ -122,9 +126,10 @@ public record EpochEnds(List<Place> ends) {
     }
 
     /**
-     * The last place that this history and {@code other} have in common, or null if it lies before what this one knows. By log
-     * matching it is exact: the newest epoch of the other that this one knows, up to the earlier of both ends. That holds unless an epoch {@linkplain #begunTwice was
-     * begun twice}.
+     * Returns the last zxid that this history shares with {@code other}, or null if they list no common epoch.
+     *
+     * <p>The result is the earlier of the two ends of the newest common epoch. By log matching it is exact, unless an
+     * epoch {@linkplain #begunTwice was started twice}.
      */
     public @Nullable Zxid commonWith(EpochEnds other) {
         for (int i = other.ends.size() - 1; i >= 0; i--) {
@@ -139,8 +144,8 @@ public record EpochEnds(List<Place> ends) {
     }
 
     /**
-     * An epoch of which both histories have records and that two processes have led, 0 if there is none. It takes a data directory that is older than
-     * it was, while nobody runs who remembers what it had promised (rules B9, B10).
+     * Returns an epoch that the two histories have from different leader processes, or 0 if there is none. This can
+     * happen only after a rollback that no running peer could detect (rules B9, B10).
      */
     public long begunTwice(EpochEnds other) {
         int at = 0;

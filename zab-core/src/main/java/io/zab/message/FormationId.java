@@ -3,7 +3,8 @@ package io.zab.message;
 import java.util.UUID;
 
 /**
- * The identity of a formed cluster, drawn when all its voters first meet (rule B2). A name alone would let an old directory join a cluster formed anew under the same name.
+ * The cluster identity, chosen at random during bootstrap (rule B2). It keeps an old data directory from joining a new
+ * cluster that has the same name.
  *
  * @param value 128 random bits
  */

@@ -3,24 +3,27 @@ package io.zab.message;
 import io.zab.Zxid;
 
 /**
- * What of a history can be read, and where it ends.
+ * The readable range of a history.
  *
- * @param base the records in {@code (base, last]} can be read; everything up to base stands in a snapshot
- * @param ends the epoch ends from the epoch of the base on, and some before it
+ * @param base the records in {@code (base, last]} can be read; a snapshot covers everything up to the base
+ * @param ends the epoch ends from the epoch of the base on, and some earlier ones
  */
 public record HistoryRange(Zxid base, EpochEnds ends) {
-    /** Whether this is not the history in which {@code committed} is. What lies before all that is known of this one is taken for the same. */
+    /**
+     * Returns whether this history does not contain {@code committed}. A record older than all listed epochs is assumed
+     * to be contained.
+     */
     public boolean lacks(Place committed) {
         Zxid known = Zxid.min(base, ends.ends().get(0).zxid());
         return ends.contradict(committed) || committed.zxid().isAfter(known) && !ends.cover(committed.zxid(), known);
     }
 
-    /** The base, which is committed. */
+    /** The position of the base, which is always committed. */
     Place basePlace() {
         return new Place(base, ends.leadershipOf(base.epoch()));
     }
 
-    /** The end of the history. */
+    /** Returns the last zxid of the history. */
     public Zxid last() {
         return ends.last();
     }

@@ -6,13 +6,13 @@ import java.nio.ByteBuffer;
 /**
  * One record of the log.
  *
- * @param zxid its place
- * @param kind what it is
- * @param mount which state machine it is for; 0 is the application's
- * @param peer the number of the peer where it began, 0 if the leader made it
- * @param incarnation the zxid (as a long) of that peer's birth record, 0 if none
- * @param sequence the place among what that peer submitted in this incarnation, from 1; 0 if none
- * @param payload read-only view, never null
+ * @param zxid its position in the log
+ * @param kind its kind
+ * @param mount the state machine it is for; 0 is the application's
+ * @param peer the id of the peer that submitted it, or 0 if the leader created it
+ * @param incarnation the zxid of that peer's registration record as a long, or 0 if there is none
+ * @param sequence the request's sequence number within the incarnation, starting at 1, or 0 if there is none
+ * @param payload a read-only view, never null
  */
 public record LogRecord(
         Zxid zxid, RecordKind kind, int mount, int peer, long incarnation, long sequence, ByteBuffer payload) {

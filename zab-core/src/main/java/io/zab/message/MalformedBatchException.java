@@ -1,6 +1,9 @@
 package io.zab.message;
 
-/** Bytes are not what they should be: damaged, or written by a newer version. The message says which value was found. */
+/**
+ * Thrown when bytes cannot be decoded because they are corrupt or were written by a newer version. The message contains
+ * the offending value.
+ */
 public final class MalformedBatchException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

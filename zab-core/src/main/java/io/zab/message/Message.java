@@ -9,43 +9,50 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What peers say to each other, by phase. The classical name stands behind each. Role-bound messages name the <em>session</em> they
- * belong to: one FOLLOWERINFO and all that follows from it, numbered by the follower (rule G1), so that nothing of an earlier session on
- * the same link is taken for the present.
+ * The messages that peers exchange, grouped by protocol phase. Each description starts with the message's name in the
+ * ZAB paper or ZooKeeper, where it has one.
+ *
+ * <p>Messages between a leader and a follower carry a <em>session</em> number. The follower opens a new session with
+ * each {@link FollowerInfo}, so messages from an earlier session on the same link can be recognised and dropped (rule
+ * G1).
  */
 public sealed interface Message {
-    /** May leave as soon as it is decided. */
+    /** A message that may be sent immediately. */
     sealed interface Plain extends Message {}
 
-    /** Speaks of the sender's disk, and leaves only once what it says is true there. */
+    /** A message that describes the sender's disk. It is sent only after the state it describes is durable. */
     sealed interface OnceDurable extends Message {}
 
-    /** May overtake what was sent before it; everything else keeps its order, and is never delivered before an earlier one of these. */
+    /**
+     * A message that may overtake earlier non-urgent ones. Non-urgent messages keep their order and never overtake an
+     * urgent one.
+     */
     sealed interface Urgent extends Plain {}
 
-    /** Belongs to one session and the epoch that it is for: dropped by a receiver for whom either is over (rule G1). */
+    /** A message that belongs to one session and epoch. The receiver drops it if either has ended (rule G1). */
     interface InSession {
-        /** The session, by the number that the follower gave it. */
+        /** Returns the session number, which the follower chose. */
         long session();
 
-        /** The epoch of the session's leader. */
+        /** Returns the epoch of the session's leader. */
         long epoch();
     }
 
     // ---- Election: any peer to any peer
 
     /**
-     * NOTIFICATION: what the sender is and, if it is looking, for whom it votes. Sent at every change and when a link comes up; a peer that
-     * is not looking answers one that is.
+     * NOTIFICATION: the sender's state and, if it is looking, its vote. It is sent on every change, when a link comes
+     * up, and in reply to a looking peer by one that is not looking.
      *
      * @param state the sender's state
-     * @param own its credentials: durable records only
-     * @param vote for whom it votes, null if it finds nobody eligible or is not looking
-     * @param candidate whether it may be voted for: it is in two-way touch with a quorum, counts by its own log, and is not backing off
-     * @param heard the peers it has heard from lately
-     * @param leader whom it follows; itself if it leads; null while looking
-     * @param epoch the epoch it follows or leads in; 0 if none is chosen
-     * @param knownCommit what it knows to be committed
+     * @param own the sender's credentials, based on durable records only
+     * @param vote the peer it votes for, or null if it is not looking or no peer is eligible
+     * @param candidate whether it may be voted for: it is connected both ways to a quorum, is a voting member according
+     *     to its own log, and is not backing off
+     * @param heard the peers it has recently heard from
+     * @param leader the leader it follows, itself if it leads, or null while looking
+     * @param epoch the epoch in which it follows or leads, or 0 if none is chosen
+     * @param knownCommit its commit point
      */
     record Notify(
             PeerState state,
@@ -58,26 +65,28 @@ public sealed interface Message {
             Place knownCommit)
             implements Urgent {}
 
-    /** Keeps a link's two-way state fresh: whom the sender has heard from lately. */
+    /** A periodic ping that lists the peers the sender has recently heard from, to detect one-way links. */
     record LinkPing(SortedSet<PeerId> heard) implements Urgent {}
 
     /**
-     * Any peer to any other, as soon as a link is up: the receiver's directory is older than the sender's process has seen it (rule B9).
+     * Reports that the receiver's data directory was rolled back (rule B9). Any peer sends it as soon as a link is up
+     * if the directory holds less than the sender has observed.
      *
-     * @param seen the most that was seen of it
-     * @param why the same in words
+     * @param seen the highest state observed for the directory
+     * @param why a description for operators
      */
     record Forgotten(Sighting seen, String why) implements Plain {}
 
     // ---- Discovery
 
     /**
-     * FOLLOWERINFO, CEPOCH, follower to leader: opens a session.
+     * FOLLOWERINFO (CEPOCH), follower to leader: opens a session.
      *
-     * @param promise the sender's promise
-     * @param last the end of its log, durable: with the promise it tells whether its directory has forgotten anything (rule B9)
-     * @param formation the formation in the sender's log, null if it has none
-     * @param replacesDamaged whether the sender's directory was made in place of a damaged one: an empty one is then no sign of a new cluster
+     * @param promise the sender's accepted epoch
+     * @param last the sender's last durable zxid; used with the accepted epoch to detect a rollback (rule B9)
+     * @param formation the cluster identity in the sender's log, or null if it has none
+     * @param replacesDamaged whether the sender's directory replaces a quarantined one, in which case an empty log does
+     *     not indicate a new cluster
      */
     record FollowerInfo(
             long session,
@@ -85,22 +94,25 @@ public sealed interface Message {
             Zxid last,
             @Nullable FormationId formation,
             boolean replacesDamaged) implements Plain {
-        /** Of a peer whose log is empty, and whose directory was never damaged. */
+        /** Creates the message for a peer with an empty log and no quarantined directory. */
         public FollowerInfo(long session, Promise promise, @Nullable FormationId formation) {
             this(session, promise, Zxid.NONE, formation, false);
         }
     }
 
-    /** NEWEPOCH, LEADERINFO, leader to follower: the leader has promised {@code epoch} to itself first. */
+    /**
+     * NEWEPOCH (LEADERINFO), leader to follower: offers {@code epoch}, which the leader has durably accepted itself.
+     */
     record NewEpoch(long session, long epoch) implements OnceDurable {}
 
     /**
-     * ACKEPOCH, follower to leader: the sender has promised {@code epoch} to this leader; its history is as follows.
+     * ACKEPOCH, follower to leader: the sender has accepted {@code epoch} from this leader.
      *
-     * @param range what it holds durably
-     * @param knownCommit what of its history it knows to be committed
-     * @param heardCommit what it was told is committed, whether its history holds that or not (rule B9)
-     * @param witnessed what its process has seen of others' directories before it was offered this epoch, and which of them it has found out since (rule B9)
+     * @param range the sender's durable history
+     * @param knownCommit the sender's commit point
+     * @param heardCommit the latest commit reported to the sender, which its history may not contain (rule B9)
+     * @param witnessed the sender's observations of other data directories from before this epoch was offered, plus the
+     *     rollbacks it has detected since (rule B9)
      */
     record AckEpoch(
             long session,
@@ -114,12 +126,12 @@ public sealed interface Message {
             witnessed = List.copyOf(witnessed);
         }
 
-        /** Of a peer that has seen and heard nothing of others. */
+        /** Creates the message for a peer with no observations and no reported commit. */
         public AckEpoch(long session, long epoch, HistoryRange range, Place knownCommit) {
             this(session, epoch, range, knownCommit, Place.NONE, List.of());
         }
 
-        /** All that it knows to be committed; not what it was once told of a history that cannot be one with its own (rule B10). */
+        /** Returns the commits known to the sender, except those that conflict with its own history (rule B10). */
         public List<Place> commits() {
             return Stream.of(knownCommit, heardCommit)
                     .filter(each -> !range.ends().contradict(each))
@@ -127,40 +139,43 @@ public sealed interface Message {
         }
     }
 
-    /** PULL, prospective leader to the follower with the best history: bring me to yours. The sender's own history is as follows. */
+    /**
+     * PULL, prospective leader to the follower with the newest history: requests that history. It carries the leader's
+     * own history and commit point, from which the follower computes the sync plan.
+     */
     record Pull(long session, long epoch, HistoryRange range, Place knownCommit) implements Plain, InSession {}
 
     /**
-     * The session is refused or ended by the sender.
+     * Rejects or ends a session.
      *
-     * @param why for people
-     * @param promise the sender's promise, so that the other can choose above it
+     * @param why a description for operators
+     * @param promise the sender's accepted epoch, so that the receiver can choose a higher one
      */
     record Reject(long session, Rejection reason, String why, Promise promise) implements Plain {}
 
-    /** Why a session is refused or ended. */
+    /** Why a session is rejected or ended. */
     enum Rejection {
-        /** The sender does not lead. */
+        /** The sender is not a leader. */
         NOT_LEADING,
-        /** The epoch offered, or that of the session, is too old for the sender. */
+        /** The offered epoch, or the session's epoch, is too old for the follower. */
         EPOCH_TOO_OLD,
-        /** The histories belong to different formations, or cannot be of one cluster. */
+        /** The two histories have different cluster identities or conflict with each other. */
         FOREIGN_HISTORY,
-        /** The session broke a rule of the protocol. */
+        /** The receiver violated the protocol. */
         PROTOCOL_VIOLATION,
-        /** What the session needs can no longer be read; a new session finds another way. */
+        /** The data that the session needs can no longer be read. A new session will get a different sync plan. */
         RETRY,
-        /** The receiver's directory is older than it was (rule B9): it may not take part with that any more. */
+        /** The receiver's data directory was rolled back and may no longer take part (rule B9). */
         ROLLED_BACK
     }
 
-    // ---- Synchronisation: leader to follower, and in an adoption the follower with the best history to the leader
+    // ---- Synchronisation: leader to follower, or follower to leader during an adoption
 
     /**
-     * SYNC: what comes now.
+     * SYNC (DIFF, TRUNC or SNAP): announces the sync plan.
      *
      * @param plan a {@link SyncPlan.Diff}, {@link SyncPlan.Trunc} or {@link SyncPlan.Snap}
-     * @param snapshot for a Snap: the header of the snapshot whose chunks follow; else null
+     * @param snapshot for a {@code Snap}, the header of the snapshot whose chunks follow; otherwise null
      */
     record Sync(
             long session,
@@ -169,83 +184,88 @@ public sealed interface Message {
             @Nullable SnapshotHeader snapshot) implements Plain, InSession {}
 
     /**
-     * SNAPCHUNK: a piece of the snapshot.
+     * SNAPCHUNK: one chunk of a snapshot.
      *
-     * @param offset of the first byte
-     * @param bytes read-only, from position 0; carries its own checksum on the wire
-     * @param last whether the snapshot ends with it
+     * @param offset the offset of the chunk in the snapshot
+     * @param bytes the data, read-only and at position 0; it has its own checksum on the wire
+     * @param last whether this is the final chunk
      */
     record SnapshotChunk(long session, long epoch, Zxid snapshot, long offset, ByteBuffer bytes, boolean last)
             implements Plain, InSession {}
 
-    /** SNAPCHUNK-ACK: the receiver has written the snapshot up to {@code offset} (only the whole is synced); the sender keeps a window behind that. */
+    /**
+     * SNAPCHUNK-ACK: the receiver has written the snapshot up to {@code offset}, which advances the sender's window.
+     * Only the complete snapshot is fsynced.
+     */
     record ChunkReceived(long session, long epoch, Zxid snapshot, long offset) implements OnceDurable, InSession {}
 
     /**
-     * RECORDS, PROPOSE and COMMIT: the next batch, and how far the sender knows the history to be committed. NEWLEADER is the record
-     * {@code (e,0)} in it.
+     * RECORDS (PROPOSE and COMMIT): the next batch and the sender's commit point. The epoch record {@code (e,0)} takes
+     * the place of NEWLEADER.
      *
-     * @param batch the batch, or null if only the commit point or the credit has moved
-     * @param commit valid only for a receiver that has {@code (e,0)} in its log, and at most up to its own last record
-     * @param credit how many bytes of requests the receiver may have forwarded in this session, in all
+     * @param batch the batch, or null if only the commit point or the credit has changed
+     * @param commit the commit point; valid only if the receiver's log holds {@code (e,0)}, and only up to its log end
+     * @param credit the total bytes of requests that the receiver may forward in this session
      */
     record Records(long session, long epoch, @Nullable Batch batch, Zxid commit, long credit)
             implements Plain, InSession {}
 
     /**
-     * UPTODATE, leader to follower: serve once the gate is applied.
+     * UPTODATE, leader to follower: the follower may serve once it has applied {@code gate}.
      *
      * @param commit the leader's commit point
-     * @param gate the leader's log end at this moment (rule A5); not the commit point, behind which a request of an earlier session may stand
+     * @param gate the resend barrier (rule A5). It is the leader's current log end, not its commit point, because
+     *     uncommitted records may include requests from an earlier session
      * @param credit as in {@link Records}
      */
     record UpToDate(long session, long epoch, Zxid commit, Zxid gate, long credit) implements Plain, InSession {}
 
     // ---- Broadcast
 
-    /** ACK, and ACK-LD once it covers {@code (e,0)}: the sender holds everything up to {@code durable} on disk. */
+    /** ACK, or ACK-LD once it covers {@code (e,0)}: the sender has fsynced all records up to {@code durable}. */
     record Ack(long session, long epoch, Zxid durable) implements OnceDurable, InSession {}
 
     /**
      * HEARTBEAT, leader to follower.
      *
-     * @param diskWaitNanos how long the oldest operation of the sender's disk has been waiting, 0 if none is
+     * @param diskWaitNanos the age of the sender's oldest pending disk operation, or 0 if there is none
      */
     record Heartbeat(long session, long epoch, long sequence, Zxid commit, long credit, long diskWaitNanos)
             implements Urgent, InSession {}
 
     /**
-     * The answer to the heartbeat {@code sequence}: the sender has promised no other epoch.
+     * The reply to heartbeat {@code sequence}. It confirms that the sender has accepted no other epoch.
      *
-     * @param diskWaitNanos as in {@link Heartbeat}: whose disk is slow is no successor
+     * @param diskWaitNanos as in {@link Heartbeat}; a follower with a slow disk is not chosen as a transfer target
      */
     record HeartbeatAck(long session, long epoch, long sequence, long diskWaitNanos) implements Urgent, InSession {}
 
     /**
-     * HANDOVER, leader to all its followers: the leader makes way, and {@code target} leads next, without an election. Urgent, so that the
-     * notification that this leader looks, which goes with it, does not come first.
+     * HANDOVER, leader to all followers: transfers leadership to {@code target} without an election. It is urgent so
+     * that the leader's next notification, which says that it is looking, cannot overtake it.
      *
      * @param target the next leader; the sender itself if it only needs a new epoch
-     * @param commit as in {@link Records}; unless the sender is the target this is the end of its log
+     * @param commit as in {@link Records}; equal to the sender's log end unless the sender is the target
      */
     record HandOver(long session, long epoch, PeerId target, Zxid commit) implements Urgent, InSession {}
 
-    /** FORWARD, follower to leader: requests of the sender's application, contiguous in sequence within the session. */
+    /** FORWARD, follower to leader: application requests, with consecutive sequence numbers within the session. */
     record Forward(long session, long epoch, RequestBlock requests) implements Plain, InSession {}
 
     // ---- Reads
 
     /**
-     * READINDEX, follower to leader: how far must an application be to have seen all that was acknowledged to anybody before this was asked?
+     * READINDEX, follower to leader: asks for a zxid that covers every write acknowledged before this request.
      *
-     * @param id rises within the session; the answer to one is an answer to all before it
+     * @param id increases within the session; the reply to one request also answers all earlier ones
      */
     record ReadIndex(long session, long epoch, long id) implements Urgent, InSession {}
 
     /**
-     * READINDEX-R, leader to follower: up to {@code point}. Said only after a quorum has answered a heartbeat that was sent after the leader had noted it.
+     * READINDEX-R, leader to follower: the reads may run once {@code point} is applied. The leader replies only after a
+     * quorum has answered a heartbeat sent after it noted {@code point}.
      *
-     * @param id of the last question that this answers
+     * @param id the last request that this reply answers
      */
     record ReadIndexReply(long session, long epoch, long id, Zxid point) implements Urgent, InSession {}
 }

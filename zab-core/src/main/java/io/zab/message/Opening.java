@@ -3,15 +3,16 @@ package io.zab.message;
 import io.zab.Zxid;
 
 /**
- * One process has opened one data directory. Whoever meets it is told, since a directory that holds less than it was seen to hold under an earlier process has forgotten something (rule B9).
+ * The state in which a process found its data directory at startup. Peers exchange it when they connect. A directory
+ * that holds less than was observed under an earlier process has been rolled back (rule B9).
  *
- * @param storage the directory
- * @param boot the process
- * @param promise the promise that it found there
- * @param last the end of the log that it found, durable
+ * @param storage the directory's id
+ * @param boot the process's id
+ * @param promise the accepted epoch found at startup
+ * @param last the last durable zxid found at startup
  */
 public record Opening(StorageId storage, BootId boot, Promise promise, Zxid last) {
-    /** Of a directory that held this. */
+    /** Returns the startup state of process {@code boot}, given what it recovered. */
     public static Opening of(Recovered found, BootId boot) {
         return new Opening(found.storage(), boot, found.promise(), found.range().last());
     }

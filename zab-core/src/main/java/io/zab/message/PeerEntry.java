@@ -4,11 +4,11 @@ import io.zab.PeerId;
 import io.zab.Zxid;
 
 /**
- * What the replicated state knows of one peer's submissions (rules A1, A2): which of its processes counts and how far it has come.
+ * One peer's entry in the replicated table that deduplicates requests (rules A1, A2).
  *
  * @param peer the peer
- * @param incarnation the zxid of the birth record of the process that counts
- * @param boot that process
- * @param lastSequence the last of its requests that had its effect; 0 if none yet
+ * @param incarnation the zxid of the registration record of the peer's current process
+ * @param boot the id of that process
+ * @param lastSequence the sequence number of its last applied request, or 0 if there is none
  */
 public record PeerEntry(PeerId peer, Zxid incarnation, BootId boot, long lastSequence) {}

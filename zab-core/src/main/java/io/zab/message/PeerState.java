@@ -1,13 +1,13 @@
 package io.zab.message;
 
-/** What a peer says of itself in a {@link Message.Notify}. */
+/** The state that a peer announces in a {@link Message.Notify}. */
 public enum PeerState {
-    /** Looks for a leader. */
+    /** The peer is looking for a leader. */
     LOOKING,
-    /** Follows one. */
+    /** The peer follows a leader. */
     FOLLOWING,
-    /** Leads, but no quorum holds its epoch record yet. */
+    /** The peer leads, but no quorum holds its epoch record yet. */
     LEADING_PROSPECTIVE,
-    /** Leads, established. */
+    /** The peer leads, and a quorum holds its epoch record. */
     LEADING_ESTABLISHED
 }

@@ -3,26 +3,28 @@ package io.zab.message;
 import io.zab.Zxid;
 
 /**
- * Where a record stands, and in which history: an epoch that was begun twice has two records at each zxid.
+ * A log position: a zxid and the leadership id of its epoch. The zxid alone is ambiguous if an epoch was started twice
+ * after an undetected rollback.
  *
- * @param zxid of the record
- * @param leadership of the process that led its epoch ({@link BootId#leadership()}); 0 if that is not known
+ * @param zxid the record's zxid
+ * @param leadership the {@linkplain BootId#leadership() leadership id} of the process that led the epoch, or 0 if it is
+ *     unknown
  */
 public record Place(Zxid zxid, int leadership) {
-    /** Before the first record of any history. */
+    /** The position before the first record of any history. */
     public static final Place NONE = new Place(Zxid.NONE, 0);
 
-    /** Its epoch. */
+    /** Returns the epoch of the zxid. */
     public long epoch() {
         return zxid.epoch();
     }
 
-    /** Whether no history can hold both: they are of one epoch, which two processes have led. */
+    /** Returns whether the two positions have the same epoch but different leader processes, so no history has both. */
     public boolean contradicts(Place other) {
         return epoch() == other.epoch() && leadership != 0 && other.leadership != 0 && leadership != other.leadership;
     }
 
-    /** The later of the two; of two at one zxid the one that says in which history. */
+    /** Returns the later position. For equal zxids, prefers the one whose leadership id is known. */
     public static Place max(Place a, Place b) {
         return b.zxid.isAfter(a.zxid) || b.zxid.equals(a.zxid) && a.leadership == 0 ? b : a;
     }

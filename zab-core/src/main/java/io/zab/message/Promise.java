@@ -4,14 +4,17 @@ import io.zab.PeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * "I accept nothing of an epoch below this one, and in this one only what {@code leader} sends." Durable before it is told to anyone.
- * Naming the leader makes a repeated handshake idempotent and tells two leaders of one number apart (ZOOKEEPER-1291).
+ * A peer's accepted epoch and the leader it accepted it from. The peer rejects lower epochs, and any other leader of
+ * this epoch. The value is durable before the peer acknowledges it.
  *
- * @param epoch the accepted epoch; never goes back
- * @param leader to whom it was promised; null only in {@link #NONE}
+ * <p>Recording the leader makes a repeated handshake idempotent and distinguishes two leaders that chose the same epoch
+ * (ZOOKEEPER-1291).
+ *
+ * @param epoch the accepted epoch, which never decreases
+ * @param leader the leader that offered it; null only in {@link #NONE}
  */
 public record Promise(long epoch, @Nullable PeerId leader) {
-    /** Nothing has been promised yet. */
+    /** No epoch has been accepted yet. */
     public static final Promise NONE = new Promise(0, null);
 
     @Override

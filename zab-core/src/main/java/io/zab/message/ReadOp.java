@@ -2,17 +2,20 @@ package io.zab.message;
 
 import io.zab.Zxid;
 
-/** A piece of history that the protocol asks for; it sees everything that was stored before it was asked. */
+/** A read from the log or a snapshot. It sees the effects of all earlier {@link StoreOp}s. */
 public sealed interface ReadOp {
-    /** Batches behind {@code after} (a batch end), in order: at least one, and more while they fit in {@code maxBytes}. */
+    /**
+     * Reads the batches after {@code after}, which must be the end of a batch. Returns at least one batch, and more
+     * while they fit in {@code maxBytes}.
+     */
     record ReadLog(Zxid after, int maxBytes) implements ReadOp {}
 
-    /** The header of the newest published snapshot; it stays readable until {@link CloseSnapshot}. */
+    /** Opens the newest published snapshot and reads its header. It stays readable until {@link CloseSnapshot}. */
     record OpenSnapshot() implements ReadOp {}
 
-    /** At most {@code maxBytes} of the opened snapshot at {@code offset}. */
+    /** Reads at most {@code maxBytes} of an open snapshot, starting at {@code offset}. */
     record ReadSnapshot(Zxid snapshot, long offset, int maxBytes) implements ReadOp {}
 
-    /** The snapshot may be deleted again. */
+    /** Closes a snapshot, which allows it to be deleted. */
     record CloseSnapshot(Zxid snapshot) implements ReadOp {}
 }

@@ -1,18 +1,23 @@
 package io.zab.message;
 
-/** What a log record is. An unknown kind is refused, never skipped. */
+/** The kind of a log record. Unknown kinds are rejected, never skipped. */
 public enum RecordKind {
-    /** {@code (e,0)}: NEWLEADER. While the cluster is forming its payload is a {@link Configuration} (rule B2). */
+    /**
+     * The epoch record {@code (e,0)}, or NEWLEADER. During bootstrap its payload is a {@link Configuration} (rule B2).
+     */
     EPOCH(1),
-    /** A configuration that replaces the earlier one (rule B7). */
+    /** A configuration that replaces the previous one (rule B7). */
     CONFIGURATION(2),
-    /** "The configuration at this zxid is committed": the payload is that zxid (rule B4). */
+    /** Records that a configuration is committed. The payload is the configuration's zxid (rule B4). */
     SEAL(3),
-    /** A process of a peer introduces itself; the payload is its {@link BootId}, its zxid becomes the incarnation (rule A1). */
+    /**
+     * The registration record of a peer's process. The payload is its {@link BootId}, and the record's zxid becomes its
+     * incarnation (rule A1).
+     */
     BIRTH(4),
-    /** Stands for a request that was given up: uses up its sequence, has no effect (rule A7). */
+    /** A no-op record that replaces an expired request and consumes its sequence number (rule A7). */
     VOID(5),
-    /** A transaction of the application. */
+    /** An application transaction. */
     TRANSACTION(6);
 
     private static final RecordKind[] ALL = values();
@@ -23,20 +28,20 @@ public enum RecordKind {
         this.code = (byte) code;
     }
 
-    /** The byte that stands for this kind on wire and disk. */
+    /** Returns the byte that encodes this kind on the wire and on disk. */
     public byte code() {
         return code;
     }
 
-    /** Whether the leader itself makes such records; each of them stands alone in its batch. */
+    /** Returns whether the leader creates records of this kind itself. Each such record has a batch of its own. */
     public boolean isMadeByLeader() {
         return this == EPOCH || this == CONFIGURATION || this == SEAL;
     }
 
     /**
-     * The kind of a byte.
+     * Decodes a kind.
      *
-     * @throws MalformedBatchException if no kind has it
+     * @throws MalformedBatchException if the code is unknown
      */
     static RecordKind of(byte code) {
         for (RecordKind kind : ALL) {

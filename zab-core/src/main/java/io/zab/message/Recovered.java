@@ -5,15 +5,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a data directory held when it was opened; all of it durable.
+ * The durable state of a data directory when it was opened.
  *
- * @param storage the identity of the directory
- * @param promise the last promise
- * @param snapshot the snapshot from which the application starts, null if there is none
- * @param range the readable log: it starts at or before the snapshot
- * @param configurations the configurations in snapshot and log, oldest first
- * @param committed what was known to be committed when the log was last cut; {@link Zxid#NONE} if it never was
- * @param quarantine the number of the folder that holds the files of a damaged directory in whose place this one was made; 0 if there was none
+ * @param storage the directory's id
+ * @param promise the accepted epoch
+ * @param snapshot the snapshot from which the application starts, or null if there is none
+ * @param range the readable log, which starts at or before the snapshot
+ * @param configurations the configurations in the snapshot and the log, oldest first
+ * @param committed the commit point saved at the last truncation, or {@link Zxid#NONE} if there was none
+ * @param quarantine the number of the quarantine folder that holds the directory this one replaces, or 0 if there is
+ *     none
  */
 public record Recovered(
         StorageId storage,
@@ -27,7 +28,7 @@ public record Recovered(
         configurations = List.copyOf(configurations);
     }
 
-    /** A directory whose log was never cut, and in whose place no other one was damaged. */
+    /** Creates the state of a directory that was never truncated and replaces no quarantined directory. */
     public Recovered(
             StorageId storage,
             Promise promise,
@@ -37,17 +38,20 @@ public record Recovered(
         this(storage, promise, snapshot, range, configurations, Zxid.NONE, 0);
     }
 
-    /** Where the files of the damaged directory are, within this one; null if there was none. */
+    /** Returns the folder with the quarantined files, relative to the data directory, or null if there is none. */
     public @Nullable String quarantineFolder() {
         return quarantine > 0 ? "quarantine/" + quarantine : null;
     }
 
-    /** Whether it was made in place of a damaged one: what that one held may be all that there is of a cluster's history. */
+    /**
+     * Returns whether this directory replaces a corrupt or rolled-back one. The quarantined files may be the only copy
+     * of the cluster's history.
+     */
     public boolean replacesDamaged() {
         return quarantine > 0;
     }
 
-    /** A directory that has just been made. */
+    /** Returns the state of a newly created directory. */
     public static Recovered empty(StorageId storage) {
         return new Recovered(storage, Promise.NONE, null, new HistoryRange(Zxid.NONE, EpochEnds.EMPTY), List.of());
     }

@@ -5,11 +5,11 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * Requests of one peer, contiguous in sequence and encoded as the records they will be: what a follower forwards and a leader packs
- * into a batch without decoding it.
+ * Consecutive requests of one peer, already encoded as log records. A follower forwards the block, and the leader
+ * copies it into a batch without decoding it.
  *
- * @param count how many records
- * @param body their bytes; read-only, from position 0
+ * @param count the number of records
+ * @param body the encoded records, read-only and at position 0
  */
 public record RequestBlock(int count, ByteBuffer body) {
     public RequestBlock {
@@ -17,9 +17,10 @@ public record RequestBlock(int count, ByteBuffer body) {
     }
 
     /**
-     * Checks what came from another peer: that it is built as it should be and holds only births, voids and transactions of {@code peer}.
+     * Validates a block received from another peer. It must be well-formed and contain only registration records, no-op
+     * records and transactions of {@code peer}.
      *
-     * @throws MalformedBatchException if not
+     * @throws MalformedBatchException if the block is invalid
      */
     public void check(int peer) {
         if (count < 1) {
@@ -28,22 +29,22 @@ public record RequestBlock(int count, ByteBuffer body) {
         Records.check(body, count, peer);
     }
 
-    /** The bytes of all records. */
+    /** Returns the total length of the records in bytes. */
     public int lengthBytes() {
         return body.remaining();
     }
 
-    /** Hands each record to {@code consumer}; their zxids are not yet given and count from {@code 0:0}. */
+    /** Passes each record to {@code consumer}. The records have placeholder zxids, counted from {@code 0:0}. */
     public void forEach(Consumer<LogRecord> consumer) {
         Records.forEach(body, count, Zxid.NONE, consumer);
     }
 
-    /** Collects requests into a block. Confined to one thread. */
+    /** Collects requests into a block. Not thread-safe. */
     public static final class Builder {
         private ByteBuffer out;
         private int count;
 
-        /** A builder with room for {@code expectedBytes} before it has to grow. */
+        /** Creates a builder with an initial capacity of {@code expectedBytes}. */
         public Builder(int expectedBytes) {
             out = ByteBuffer.allocate(Math.max(64, expectedBytes));
         }
@@ -60,23 +61,23 @@ public record RequestBlock(int count, ByteBuffer body) {
             return this;
         }
 
-        /** Bytes so far. */
+        /** Returns the number of bytes added so far. */
         public int lengthBytes() {
             return out.position();
         }
 
-        /** Records so far. */
+        /** Returns the number of records added so far. */
         public int count() {
             return count;
         }
 
-        /** The block; the builder must not be used afterwards. */
+        /** Returns the block. The builder must not be used afterwards. */
         public RequestBlock build() {
             return new RequestBlock(count, out.flip().slice());
         }
     }
 
-    /** Bytes that one record with a payload of {@code payloadBytes} takes. */
+    /** Returns the encoded size of a record with a payload of {@code payloadBytes}. */
     public static int sizeOf(int payloadBytes) {
         return Records.sizeOf(payloadBytes);
     }

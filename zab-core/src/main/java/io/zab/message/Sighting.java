@@ -4,36 +4,37 @@ import io.zab.PeerId;
 import io.zab.Zxid;
 
 /**
- * The most that one data directory was seen to hold durably (rule B9). A directory that later shows less was put back from a copy, or lies on a disk that has
- * lost what it had synced: it has forgotten what others rely on.
+ * An observation of the highest durable state of one data directory (rule B9). A directory that later reports less has
+ * been rolled back: it was restored from a copy, or its disk lost fsynced data.
  *
- * @param peer whose directory
- * @param storage which
- * @param promise the highest epoch that it had promised
- * @param epoch the latest epoch in which it has acknowledged anything; 0 if it was not seen to
- * @param end how far it held the history of that epoch's leader
+ * @param peer the peer that owns the directory
+ * @param storage the directory's id
+ * @param promise the highest accepted epoch observed
+ * @param epoch the latest epoch in which it was observed to acknowledge a record, or 0 if there is none
+ * @param end the last zxid it acknowledged to the leader of that epoch
  */
 public record Sighting(PeerId peer, StorageId storage, long promise, long epoch, Zxid end) {
-    /** Of a directory that was found to be older than it had been: nothing that it can show is ever enough again. */
+    /** The accepted epoch that marks a rolled-back directory. No state that a directory reports can reach it. */
     private static final long NEVER_AGAIN = Zxid.MAX_EPOCH;
 
-    /** Nothing was seen of it yet. */
+    /** Returns an empty observation of that directory. */
     public static Sighting none(PeerId peer, StorageId storage) {
         return new Sighting(peer, storage, 0, 0, Zxid.NONE);
     }
 
-    /** Whether it speaks of that directory. */
+    /** Returns whether this observation concerns that directory. */
     public boolean isOf(PeerId whose, StorageId which) {
         return peer.equals(whose) && storage.equals(which);
     }
 
-    /** It has also promised this. */
+    /** Returns this observation with the accepted epoch raised to at least {@code to}. */
     public Sighting promised(long to) {
         return to <= promise ? this : new Sighting(peer, storage, to, epoch, end);
     }
 
     /**
-     * It also holds this of the history of {@code of}'s leader. What it held in earlier epochs says nothing any more: a later leader may have cut it.
+     * Returns this observation with an acknowledgement of {@code upTo} in epoch {@code of} added. It replaces
+     * acknowledgements from earlier epochs, because a later leader may have truncated those records.
      */
     public Sighting holding(long of, Zxid upTo) {
         Sighting raised = promised(of);
@@ -41,30 +42,30 @@ public record Sighting(PeerId peer, StorageId storage, long promise, long epoch,
         return more ? new Sighting(peer, storage, raised.promise, of, upTo) : raised;
     }
 
-    /** It was found to be older than it had been. */
+    /** Returns this observation with the directory marked as rolled back. */
     public Sighting forgetful() {
         return promised(NEVER_AGAIN);
     }
 
-    /** Whether it was found to be older than it had been. */
+    /** Returns whether the directory is marked as rolled back. */
     public boolean isForgetful() {
         return promise >= NEVER_AGAIN;
     }
 
-    /** All that this one and another of the same directory say. */
+    /** Merges this observation with another one of the same directory. */
     public Sighting and(Sighting other) {
         return holding(other.epoch, other.end).promised(other.promise);
     }
 
-    /** What it was seen to do before it promised {@code of}, as far as that is certain. */
+    /** Returns the part of this observation that certainly predates the directory's acceptance of epoch {@code of}. */
     public Sighting before(long of) {
         Sighting earlier = epoch < of ? new Sighting(peer, storage, epoch, epoch, end) : none(peer, storage);
         return promise < of ? earlier.promised(promise) : earlier;
     }
 
     /**
-     * Whether a directory that shows this has forgotten something. Ends are compared within one epoch only, in which they never go back; a promise of a later one may
-     * have been followed by a cut.
+     * Returns whether this observation exceeds the reported state, which indicates a rollback. Log ends are compared
+     * only within one epoch, where they never decrease. After accepting a later epoch, a log may be truncated.
      */
     public boolean exceeds(long shownPromise, Zxid shownEnd) {
         return shownPromise < promise || shownPromise == epoch && shownEnd.isBefore(end);

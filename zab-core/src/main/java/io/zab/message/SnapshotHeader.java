@@ -4,12 +4,13 @@ import io.zab.Zxid;
 import java.util.List;
 
 /**
- * What a snapshot says of the history that it stands for. It holds committed state only, and none exists before the seal (rule B4).
+ * The protocol metadata of a snapshot. A snapshot holds only committed state, and none is taken before the bootstrap
+ * seal (rule B4).
  *
- * @param zxid the state is that after this record, a batch end
- * @param ends the epoch ends up to {@code zxid}, the last of them
+ * @param zxid the last record included, which is the end of a batch
+ * @param ends the epoch ends, the last of which is {@code zxid}
  * @param configurations the configurations in force at {@code zxid}, oldest first
- * @param peers one entry per peer that ever submitted, in the order of their ids (rule A8)
+ * @param peers one entry for each peer that has ever submitted a record, in id order (rule A8)
  */
 public record SnapshotHeader(
         Zxid zxid, EpochEnds ends, List<ConfigurationEntry> configurations, List<PeerEntry> peers) {

@@ -3,7 +3,8 @@ package io.zab.message;
 import java.util.UUID;
 
 /**
- * The identity of one data directory, drawn once when it is made. Quorums are made of these, not of names: a peer that comes with another directory has forgotten what it acknowledged (rule B5).
+ * The identity of a data directory, chosen at random when it is created. Quorums count storage ids, not peer ids,
+ * because a peer with a new directory has lost the records it acknowledged (rule B5).
  *
  * @param value 128 random bits
  */

@@ -4,26 +4,34 @@ import io.zab.Zxid;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How one peer brings another to its history. The records that follow come from one cursor over the log, whatever the plan. */
+/** How a sender synchronises a receiver to its history. After every plan, records follow from one log cursor. */
 public sealed interface SyncPlan {
-    /** Both histories end at the same place; or the receiver's is a prefix, and records from {@code after} on follow. */
+    /** The receiver's history equals the sender's or is a prefix of it. The records after {@code after} follow. */
     record Diff(Zxid after) implements SyncPlan {}
 
-    /** The receiver cuts its log behind {@code to}, exactly the last common place; records from there on follow, if there are any. */
+    /** The receiver truncates its log to {@code to}, the last common zxid. Any later records follow. */
     record Trunc(Zxid to) implements SyncPlan {}
 
-    /** The receiver replaces everything by a snapshot that the sender still has to name; records from its zxid on follow. */
+    /** The receiver replaces its state with a snapshot that the sender has yet to choose. Later records follow. */
     record Snap() implements SyncPlan {}
 
-    /** The receiver's history cannot be: it knows as committed what the sender does not have, comes from a later epoch, or has another beginning of one that both know (rule B10). */
+    /**
+     * The histories conflict. The receiver knows of a commit that the sender lacks, has records of a later epoch, or
+     * has a shared epoch from a different leader process (rule B10).
+     */
     record Impossible(String why) implements SyncPlan {}
 
     /**
-     * Decides how {@code receiver} is brought to {@code sender}'s history. The cut is at exactly the common place, never below it:
-     * cutting less deep than that leaves a fork, deeper makes the receiver forget what it once acknowledged.
+     * Chooses how to synchronise {@code receiver} to {@code sender}.
      *
-     * @param receiverKnownCommits what the receiver knows to be committed, in its history or not
-     * @param epoch the epoch of the leader for which this is done
+     * <p>A truncation goes back exactly to the last common zxid. Truncating less would leave a fork, and truncating
+     * more would discard records that the receiver has acknowledged.
+     *
+     * @param sender the sender's history
+     * @param receiver the receiver's history
+     * @param receiverKnownCommits the commits that the receiver knows of, whether or not its history contains them
+     * @param epoch the leader's epoch
+     * @return the plan
      */
     static SyncPlan between(HistoryRange sender, HistoryRange receiver, List<Place> receiverKnownCommits, long epoch) {
         Zxid last = receiver.ends().last();
@@ -51,7 +59,9 @@ public sealed interface SyncPlan {
         return common.equals(last) ? new Diff(common) : new Trunc(common);
     }
 
-    /** Why zxids do not tell where two histories part, null if they do. */
+    /**
+     * Describes an epoch that the two histories have from different leader processes, or returns null if none exists.
+     */
     static @Nullable String whyBegunTwice(EpochEnds one, EpochEnds other) {
         long epoch = one.begunTwice(other);
         return epoch == 0

@@ -1,26 +1,27 @@
 /**
- * What peers say and what logs hold, as values.
+ * The value types that peers send to each other and store in their logs.
  *
- * <pre>
- *   said      Message ── one record for each thing that one peer says to another
- *             SyncPlan ◀── between(HistoryRange, HistoryRange): where two histories part (EpochEnds), and what is done about it
+ * <ul>
+ *   <li>Messages: {@link io.zab.message.Message} has one record per message type. {@link io.zab.message.SyncPlan} uses
+ *       {@link io.zab.message.EpochEnds} to find where two histories diverge and decides how to synchronise them.
+ *   <li>Log contents: a {@link io.zab.message.Batch} holds records of several {@linkplain io.zab.message.RecordKind
+ *       kinds} and has the same bytes in memory, on the wire and on disk. A {@code RequestBlock} holds one peer's
+ *       records before they are batched.
+ *   <li>Metadata: {@code Configuration}, {@code Promise}, {@code PeerEntry} and {@code SnapshotHeader}.
+ *   <li>Storage operations: {@link io.zab.message.StoreOp}, {@code ReadOp} and {@code ReadResult}. {@code Recovered} is
+ *       the state of a data directory at startup.
+ * </ul>
  *
- *   held      Batch = header, LogRecord*      the same bytes in memory, on the wire and on disk
- *             RequestBlock ── records of one peer on their way into a batch
- *             Configuration, Promise, PeerEntry, SnapshotHeader ── what a log, meta and a snapshot say besides transactions
+ * <p>Start reading at {@code Message}. {@code docs/internals/protocol.md} describes when each message is sent, and
+ * {@code docs/reference/formats.md} describes the encoding.
  *
- *   asked     StoreOp, ReadOp ──▶ the log ──▶ ReadResult;  Recovered: what it held at the start
- * </pre>
+ * <p>All types except the builders are immutable and thread-safe. A {@code Batch} does not copy the bytes it is given.
+ * Read a message's buffer through a duplicate, so that its position does not change. Bytes that cannot be decoded cause
+ * a {@link io.zab.message.MalformedBatchException} and are never skipped.
  *
- * Start at {@link io.zab.message.Message}, the protocol's table of contents; then {@link io.zab.message.Batch} with
- * {@link io.zab.message.RecordKind}, {@link io.zab.message.SyncPlan} with {@link io.zab.message.EpochEnds}, and {@link io.zab.message.StoreOp}. The classical
- * name of each message, and who says it when, is in {@code docs/internals/protocol.md}; the bytes are in {@code docs/reference/formats.md}.
- *
- * <p>Knows the values of {@code io.zab}, nothing else; used by protocol, storage, transport and runtime, and by whoever writes a transport. Everything here
- * is immutable and may be shared between threads, but for the builders. A {@link io.zab.message.Batch} does not copy the bytes that it is given, and a buffer in a
- * message is read from a duplicate, never moved. What cannot be read is a {@link io.zab.message.MalformedBatchException}: nothing is skipped.
- *
- * <p>Decisions: 1 (the epoch record), 2 (what may leave once durable is a type), 9 (records that the leader makes stand alone).
+ * <p>The package depends only on the value types of {@code io.zab}. The protocol, storage, runtime and transports,
+ * including custom ones, use it. See decisions 1 (the epoch record), 2 (the durable gate is a type) and 9 (leader
+ * records have their own batches) in {@code docs/internals/decisions}.
  */
 @NullMarked
 package io.zab.message;

@@ -7,17 +7,17 @@ import io.zab.message.SyncPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A prospective leader takes over the better history of one follower, by the same code that synchronises followers, only in the other direction. Belongs to
- * that follower's session and fails with it.
+ * Copies a follower's newer history to the prospective leader. It reuses follower synchronisation with the roles
+ * swapped, and fails when that follower's session ends.
  */
 final class Adoption {
     private final PeerContext context;
     private final HistoryReceiver receiver;
     final FollowerProgress source;
-    /** The better history. */
+    /** The history being adopted. */
     final HistoryRange range;
 
-    /** Asks {@code source} for its history. */
+    /** Requests the history from {@code source}. */
     Adoption(PeerContext context, FollowerProgress source, HistoryRange range, long epoch) {
         this.context = context;
         this.source = source;
@@ -35,7 +35,7 @@ final class Adoption {
                 new Message.Pull(source.session, epoch, context.history.range(), context.history.committedPlace()));
     }
 
-    /** A message of the source's session. Returns which rule it breaks, or null. */
+    /** Handles a message from the source. Returns a description of the protocol violation, or null. */
     @Nullable
     String on(Message message) {
         if (message instanceof Message.Sync sync) {
@@ -50,10 +50,10 @@ final class Adoption {
         }
         return message instanceof Message.Records records && records.batch() != null
                 ? receiver.onBatch(records.batch())
-                : null; // Only a commit point: what is known of that is in the acknowledgements of the epoch.
+                : null; // Ignore a bare commit point; AckEpoch carried it.
     }
 
-    /** The adopted history must be durable before it is the initial one: this peer's rank tells of durable records only. */
+    /** Whether the adopted history is complete and durable. A peer's rank may only reflect durable records. */
     boolean isDone() {
         return context.history.settled() && context.history.last().equals(range.last());
     }

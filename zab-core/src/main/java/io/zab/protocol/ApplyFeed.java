@@ -9,8 +9,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands committed batches to the application, in order and no more than a window at a time: a cursor over the log like those that serve
- * followers. A slow application slows this cursor and fills no queue.
+ * A cursor over the log that dispatches committed batches to the application in order, at most one window at a time. A
+ * slow application slows the cursor instead of filling a queue.
  */
 final class ApplyFeed {
     private record Handed(Zxid end, int bytes) {}
@@ -22,13 +22,13 @@ final class ApplyFeed {
     private Zxid cursor;
     private Zxid applied;
     private long readingGeneration = -1;
-    /** A received snapshot, and the operation whose durability lets the application have it. */
+    /** A received snapshot. The application restores it once {@code installingOperation} is durable. */
     private @Nullable SnapshotHeader installing;
 
     private long installingOperation;
     private boolean restoring;
 
-    /** @param snapshot from which the application begins, null if there is none: then from {@code base} on */
+    /** Starts from {@code snapshot}, or from {@code base} if there is no snapshot. */
     ApplyFeed(PeerContext context, @Nullable SnapshotHeader snapshot, Zxid base) {
         this.context = context;
         this.cursor = snapshot == null ? base : snapshot.zxid();
@@ -38,8 +38,8 @@ final class ApplyFeed {
     }
 
     /**
-     * The application is given the snapshot that was found, like any other. That may take its time, and nothing is handed over meanwhile: else the window would be full, and if
-     * this peer came to lead, it would take no requests.
+     * Asks the application to restore the recovered snapshot. No batch is dispatched until the restore completes: a
+     * slow restore would let the window fill up, and this peer would accept no requests if it became leader.
      */
     void begin() {
         if (recovered != null) {
@@ -47,7 +47,7 @@ final class ApplyFeed {
         }
     }
 
-    /** Whether the application is being given a snapshot, and so knows nothing yet. */
+    /** Whether the application is restoring a snapshot. */
     boolean isRestoring() {
         return restoring;
     }
@@ -56,7 +56,7 @@ final class ApplyFeed {
         return applied;
     }
 
-    /** Whether the application is so far behind that a leader should take no more. */
+    /** Whether the apply window is full, so that a leader must stop proposing. */
     boolean isBehind() {
         return handedBytes >= context.settings.limits().applyWindowBytes();
     }
@@ -70,7 +70,7 @@ final class ApplyFeed {
                 return;
             }
             if (next.last().isAfter(history.committed())) {
-                return; // A batch is applied whole or not yet.
+                return; // Apply only whole batches.
             }
             hand(next);
         }
@@ -101,7 +101,7 @@ final class ApplyFeed {
         }
         if (generation != context.history.generation() || installing != null || restoring) {
             context.effects.mark(Mark.APPLY_READ_OVERTAKEN);
-            return; // What was read may have been cut or replaced since.
+            return; // The records may have been truncated or replaced since the read.
         }
         Invariant.check(
                 result instanceof ReadResult.Batches, "committed records after %s cannot be read: %s", cursor, result);
@@ -118,7 +118,7 @@ final class ApplyFeed {
         }
     }
 
-    /** A leader's snapshot is being installed by {@code operation}. */
+    /** Records that log operation {@code operation} installs a received snapshot. */
     void install(SnapshotHeader header, long operation) {
         installing = header;
         installingOperation = operation;
@@ -135,7 +135,7 @@ final class ApplyFeed {
         }
     }
 
-    /** Whether that counts: not if it tells of batches that were handed over before a snapshot replaces them. */
+    /** Records apply progress. Returns false for a stale report about batches that a snapshot is replacing. */
     boolean applied(Zxid zxid) {
         if (restoring) {
             return false;
@@ -148,7 +148,7 @@ final class ApplyFeed {
         return true;
     }
 
-    /** Whether that counts: not if a later snapshot has overtaken this one. */
+    /** Records a completed restore. Returns false if a later snapshot has superseded this one. */
     boolean onRestored(Zxid zxid) {
         if (!restoring || !zxid.equals(cursor)) {
             return false;

@@ -1,17 +1,20 @@
 package io.zab.protocol;
 
-/** One read of this node's application, as the protocol sees it; known by its identity. The runtime's keeps the function and the future in it. */
+/**
+ * A read barrier: one application read as the protocol sees it. Instances are compared by identity. The runtime's
+ * implementation also holds the read function and its future.
+ */
 public interface Barrier {
-    /** Until when it wants to be waited for, on the clock of {@link Peer#tick}. */
+    /** Returns the deadline, on the clock passed to {@link Peer#tick}. */
     long deadlineNanos();
 
-    /** How far it has come; what a failure names. */
+    /** The progress of a read, reported when it fails. */
     enum Phase {
-        /** Waits for a leader to ask. */
+        /** Waiting to send a read index request to a leader. */
         WAITING,
-        /** A leader has been asked. */
+        /** Waiting for the leader's reply. */
         ASKED,
-        /** It is known how far the application has to be; that has not been reported as read. */
+        /** The read index is known, but the application has not yet reported the read as done. */
         POINTED
     }
 }

@@ -9,7 +9,8 @@ import io.zab.message.Message;
 import java.util.Set;
 
 /**
- * What an established leader does: packs requests, moves the commit point, tells each follower from when on it may serve, and answers reads.
+ * The broadcast phase of an established leader: batches requests, advances the commit point, sends {@code UpToDate} to
+ * followers and answers read index requests.
  */
 final class Broadcast {
     private final PeerContext context;
@@ -35,7 +36,7 @@ final class Broadcast {
         return leaderTransfer;
     }
 
-    /** A quorum holds the epoch record; a seal, if there is one, has been appended. */
+    /** Starts the phase. A quorum holds the epoch record, and the bootstrap seal, if any, has been appended. */
     void begin() {
         Zxid epochRecord = Zxid.of(epoch, 0);
         context.submissions.openSession(epochRecord, sessions.own().credit);
@@ -43,7 +44,7 @@ final class Broadcast {
         sessions.all().forEach(this::maybeUpToDate);
     }
 
-    /** The leadership ends. */
+    /** Called when the leader steps down. */
     void end() {
         leaderTransfer.end();
         reads.end();
@@ -63,7 +64,7 @@ final class Broadcast {
         }
         session.forwardedBytes += forward.requests().lengthBytes();
         if (session.forwardedBytes > session.credit && !session.forwarded.isEmpty()) {
-            // Credit bounds what waits here; only a single request that is longer than all of it may pass it, alone.
+            // Credit bounds this queue. A request larger than the whole credit is allowed only if the queue is empty.
             sessions.end(
                     session,
                     Message.Rejection.PROTOCOL_VIOLATION,
@@ -74,7 +75,7 @@ final class Broadcast {
         return Transition.STAY;
     }
 
-    /** All input has been handled: packs what waits, and asks for the reads that do. */
+    /** Proposes the queued requests and starts a read round if reads are waiting. */
     void endOfInput() {
         propose();
         long question = context.barriers.ask();
@@ -84,7 +85,7 @@ final class Broadcast {
         reads.begin();
     }
 
-    /** Packs and proposes what waits, unless that is the successor's. */
+    /** Proposes the queued requests, unless a leadership transfer is draining and leaves them to the successor. */
     private void propose() {
         if (leaderTransfer.isDraining()) {
             return;
@@ -96,7 +97,7 @@ final class Broadcast {
         }
     }
 
-    /** Appends what this leader proposes; its own acknowledgement follows once durable, like any other. */
+    /** Appends a batch. The leader acknowledges it to itself once it is durable, like any follower. */
     static void propose(PeerContext context, LeaderSessions sessions, Batch batch) {
         context.history.append(batch, context.now);
         context.sendOnceDurable(context.self, new Message.Ack(sessions.own().session, batch.epoch(), batch.last()));
@@ -122,7 +123,10 @@ final class Broadcast {
         maybeUpToDate(session);
     }
 
-    /** Only records of this epoch are committed by counting; older ones are committed with {@code (e,0)} (logcabin #44). */
+    /**
+     * Advances the commit point. Only records of this epoch are committed by counting acknowledgements; older ones are
+     * committed together with {@code (e,0)} (logcabin #44).
+     */
     private void tryCommit() {
         Zxid held = sessions.heldByQuorum();
         while (held.epoch() == epoch && held.isAfter(context.history.committed())) {
@@ -131,7 +135,7 @@ final class Broadcast {
             }
             context.history.learnCommit(held);
             batcher.onCommitted(held);
-            // If a configuration is among it, others count from here on (rule B5).
+            // Committing a configuration can change the voting members, so recompute (rule B5).
             held = sessions.heldByQuorum();
         }
     }
@@ -143,8 +147,8 @@ final class Broadcast {
             if (!sessions.counts(session)) {
                 context.effects.mark(Mark.LEARNER_SYNCED);
             }
-            // The gate is the log's end, not the commit point: behind that may stand requests of the follower's earlier
-            // sessions (rule A5).
+            // The resend barrier is the log end, not the commit point, because uncommitted records may include requests
+            // from the follower's earlier sessions (rule A5).
             context.send(
                     session.peer,
                     new Message.UpToDate(
@@ -156,10 +160,11 @@ final class Broadcast {
         }
     }
 
-    // ---- whether it may go on
+    // ---- stepping down
 
     Transition checkLeadership() {
-        // Not before all is committed: as long as its log writes it cannot lead, and whoever does cuts that off.
+        // Wait until everything is committed. This peer cannot lead while its log has pending writes, and another
+        // leader would truncate the uncommitted tail.
         if (batcher.epochIsExhausted() && context.history.committed().equals(context.history.last())) {
             return leaderTransfer.completeToSelf(Reason.EPOCH_EXHAUSTED, "the log ends at " + context.history.last());
         }
@@ -173,7 +178,7 @@ final class Broadcast {
         if (!handedOver.stays()) {
             return handedOver;
         }
-        // Rounds come as fast as messages; silence is measured in heartbeats.
+        // Rounds can run once per message, so check the quorum at most ten times per heartbeat interval.
         if (context.now - judgedAt < context.settings.timings().heartbeat().toNanos() / 10) {
             return Transition.STAY;
         }

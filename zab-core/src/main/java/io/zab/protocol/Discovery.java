@@ -17,19 +17,23 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The first duty of a prospective leader: a quorum's promise of a new epoch, which ends all older leaders, and the best history among those who
- * promised, which holds everything that may have been committed. If that is not this peer's own, it is adopted first.
+ * The first phase of a prospective leader. It gets a quorum to accept a new epoch, which fences all older leaders. It
+ * then picks the newest history in that quorum, which contains every record that may have been committed, and adopts it
+ * if it belongs to a follower.
  *
- * <p>Each condition is derived from a set when it is asked; there is no flag that could be another phase's (ZOOKEEPER-1192).
+ * <p>Each condition is computed from a set on demand, so no flag can be confused with that of another phase
+ * (ZOOKEEPER-1192).
  */
 final class Discovery {
     /**
-     * What a peer said when it promised. It stays valid when its session ends, since the promise is durable; until the peer comes with another directory.
+     * A peer's acceptance of the epoch. The acceptance is durable, so it outlives the session. It is discarded when the
+     * peer joins with a different data directory.
      *
-     * @param session in which
-     * @param ack what it said
-     * @param unpromised the last one in which this directory had not promised the epoch when it came: what it showed then says what it had forgotten, in later ones it
-     *     shows the promise (rule B9); if there is none, the first
+     * @param session the session that carried the acknowledgement
+     * @param ack the acknowledgement
+     * @param unpromised the last session that this directory opened before accepting the epoch, or its first session if
+     *     there is none. Rollback checks use it, because later sessions report the new epoch, which hides a rollback
+     *     (rule B9)
      */
     record Acked(FollowerProgress session, Message.AckEpoch ack, FollowerProgress unpromised) {
         PeerId peer() {
@@ -46,9 +50,9 @@ final class Discovery {
     private final LeaderRollbackCheck rollbackCheck;
     private final LeaderCommitCheck commitCheck;
     private final TreeMap<PeerId, Acked> acked = new TreeMap<>();
-    /** Who has promised, but with a history that cannot be beside this one, and why. */
+    /** Peers that accepted the epoch but whose history conflicts with this one, with the reason. */
     private final TreeMap<PeerId, String> refused = new TreeMap<>();
-    /** Of each directory the last session in which the epoch was offered to it before it had promised that, else the first (rule B9). */
+    /** For each directory, the session to use as {@link Acked#unpromised} (rule B9). */
     private final TreeMap<StorageId, FollowerProgress> offered = new TreeMap<>();
 
     private long epoch;
@@ -68,17 +72,17 @@ final class Discovery {
         maybeChooseEpoch();
     }
 
-    /** The chosen epoch; 0 before. */
+    /** The chosen epoch, or 0 if none has been chosen yet. */
     long epoch() {
         return epoch;
     }
 
     // ---- the epoch
 
-    /** A follower has opened a session, before or after the epoch was chosen. */
+    /** Handles a new follower session, before or after the epoch is chosen. */
     void onIntroduced(FollowerProgress session) {
-        // A promise is that of a directory. Else this one would be asked for the history of the other,
-        // and have this log cut to its own (rule B5).
+        // An acceptance belongs to a directory. If it were kept, the leader could request the old directory's history
+        // from the new one and truncate its own log to match (rule B5).
         Acked earlier = acked.get(session.peer);
         if (earlier != null && !earlier.session.storage.equals(session.storage)) {
             acked.remove(session.peer);
@@ -95,8 +99,8 @@ final class Discovery {
         TreeSet<PeerId> introduced = new TreeSet<>();
         long highest = Math.max(context.promise().epoch(), context.election.highestAcceptedEpoch());
         for (FollowerProgress session : sessions.all()) {
-            // Whoever has records of an epoch, or has promised it to this peer, counting or not: it is not begun again
-            // (rule B10).
+            // Never reuse an epoch if any peer, even a learner, has records of it or accepted it from this peer (rule
+            // B10).
             highest = Math.max(highest, session.shownEnd.epoch());
             boolean counts = sessions.countsInDiscovery(session);
             if (counts || context.self.equals(session.promise.leader())) {
@@ -106,8 +110,7 @@ final class Discovery {
                 introduced.add(session.peer);
             }
         }
-        // Nobody leads the largest epoch, which marks a directory that has forgotten something (Sighting); that is for
-        // an operator to see.
+        // The largest epoch is reserved to mark rolled-back directories (see Sighting). Reaching it needs an operator.
         if (!context.membership().isQuorum(introduced) || highest >= Zxid.MAX_EPOCH - 1) {
             return;
         }
@@ -118,7 +121,7 @@ final class Discovery {
         epoch = highest + 1;
         progressAt = context.now;
         context.step(FailoverStep.Kind.EPOCH_CHOSEN, null, epoch, context.history.last(), "");
-        // The leader promises first; the gate keeps the offers back until that is durable (ZOOKEEPER-1291).
+        // The leader accepts the epoch first. The durable gate holds the offers until that is on disk (ZOOKEEPER-1291).
         context.savePromise(new Promise(epoch, context.self));
         context.sendOnceDurable(
                 context.self,
@@ -127,7 +130,7 @@ final class Discovery {
         sessions.copy().forEach(this::offer);
     }
 
-    /** Whether this leadership has offered its epoch to that directory. */
+    /** Whether this leader has offered its epoch to that directory. */
     boolean hasOffered(StorageId storage) {
         return offered.containsKey(storage);
     }
@@ -145,7 +148,7 @@ final class Discovery {
 
     // ---- the history
 
-    /** A promise; what its giver has seen of others may show that one of them, or this peer itself, does not count. */
+    /** Handles an epoch acceptance. Its observations may reveal that this peer or another one was rolled back. */
     Transition onAckEpoch(FollowerProgress session, Message.AckEpoch ack) {
         FollowerProgress unpromised = offered.get(session.storage);
         Acked promise = new Acked(session, ack, unpromised == null ? session : unpromised);
@@ -157,8 +160,8 @@ final class Discovery {
                     session.peer, session.storage, ack.epoch(), ack.range().last());
         }
         if (isEstablished()) {
-            // It is not believed either: a majority that serves does not end for one that was away, and cannot follow.
-            // Before, nobody has been answered, and its word may show that there is no majority.
+            // Also ignore the observations of a peer that cannot follow: they must not stop a majority that is serving.
+            // Before establishment no client has been answered, so they are used and may show that there is no quorum.
             refuseIfItCannotFollow(promise);
         } else {
             refuseIfBegunTwice(promise);
@@ -167,12 +170,15 @@ final class Discovery {
         return checkRollbacks();
     }
 
-    /** Rule B10. */
+    /** Rejects a peer whose history has records of a shared epoch from a different leader process (rule B10). */
     private void refuseIfBegunTwice(Acked each) {
         setRefusal(each, SyncPlan.whyBegunTwice(led().ends(), each.ack.range().ends()));
     }
 
-    /** This is the history to begin with: whoever could not be brought to it does not count. Else an epoch would begin, and end at once, again and again. */
+    /**
+     * Excludes from the quorum all peers that cannot be synchronised to the chosen history. Otherwise the leader would
+     * keep starting epochs that fail immediately.
+     */
     private void refuseWhoCannotFollow() {
         acked.values().forEach(this::refuseIfItCannotFollow);
     }
@@ -194,7 +200,7 @@ final class Discovery {
         }
     }
 
-    /** This history, closed by the epoch record. */
+    /** This peer's history including the new epoch record, even if that has not been appended yet. */
     private HistoryRange led() {
         HistoryRange range = context.history.range();
         return hasBegun()
@@ -206,12 +212,15 @@ final class Discovery {
         return context.history.last().epoch() == epoch;
     }
 
-    /** A quorum holds the epoch record. */
+    /** Whether a quorum holds the epoch record. */
     private boolean isEstablished() {
         return context.history.committed().epoch() == epoch;
     }
 
-    /** Whose word is taken depends on who counts: a learner may have told something before its directory was bound (rule B7). */
+    /**
+     * Repeats the rollback checks after a membership change. Only reports from voting members are trusted, and a
+     * learner may have sent its report before it was promoted (rule B7).
+     */
     Transition checkRollbacksIfVotersChanged() {
         return context.history.membershipVersion() == judgedVersion ? Transition.STAY : checkRollbacks();
     }
@@ -222,7 +231,7 @@ final class Discovery {
         return next.stays() ? checkAdoption() : next;
     }
 
-    /** Whoever has promised, but for the refused: of two histories that cannot be one each goes its own way (rule B10). */
+    /** The acceptances of peers that were not rejected. Reports from a conflicting history are ignored (rule B10). */
     private List<Acked> notRefused() {
         return acked.values().stream()
                 .filter(each -> !refused.containsKey(each.peer()))
@@ -236,8 +245,9 @@ final class Discovery {
     }
 
     /**
-     * Rule B8: what somebody knows to be committed, and this log holds, is; not so what is known of a history that cannot be one with this (rule B10). None is learnt while a history is
-     * being adopted: the plan for that was made with what was known before, and to cut below what is known to be committed would stop this node.
+     * Advances the commit point to reported commits that this log contains (rule B8), ignoring conflicting histories
+     * (rule B10). The commit point does not move during an adoption: the sync plan was based on the old one, and
+     * truncating below the commit point would stop this node.
      */
     private void learnCommits() {
         for (Acked each : notRefused()) {
@@ -250,10 +260,10 @@ final class Discovery {
         }
     }
 
-    /** Goes as far as it can. Once nothing is missing ({@link #isComplete()}), this peer's log is the initial history. */
+    /** Makes as much progress as possible. Once {@link #isComplete()} holds, this peer's log is the initial history. */
     Transition advance() {
         if (adoption != null && adoption.isDone()) {
-            // The configuration may be another one now: all conditions are asked anew (rule B5).
+            // The adopted history may have a different configuration, so re-evaluate every condition (rule B5).
             adoption = null;
             acked.values().forEach(this::refuseIfBegunTwice);
             learnCommits();
@@ -288,7 +298,10 @@ final class Discovery {
         return Transition.STAY;
     }
 
-    /** Perhaps the word of a commit has come only now, and what it speaks of is about to be cut off: no time to await anybody. */
+    /**
+     * Aborts the adoption if a late commit report shows that it would truncate a committed record. There is no time to
+     * wait for other peers.
+     */
     private Transition checkAdopted(Adoption current) {
         if (!commitCheck.forbidsAdoption(current.source.formation, current.range)) {
             return Transition.STAY;
@@ -308,7 +321,7 @@ final class Discovery {
                 && !commitCheck.isMissing(context.formation(), context.history.range());
     }
 
-    /** Whether a quorum, this peer included, has promised the epoch, and this peer's log is still. */
+    /** Whether a quorum including this peer has accepted the epoch and the local log has no pending writes. */
     private boolean isPromised() {
         if (epoch == 0 || !acked.containsKey(context.self) || !context.history.settled()) {
             return false;
@@ -322,7 +335,7 @@ final class Discovery {
         return context.membership().isQuorum(promisers);
     }
 
-    /** Who holds a history that ranks above this peer's, the best of them; null if nobody who counts does. */
+    /** The voting member with the newest history, or null if none is newer than this peer's. */
     private @Nullable Acked better() {
         Acked best = null;
         for (Acked ack : acked.values()) {
@@ -334,12 +347,12 @@ final class Discovery {
         return best;
     }
 
-    /** Whether this session is the one whose history is being adopted. */
+    /** Whether this session is the source of the current adoption. */
     boolean adoptsFrom(FollowerProgress session) {
         return adoption != null && adoption.source == session;
     }
 
-    /** A part of the history that is being adopted. */
+    /** Handles a message that carries part of the adopted history. */
     Transition onAdopted(Message message) {
         Adoption current = adoption;
         String violation = current == null ? "history that was not requested" : current.on(message);
@@ -350,9 +363,9 @@ final class Discovery {
                         context, Reason.PROTOCOL_VIOLATION, "during history adoption a peer sent " + violation);
     }
 
-    // ---- whether it can still succeed
+    // ---- failure checks
 
-    /** An adoption fails with its session. */
+    /** Steps down if the session of the adoption source has ended. */
     Transition checkAdoption() {
         if (adoption == null || sessions.has(adoption.source)) {
             return Transition.STAY;
@@ -377,7 +390,7 @@ final class Discovery {
         FormationId formation = better == null ? context.formation() : better.session.formation;
         HistoryRange best = better == null ? context.history.range() : better.ack.range();
         if (adoption == null && isPromised() && commitCheck.isMissing(formation, best)) {
-            return commitCheck.giveUp(formation, best, acked); // Whoever was awaited has not come.
+            return commitCheck.giveUp(formation, best, acked); // The awaited peer did not join in time.
         }
         context.effects.mark(Mark.DISCOVERY_TIMED_OUT);
         return Transition.look(context, Reason.DISCOVERY_TIMEOUT, awaited());

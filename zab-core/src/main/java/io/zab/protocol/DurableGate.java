@@ -5,11 +5,12 @@ import io.zab.message.Message;
 import java.util.ArrayDeque;
 
 /**
- * Holds messages that speak of this peer's disk until everything stored before them is durable. The only way for such a message to leave: what
- * is not yet synced is never acknowledged (ZOOKEEPER-3911, -4646), by a follower or by the leader to itself.
+ * Holds back messages that describe this peer's disk until all earlier log operations are durable. Such messages have
+ * no other way out, so neither a follower nor the leader can acknowledge a record before its fsync (ZOOKEEPER-3911,
+ * ZOOKEEPER-4646).
  */
 final class DurableGate {
-    /** Takes what may leave. */
+    /** Receives released messages. */
     interface Exit {
         void release(PeerId to, long link, Message.OnceDurable message);
     }
@@ -24,7 +25,7 @@ final class DurableGate {
         this.exit = exit;
     }
 
-    /** Lets the message out once {@code operation}, the last one given to the log, is durable. */
+    /** Releases the message once {@code operation}, the latest log operation, is durable. */
     void hold(long operation, PeerId to, long link, Message.OnceDurable message) {
         if (operation <= durableThrough) {
             exit.release(to, link, message);
@@ -43,7 +44,7 @@ final class DurableGate {
         }
     }
 
-    /** Acks are cumulative: of several that one sync has freed, only the last is sent. */
+    /** Acks are cumulative, so only the last of several released by one fsync is sent. */
     private boolean isSurpassed(Held ack) {
         Held behind = held.peekFirst();
         return behind != null
@@ -54,7 +55,7 @@ final class DurableGate {
                 && behind.link == ack.link;
     }
 
-    /** A role has ended: what it wanted to say belongs to its sessions, which are over. */
+    /** Discards the held messages when a role ends, because their sessions have ended too. */
     void clear() {
         held.clear();
     }

@@ -13,58 +13,72 @@ import io.zab.message.StoreOp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a peer asks of the outside. Called on the thread that gives the peer its inputs, in the order of the decisions; answers arrive later, as
- * inputs. None of these may call back into the peer.
+ * The outputs of a {@link Peer}: everything it asks its driver to do.
+ *
+ * <p>The peer calls these methods in order, on the thread that delivers its inputs. Implementations must not call back
+ * into the peer; they deliver results later, as inputs.
  */
 public interface Effects {
-    /** Send over the current link to {@code to}. What speaks of the disk has passed the durable gate before it comes here. */
+    /** Sends a message over the current link to {@code to}. It has already passed the durable gate if it needs to. */
     void send(PeerId to, long link, Message message);
 
-    /** Break the link. */
+    /** Closes the link. */
     void disconnect(PeerId peer, long link, String why);
 
-    /** Carry out on disk, in order; report with {@link Peer#stored} once all up to {@code number} are durable. Numbers count from 1. */
+    /**
+     * Performs a log operation, in order. Operations are numbered from 1. Call {@link Peer#stored} once all operations
+     * up to {@code number} are durable.
+     */
     void store(long number, StoreOp op);
 
-    /** Read, seeing everything stored before; answer with {@link Peer#read}. */
+    /** Performs a read that sees all earlier log operations. Deliver the result with {@link Peer#read}. */
     void read(long id, ReadOp op);
 
-    /** Apply this batch next: it is committed. Report with {@link Peer#applied}. The peer bounds how much it hands over unapplied. */
+    /**
+     * Applies the next committed batch. Report progress with {@link Peer#applied}. The peer limits the number of
+     * unapplied bytes.
+     */
     void apply(Batch batch);
 
     /**
-     * Replace the application's state by the snapshot with this header, which is installed durably; batches that follow come after it. Report with
-     * {@link Peer#restored}.
+     * Replaces the application's state with the durably installed snapshot that has this header. Later batches continue
+     * from the snapshot. Report completion with {@link Peer#restored}.
      */
     void restore(SnapshotHeader header);
 
-    /** This request has been given its place: its own apply is the record (this peer, {@code incarnation}, {@code sequence}). */
+    /**
+     * Reports that a request was assigned a sequence number. Its record is identified by this peer's id,
+     * {@code incarnation} and {@code sequence}.
+     */
     void numbered(Request request, Zxid incarnation, long sequence);
 
-    /** This request ends without its own apply. Nothing, if its own apply has completed it already. */
+    /** Completes a request that this peer has not applied. Does nothing if applying it has already completed it. */
     void settle(Request request, Outcome outcome);
 
-    /** The answer to a {@link Peer#transfer}: the target leads if {@code why} is null; else it does not, since {@code why}, as part of a sentence. */
+    /**
+     * Completes a {@link Peer#transfer}. If {@code why} is null, the target is now the leader. Otherwise the transfer
+     * failed and {@code why} is the reason, worded as a clause.
+     */
     void transferred(Transfer wish, @Nullable String why);
 
     /**
-     * This read may run as soon as the application has applied {@code point}, between two transactions. Report with {@link Peer#barriersDone} when it has, also if it
-     * was no longer wanted by then.
+     * Allows a read to run between two transactions once the application has applied {@code point}. Call
+     * {@link Peer#barriersDone} afterwards, even if the read was skipped because it was no longer needed.
      */
     void barrierReached(Barrier barrier, Zxid point);
 
-    /** This read ends without having run. Nothing, if it has run already. */
+    /** Fails a read. Does nothing if the read has already run. */
     void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase);
 
-    /** The role has changed. */
+    /** Reports a role change. */
     void roleChanged(Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail);
 
-    /** A step of a failover. */
+    /** Reports a failover step. */
     void step(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail);
 
-    /** A message did not fit and was dropped. */
+    /** Reports a dropped message. */
     void dropped(PeerId from, Message message, Dropped why);
 
-    /** A branch with a story of its own was taken; production ignores it. */
+    /** Reports that a notable branch was taken. Used for simulator coverage and ignored in production. */
     void mark(Mark mark);
 }

@@ -5,7 +5,10 @@ import io.zab.Zxid;
 import io.zab.message.Message;
 import java.util.TreeSet;
 
-/** Why nobody can be elected yet, in words for those who run the cluster: who is missing, whose directory does not count, and what they can do. */
+/**
+ * Explains to operators why no leader can be elected yet: which peers are missing, which are not voting members, and
+ * what to do.
+ */
 final class ElectionDiagnostics {
     private ElectionDiagnostics() {}
 
@@ -24,7 +27,7 @@ final class ElectionDiagnostics {
                 + (refused == null ? "" : ". The last leader rejected this peer: " + refused);
     }
 
-    /** Behind the seal directories count, not names (rule B5). */
+    /** Describes replaced directories. After the seal, votes belong to directories, not to peer ids (rule B5). */
     private static String replaced(PeerContext context) {
         Membership membership = context.membership();
         TreeSet<PeerId> counting = new TreeSet<>();
@@ -50,14 +53,17 @@ final class ElectionDiagnostics {
     }
 
     /**
-     * The record of an epoch alone is what any attempt to form leaves behind; but nothing is ever committed before a cluster is formed, and what is, an epoch
-     * record at the end hides.
+     * Whether the peer has more than the epoch records that failed bootstrap attempts leave behind. A log that ends in
+     * an epoch record may still hold data, so also check the commit point, which is unset until a bootstrap succeeds.
      */
     private static boolean hasData(Message.Notify notify) {
         return notify.own().last().counter() > 0 || !notify.knownCommit().zxid().equals(Zxid.NONE);
     }
 
-    /** A directory that knows of no cluster beside those that have data: only with all voters could it form one, and they will not (rule B3). */
+    /**
+     * Describes an unregistered directory whose peers already have data. A bootstrap needs all voters, and those peers
+     * will not take part in one (rule B3).
+     */
     private static String formedByOthers(PeerContext context) {
         TreeSet<PeerId> withData = new TreeSet<>();
         for (Links.Link link : context.links.all()) {

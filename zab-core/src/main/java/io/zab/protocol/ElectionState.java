@@ -7,16 +7,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer remembers from one attempt to have a leader to the next: whom not to follow for a while, how long not to stand, and above which
- * promises to choose. Liveness only; lost at a restart.
+ * State kept between election attempts: which leaders to skip, how long to back off as a candidate, and the highest
+ * accepted epoch seen. It affects only liveness and is lost on restart.
  */
 final class ElectionState {
-    /** In times of the limit for a stalled disk. */
+    /** Minimum time between transfers caused by a stalled disk, in multiples of the disk stall limit. */
     private static final int COOL_DOWN = 30;
-    /** In follower timeouts: for so long the times count that a leader made way for one peer. */
+    /** Length of the period in which {@link #tryYieldTo} counts attempts, in follower timeouts. */
     private static final int LOCKED_OUT_TIMEOUTS = 30;
 
-    /** So many times as long as usual an attempt may take at most, after others have taken too long. */
+    /** The largest factor by which timeouts grow after attempts have timed out. */
     private static final int TIMEOUT_MULTIPLIER_MAX = 4;
 
     private record Skipped(long epoch, long until) {}
@@ -38,12 +38,12 @@ final class ElectionState {
         this.context = context;
     }
 
-    /** A session with this leader failed: give another one its turn. */
+    /** Skips this leader for one follower timeout after a failed session, so that another one gets a turn. */
     void skip(PeerId leader, long epoch) {
         skip(leader, epoch, context.settings.timings().followerTimeout().toNanos());
     }
 
-    /** As {@link #skip(PeerId, long)}, for a moment: only so that failing again and again keeps nobody busy. */
+    /** Skips this leader for one heartbeat interval, just enough to avoid a busy retry loop. */
     void skipBriefly(PeerId leader, long epoch) {
         skip(leader, epoch, context.settings.timings().heartbeat().toNanos());
     }
@@ -57,10 +57,10 @@ final class ElectionState {
         return entry != null && entry.epoch == epoch && context.now - entry.until < 0;
     }
 
-    /** A leadership of this peer ended before it was established: the next-best candidate gets its turn. */
+    /** Backs off after this peer failed to become established, so that the next-best candidate gets a turn. */
     void recordLeadershipFailure() {
         failures++;
-        // Longer than the attempt of whoever is next, or the two would take turns for ever, and a third never stand.
+        // Outlast the next candidate's attempt. Otherwise two candidates could alternate forever and starve a third.
         int lasted = Math.max(1, Math.min(timeouts, TIMEOUT_MULTIPLIER_MAX));
         long timeout = lasted * context.settings.timings().followerTimeout().toNanos();
         long pause = timeout + context.random.nextLong(Math.max(1, timeout));
@@ -72,19 +72,19 @@ final class ElectionState {
     }
 
     /**
-     * A limit of time has ended an attempt to have a leader. Perhaps disks or links take their time today: an established leader would bear that, and each attempt begins anew, so the next
-     * one is given more.
+     * Records that an attempt to establish a leader timed out, so that the next attempt gets more time. Each attempt
+     * starts from scratch, so slow disks or links that an established leader tolerates could otherwise fail them all.
      */
     void recordTimeout() {
         timeouts++;
     }
 
-    /** So many times such a limit is given now. */
+    /** The factor currently applied to election timeouts. */
     int timeoutMultiplier() {
         return Math.min(1 + timeouts, TIMEOUT_MULTIPLIER_MAX);
     }
 
-    /** Such a limit, in nanoseconds, as it is now. */
+    /** Returns {@code limit} times the timeout multiplier, in nanoseconds. */
     long scaledNanos(Duration limit) {
         return timeoutMultiplier() * limit.toNanos();
     }
@@ -93,7 +93,7 @@ final class ElectionState {
         return backoffUntil != Long.MIN_VALUE && context.now - backoffUntil < 0;
     }
 
-    /** There is a leader, this peer or another: what failed before says nothing of the next time. */
+    /** Forgets earlier failures once any leader is established. */
     void resetFailures() {
         failures = 0;
         timeouts = 0;
@@ -102,51 +102,51 @@ final class ElectionState {
         refusal = null;
     }
 
-    /** This peer begins to lead. */
+    /** Called when this peer starts to lead. */
     void clearSuspension() {
         suspension = null;
     }
 
-    /** This peer gives its leadership up, for a reason that perhaps only people can remove. */
+    /** Suspends this peer's candidacy after it stepped down for a reason that may need an operator. */
     void suspend(String why, Set<PeerId> present) {
         suspension = new ElectionSuspension(context, why, present);
         refusal = null;
     }
 
-    /** Whether to lead once more would come to the same end as the last time. */
+    /** Whether another attempt to lead would fail in the same way as the last one. */
     boolean isSuspended() {
         return suspension != null && suspension.stillApplies(context);
     }
 
-    /** Why it did so the last time, null if there was a leader since, or nothing was in the way. */
+    /** Why the candidacy was suspended, or null if there is no suspension on record. */
     @Nullable
     String suspensionReason() {
         return suspension == null ? null : suspension.reason;
     }
 
-    /** A leader does not take this peer's history. */
+    /** Records that a leader rejected this peer's history. */
     void recordRejection(String why) {
         refusal = why;
     }
 
-    /** Why a leader has refused this peer's history; null if there has been a leader since. */
+    /** Why a leader rejected this peer's history, or null if a leader has been established since. */
     @Nullable
     String rejectionReason() {
         return refusal;
     }
 
-    /** This peer has handed over since its disk was stalled. */
+    /** Records that this peer transferred leadership because its disk stalled. */
     void recordDiskTransfer() {
         diskTransferAt = context.now;
     }
 
-    /** Whether it may do so: two peers with bad disks must not pass the leadership to and fro. */
+    /** Whether the cool-down has passed. It keeps two peers with bad disks from passing leadership back and forth. */
     boolean mayTransferForDisk() {
         long coolDown = COOL_DOWN * context.settings.timings().diskStall().toNanos();
         return diskTransferAt == Long.MIN_VALUE || context.now - diskTransferAt >= coolDown;
     }
 
-    /** A voter that counts showed this promise; the next epoch is chosen above it, unless it is absurd. */
+    /** Records another peer's accepted epoch so that the next epoch is chosen above it. Ignores implausible values. */
     void recordAcceptedEpoch(long epoch) {
         if (epoch <= context.promise().epoch() + PeerContext.PROMISE_GAP_MAX) {
             highestAcceptedEpoch = Math.max(highestAcceptedEpoch, epoch);
@@ -158,8 +158,9 @@ final class ElectionState {
     }
 
     /**
-     * Whether this leader should make way for a peer with a higher promise; at most three times for each in {@value #LOCKED_OUT_TIMEOUTS} follower
-     * timeouts, since it may be broken and come again and again. Whoever is not broken gets in after that.
+     * Whether this leader should start a new epoch for a peer that has accepted a higher one. A faulty peer could ask
+     * forever, so each peer gets at most three attempts per {@value #LOCKED_OUT_TIMEOUTS} follower timeouts. A healthy
+     * peer gets in during the next period at the latest.
      */
     boolean tryYieldTo(PeerId peer) {
         LockedOut earlier = lockedOut.get(peer);

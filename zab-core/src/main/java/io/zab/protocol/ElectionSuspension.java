@@ -7,13 +7,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Why this peer gave its leadership up, and who was there and could not change that: with the same directories and the same logs it would come to the same end. To try it for as long as that
- * lasts would raise the epoch for days, until whoever is missing is too far behind to be let in.
+ * Keeps a peer from being a candidate while the conditions that made it step down are unchanged. With the same
+ * directories and logs, another attempt would fail in the same way. Retrying for days would raise the epoch until a
+ * missing peer is too far behind to rejoin.
  *
- * <p>What else may have changed, such as what is known of commits, is not looked at: therefore it is tried again after a long time all the same.
+ * <p>Other changes, such as new commit reports, are not tracked, so the suspension also expires after a long time.
  */
 final class ElectionSuspension {
-    /** In follower timeouts. An epoch in some minutes is one that a cluster can afford for a thousand years. */
+    /** The expiry, in follower timeouts. At one epoch every few minutes, epochs last for a thousand years. */
     private static final int TIMEOUTS_MAX = 600;
 
     private record Log(StorageId storage, Zxid last) {}
@@ -32,7 +33,7 @@ final class ElectionSuspension {
                 + TIMEOUTS_MAX * context.settings.timings().followerTimeout().toNanos();
     }
 
-    /** Whether those who are here are just those who were there then, and their logs end where they did. */
+    /** Whether the suspension has not expired, the same peers are connected and no log end has changed. */
     boolean stillApplies(PeerContext context) {
         return context.now - until < 0
                 && ownLast.equals(context.history.last())

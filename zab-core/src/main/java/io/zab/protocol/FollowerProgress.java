@@ -11,26 +11,29 @@ import io.zab.message.StorageId;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
-/** What a leader knows of one session: who it is, how far it has come, and the requests it has forwarded. */
+/** The leader's state for one session: the follower's identity, its replication progress and its forwarded requests. */
 final class FollowerProgress {
-    /** So many heartbeats may be under way before more are sent only as time passes. */
+    /** With more unanswered heartbeats than this, the follower gets only the periodic ones. */
     private static final int BEATS_MAX = 32;
 
     final PeerId peer;
     final StorageId storage;
     final long session;
-    /** Its promise, and the end of its log, when the session began. */
+    /** The follower's accepted epoch and log end when the session began. */
     final Promise promise;
 
     final Zxid shownEnd;
-    /** The formation in its log, null if it has none. */
+    /** The cluster identity in the follower's log, or null if it has none. */
     final @Nullable FormationId formation;
-    /** Whether its directory was made in place of a damaged one. */
+    /** Whether the follower's directory replaces a quarantined one. */
     final boolean replacesDamaged;
 
     boolean epochOffered;
 
-    /** What somebody has seen of its directory and it did not show (rule B9): its promise does not count, even when the session has ended. Null if it showed all. */
+    /**
+     * An observation that exceeds what the follower reported, or null if there is none (rule B9). If set, the
+     * follower's epoch acceptance is ignored, even after the session ends.
+     */
     @Nullable
     Sighting rollbackEvidence;
 
@@ -38,29 +41,29 @@ final class FollowerProgress {
 
     @Nullable
     HistorySender sender;
-    /** What it holds durably of this leader's history. */
+    /** The last zxid of this leader's history that the follower has acknowledged as durable. */
     Zxid match = Zxid.NONE;
 
     boolean upToDate;
     long lastHeard;
-    /** How long the oldest operation of its disk had been waiting when it last said so. */
+    /** The age of the follower's oldest pending disk operation, as last reported. */
     long diskWaitNanos;
 
-    /** Forwarded and not yet packed; dropped with the session, never out of the middle (rule A4). */
+    /** Forwarded requests that are not yet batched. They are only ever dropped together, with the session (rule A4). */
     final ArrayDeque<RequestBlock> forwarded = new ArrayDeque<>();
-    /** Bytes that were forwarded in this session. */
+    /** Total bytes forwarded in this session. */
     long forwardedBytes;
 
-    /** Bytes that may be forwarded in this session, in all; rises as they are packed. */
+    /** Total bytes that the follower may forward in this session. Grows as requests are batched. */
     long credit;
 
-    /** The latest heartbeat that it has answered: when that was sent, it had promised no later epoch. */
+    /** The latest heartbeat answered. The follower had accepted no later epoch when that heartbeat was sent. */
     long heartbeatAnswered;
 
-    /** The first that was sent to it, 0 if none was. */
+    /** The first heartbeat sent in this session, or 0 if none was. */
     private long heartbeatFirst;
 
-    /** The last question about reads that it has asked, that a round is under way for, and that it has been answered. */
+    /** The ids of the latest read index request received, included in a round, and answered. */
     long readAsked;
 
     long readInRound;
@@ -87,7 +90,7 @@ final class FollowerProgress {
         this.credit = credit;
     }
 
-    /** What it is told of {@code commit}: nothing until its history and this one are known to be one (rule B10). */
+    /** The commit point to send to this follower: none until its history is known to be compatible (rule B10). */
     Zxid told(Zxid commit) {
         return sender == null ? Zxid.NONE : commit;
     }
@@ -104,8 +107,8 @@ final class FollowerProgress {
     }
 
     /**
-     * Whether it is so far behind with its answers that {@code sequence} would only lengthen what waits on its link: heartbeats are urgent, and those of
-     * read rounds come as fast as a quorum answers them, so behind a slow link they would leave no room for records.
+     * Whether the follower has too many unanswered heartbeats to be sent {@code sequence}. Heartbeats have priority,
+     * and read rounds send them as fast as a quorum answers, so they could starve records on a slow link.
      */
     boolean isBehindOnHeartbeats(long sequence) {
         return heartbeatFirst != 0 && sequence - Math.max(heartbeatAnswered, heartbeatFirst - 1) > BEATS_MAX;

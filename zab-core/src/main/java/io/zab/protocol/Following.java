@@ -14,16 +14,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows a leader through one session: introduces itself, promises the epoch, is synchronised, and then appends and acknowledges what comes.
- * Sticky: it leaves only for its own reasons, never because somebody else looks.
+ * The follower role, for one session with one leader. The follower sends {@code FollowerInfo}, accepts the epoch, is
+ * synchronised, and then appends and acknowledges proposals. It never leaves its leader just because another peer
+ * starts an election.
  */
 final class Following extends PeerRole {
     private enum Phase {
-        /** Has introduced itself and waits for an epoch. */
+        /** Has sent {@code FollowerInfo} and waits for an epoch. */
         DISCOVERY,
-        /** Has promised; takes the leader's history. */
+        /** Has accepted the epoch and is receiving the leader's history. */
         SYNCHRONISATION,
-        /** Holds the epoch record and was told so. */
+        /** Holds the epoch record and has received {@code UpToDate}. */
         BROADCAST
     }
 
@@ -31,17 +32,20 @@ final class Following extends PeerRole {
     private Phase phase = Phase.DISCOVERY;
     private long session;
     private long epoch;
-    /** The epoch that the leader's notification named; 0 if it had none yet. */
+    /** The epoch in the leader's notification, or 0 if it had not chosen one yet. */
     private long notifiedEpoch;
 
     private long since;
-    /** When something of this session last came. A link lives on pings, and those a leader sends to whom it has forgotten, too. */
+    /**
+     * When the last message of this session arrived. Link activity is not enough, because a leader keeps sending pings
+     * after it has dropped the session.
+     */
     private long sessionHeard;
 
     private long leaderDiskWaitNanos = -1;
 
     private @Nullable HistoryReceiver receiver;
-    /** While the leader adopts this peer's history. */
+    /** Set while the leader adopts this peer's history. */
     private @Nullable HistorySender lender;
 
     Following(PeerContext context, PeerId leader) {
@@ -176,7 +180,7 @@ final class Following extends PeerRole {
                 : Transition.look(context, Reason.LEADER_LEFT, "the leader is now " + notify.state());
     }
 
-    /** Under which epoch the leader will show again if it has not changed. */
+    /** The epoch that the leader will keep announcing unless it starts a new one. */
     private long skippedEpoch() {
         return epoch == 0 ? notifiedEpoch : epoch;
     }
@@ -189,7 +193,7 @@ final class Following extends PeerRole {
         }
         Promise promise = context.promise();
         boolean renewed = offer.epoch() == promise.epoch() && leader.equals(promise.leader());
-        // One that never promised anything cannot tell what is absurd: it may join late in a cluster's life.
+        // A peer that has never accepted an epoch takes any value, because it may be joining an old cluster.
         boolean promisedBefore = !promise.equals(Promise.NONE);
         if (promisedBefore && offer.epoch() > promise.epoch() + PeerContext.PROMISE_GAP_MAX) {
             context.election.skip(leader, skippedEpoch());
@@ -221,7 +225,7 @@ final class Following extends PeerRole {
             context.effects.mark(Mark.PROMISE_RENEWED);
         }
         context.step(FailoverStep.Kind.EPOCH_PROMISED, leader, epoch, context.history.last(), "");
-        // Everything it says was durable before, but for the promise, which the gate waits for (ZOOKEEPER-1291).
+        // The history is already durable. The durable gate waits for the accepted epoch (ZOOKEEPER-1291).
         context.sendOnceDurable(
                 leader,
                 new Message.AckEpoch(
@@ -231,7 +235,7 @@ final class Following extends PeerRole {
                         context.history.committedPlace(),
                         context.rollbackTracker.reportedCommit(context.formation()),
                         context.rollbackTracker.all()));
-        // Only now: of its own offer the leader need not be told (rule B9).
+        // Record this after building AckEpoch, so that the leader's own offer is not reported back to it (rule B9).
         Links.Link link = context.links.to(leader);
         if (link != null) {
             context.rollbackTracker.recordAcceptedEpoch(leader, link.storage, epoch);
@@ -290,9 +294,12 @@ final class Following extends PeerRole {
         return Transition.look(context, Reason.PROTOCOL_VIOLATION, "peer " + leader + " sent " + violation);
     }
 
-    /** A commit point is worth something only to a log that holds the epoch record: any other may yet be cut (etcd #16220). */
+    /**
+     * Takes the leader's commit point and credit. The commit point applies only once the log holds the epoch record,
+     * because any other log may still be truncated (etcd #16220).
+     */
     private void learn(Zxid commit, long credit) {
-        // Before the leader's plan is carried out, this zxid may name another record here (rule B10).
+        // Until the sync plan is complete, this zxid may identify a different record in the local log (rule B10).
         boolean inStep = receiver != null && receiver.isInStep();
         context.rollbackTracker.recordCommit(
                 context.formation(), inStep ? context.history.placeOf(commit) : new Place(commit, 0));
@@ -335,7 +342,7 @@ final class Following extends PeerRole {
         learn(handOver.commit(), 0);
         Links.Link link = context.links.to(leader);
         if (link != null) {
-            link.latest = null; // It said that it leads, which is over: or this peer would follow it once more.
+            link.latest = null; // Forget its last notification, or this peer would follow it again.
         }
         return Transition.follow(
                 context, handOver.target(), Reason.HANDED_OVER, "by peer " + leader + " to peer " + handOver.target());
@@ -345,7 +352,7 @@ final class Following extends PeerRole {
         if (phase != Phase.BROADCAST) {
             return drop(leader, reply, Dropped.NOT_IN_THIS_PHASE);
         }
-        learn(reply.point(), 0); // It may have overtaken the records that tell so.
+        learn(reply.point(), 0); // The reply may overtake the Records message with this commit point.
         context.barriers.onAnswered(reply.id(), reply.point());
         return Transition.STAY;
     }
@@ -353,11 +360,11 @@ final class Following extends PeerRole {
     private Transition onReject(Message.Reject reject) {
         context.election.recordAcceptedEpoch(reject.promise().epoch());
         if (reject.reason() == Message.Rejection.ROLLED_BACK) {
-            // Of this very session, so this directory has not changed since it was shown.
+            // The rejection belongs to this session, so the directory is still in the state that the leader checked.
             return Transition.rolledBack(context, reject.why());
         }
         switch (reject.reason()) {
-            case NOT_LEADING -> {} // Its next notification says what it is.
+            case NOT_LEADING -> {} // Its next notification will carry its state.
             case RETRY -> context.election.skipBriefly(leader, skippedEpoch());
             case FOREIGN_HISTORY -> {
                 context.election.recordRejection(reject.why());
@@ -368,7 +375,7 @@ final class Following extends PeerRole {
         return Transition.look(context, Reason.REFUSED_BY_LEADER, reject.why());
     }
 
-    // ---- the leader's life
+    // ---- leader liveness
 
     @Override
     Transition linkDown(PeerId peer, String detail) {

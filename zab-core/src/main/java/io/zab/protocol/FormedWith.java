@@ -6,14 +6,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a peer's settings are what its cluster was formed with. Those are a record of the log that all peers share (rule B2): peers compare their settings with
- * each other when they connect, but a cluster that was started anew with other ones would agree in that, and disagree with its own history. Before the seal
- * nothing is settled: the next forming record has whatever is set then.
+ * Checks a peer's settings against the configuration that its cluster was bootstrapped with (rule B2).
+ *
+ * <p>Peers also compare settings when they connect, but that misses a cluster whose peers were all restarted with the
+ * same new settings. Nothing is checked before the seal, because the next bootstrap attempt uses the current settings.
  */
 public final class FormedWith {
     private FormedWith() {}
 
-    /** What does not fit, as a sentence with the values and what to do; null if all does, or nothing is settled yet. */
+    /** Describes the mismatch and how to fix it. Returns null if the settings match or no configuration is sealed. */
     public static @Nullable String contradiction(PeerSettings settings, List<ConfigurationEntry> configurations) {
         Configuration formed = null;
         for (ConfigurationEntry entry : configurations) {

@@ -5,9 +5,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a peer leaves so that nobody is harmed: what it has taken is finished, then a leader hands over, and it stays until the next one is established,
- * which may need its promise, and a heartbeat more, since that may need its acknowledgements. All of it within a bound, and only while a quorum can be reached at all. On the clock, not in protocol time: whoever closes a
- * node waits for it.
+ * Lets a peer leave without disrupting the cluster. The peer first finishes its accepted requests. A leader then
+ * transfers leadership and stays until the successor is established, plus one heartbeat interval, because the successor
+ * may need its epoch acceptance and its acknowledgements.
+ *
+ * <p>The whole shutdown has a time limit and ends at once if no quorum is reachable. The limit uses the real clock, not
+ * protocol time, because the caller that closes the node is waiting.
  */
 final class GracefulShutdown {
     private static final long BOUND_NANOS = 1_000_000_000;
@@ -15,11 +18,11 @@ final class GracefulShutdown {
     private final PeerContext context;
     private boolean leaving;
     private long begun;
-    /** The epoch in which it has last led; 0 if it has not, or long before it began to leave. */
+    /** The last epoch that this peer led, or 0 if it did not lead shortly before the shutdown. */
     private long ledEpoch;
 
     private long ledUntil;
-    /** Who says that it is established in a later epoch, and since when this peer has seen that. */
+    /** The peer that reports being established in a later epoch, and when this peer first saw that. */
     private @Nullable PeerId successor;
 
     private long successorSince;
@@ -28,7 +31,7 @@ final class GracefulShutdown {
         this.context = context;
     }
 
-    /** A second time changes nothing. */
+    /** Starts the shutdown. Idempotent. */
     void begin() {
         if (leaving) {
             return;
@@ -40,16 +43,18 @@ final class GracefulShutdown {
         }
     }
 
-    /** Also before it leaves: who hands over and is then closed is needed just as much. */
+    /**
+     * Tracks leadership even before the shutdown: a successor also needs a peer that is closed just after a transfer.
+     */
     void onRoleEnd(PeerRole role) {
         if (role instanceof Leading leading && leading.established()) {
             ledEpoch = leading.epoch();
             ledUntil = context.clock;
-            successor = null; // An earlier one did not last: this term has another.
+            successor = null; // Any earlier successor belongs to an earlier term.
         }
     }
 
-    /** Once a round, before the role is judged: whether this peer may go now. */
+    /** Returns whether the peer may stop now. Called once per round, before the role checks its timeouts. */
     boolean advance(PeerRole role) {
         if (!leaving) {
             return false;
@@ -65,8 +70,7 @@ final class GracefulShutdown {
         }
         boolean leads = role instanceof Leading leading && leading.established();
         boolean unfinished = context.submissions.unsettled() > 0 || context.barriers.unanswered() > 0;
-        // A state machine that hangs must not keep a leader from handing over. Whoever does not lead has nothing else
-        // to do than to wait for it.
+        // A hung state machine must not block the transfer, so a leader waits for only half the time limit.
         if (unfinished && (!leads || passed < BOUND_NANOS / 2)) {
             return false;
         }
@@ -82,8 +86,8 @@ final class GracefulShutdown {
     }
 
     /**
-     * The successor is established, and for a heartbeat since then this peer could acknowledge what it proposes: the quorum that established it may be
-     * the two of them, while all others are still being synchronised.
+     * Whether a successor has been established for one heartbeat interval. Its quorum may depend on this peer's
+     * acknowledgements while the other followers are still being synchronised.
      */
     private boolean trackSuccessor() {
         PeerId established = context.links.establishedAfter(ledEpoch);

@@ -17,13 +17,15 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The index of this peer's log: where it begins and ends, what of it is durable and known to be committed, and the configurations in it. The
- * bytes are in the log; the newest batches are also here. Every change of the log goes through here, so that index and log cannot part.
+ * The in-memory index of this peer's log: its start and end, the durable and committed positions, and its
+ * configurations. It also caches the newest batches. Every log change goes through this class, so the index and the log
+ * cannot diverge.
  *
- * <p>{@code durable <= last} and {@code committed <= last}; committed may be past durable, since a quorum need not include this peer.
+ * <p>Invariants: {@code durable <= last} and {@code committed <= last}. {@code committed} may exceed {@code durable},
+ * because a quorum need not include this peer.
  */
 final class History {
-    /** An operation given to the log and not yet durable: where the history ends once it is. */
+    /** A submitted operation that is not yet durable. {@code end} is the durable position once it completes. */
     private record Pending(long operation, Zxid end, long bytes, long sinceNanos) {}
 
     private final Effects effects;
@@ -35,7 +37,7 @@ final class History {
     private Zxid base;
     private EpochEnds closedEpochs;
     private Zxid last;
-    /** Of the epoch of {@code last}. */
+    /** The leadership id of the epoch of {@code last}. */
     private int leadership;
 
     private Zxid durable;
@@ -63,7 +65,7 @@ final class History {
         committed = Zxid.max(provenCommit(), Zxid.max(restored, recovered.committed()));
     }
 
-    /** What the log itself proves to be committed: a configuration that a seal names (rule B4), or everything that was cut off below the base. */
+    /** The commit point that the log itself proves: the base, or the newest sealed configuration (rule B4). */
     private Zxid provenCommit() {
         Zxid proven = base;
         for (ConfigurationEntry entry : configurations) {
@@ -100,18 +102,18 @@ final class History {
         return configurations;
     }
 
-    /** The newest configuration; there is one once the log holds an epoch record. */
+    /** The newest configuration. One exists as soon as the log holds an epoch record. */
     ConfigurationEntry newestConfiguration() {
         Invariant.check(!configurations.isEmpty(), "the log that ends at %s holds no configuration", last);
         return configurations.get(configurations.size() - 1);
     }
 
-    /** Changes whenever the configurations, or what is known of them, do. */
+    /** A counter that changes whenever a configuration is added, removed, sealed or committed. */
     long membershipVersion() {
         return membershipVersion;
     }
 
-    /** Changes whenever records are cut off or replaced: what was read before belongs to another history (rule G5). */
+    /** A counter that changes whenever records are truncated or replaced, invalidating earlier reads (rule G5). */
     long generation() {
         return generation;
     }
@@ -120,35 +122,35 @@ final class History {
         return lastOperation;
     }
 
-    /** Whether everything given to the log is durable. */
+    /** Whether all submitted operations are durable. */
     boolean settled() {
         return pending.isEmpty();
     }
 
-    /** Bytes given to the log and not yet durable. */
+    /** Bytes submitted to the log and not yet durable. */
     long undurableBytes() {
         return pendingBytes;
     }
 
-    /** How long the oldest operation has been waiting; 0 if none is. */
+    /** The age of the oldest pending operation, or 0 if there is none. */
     long oldestPendingNanos(long now) {
         return pending.isEmpty() ? 0 : now - pending.getFirst().sinceNanos;
     }
 
-    /** When the disk last brought an operation to its end. */
+    /** When the disk last completed an operation. */
     long lastStoredNanos() {
         return lastStoredNanos;
     }
 
     /**
-     * How long the disk has brought nothing to its end although something waits to be written; 0 if nothing does. What waits behind others on a disk that goes on is
-     * not stalled: a leader that stepped down for that would hand the same load to the next, and none would last.
+     * How long the disk has completed nothing while a write was pending, or 0 if none is pending. A disk that is
+     * working through a backlog is not stalled: stepping down would only pass the same load to the next leader.
      */
     long stalledNanos(long now) {
         return pending.isEmpty() ? 0 : now - Math.max(pending.getFirst().sinceNanos, lastStoredNanos);
     }
 
-    /** Where the history ended before records of {@code epoch} were appended; its end if there are none. */
+    /** The last zxid before {@code epoch}, which is the log end if the log has no records of that epoch. */
     Zxid lastBefore(long epoch) {
         return last.epoch() < epoch ? last : closedEpochs.lastBefore(epoch);
     }
@@ -157,7 +159,7 @@ final class History {
         return ends().cover(zxid, base);
     }
 
-    /** Whether that very record is in this log, or is its base. */
+    /** Whether this exact record, including its leadership id, is in the log or is its base. */
     boolean holds(Place place) {
         return holds(place.zxid()) && place.equals(placeOf(place.zxid()));
     }
@@ -170,17 +172,17 @@ final class History {
         return placeOf(committed);
     }
 
-    /** Of a record that is in this log, or will be. */
+    /** The log position of a record that is, or will be, in this log. */
     Place placeOf(Zxid zxid) {
         return new Place(zxid, zxid.epoch() == last.epoch() ? leadership : closedEpochs.leadershipOf(zxid.epoch()));
     }
 
-    /** Whether it belongs to another beginning of the epoch in which this log ends. */
+    /** Whether the batch belongs to this log's last epoch but comes from a different leader process. */
     boolean contradicts(Batch batch) {
         return lastPlace().contradicts(new Place(batch.last(), batch.leadership()));
     }
 
-    /** The batch behind {@code zxid}, if memory still has it. */
+    /** The batch that follows {@code zxid}, or null if it is not cached. */
     @Nullable
     Batch cachedAfter(Zxid zxid) {
         return cache.get(zxid.value());
@@ -226,7 +228,10 @@ final class History {
         }
     }
 
-    /** Cuts everything behind {@code to}; configurations and seals behind it are undone with their records, but not what a seal has proven. */
+    /**
+     * Removes all records after {@code to}, including configurations and seals. A commit point that a removed seal
+     * proved is kept.
+     */
     void truncate(Zxid to, long now) {
         Invariant.check(!to.isBefore(committed), "truncating to %s would remove %s, which is committed", to, committed);
         Invariant.check(holds(to), "cannot truncate to %s: it is not in the log, which ends at %s", to, last);
@@ -255,7 +260,7 @@ final class History {
         pending = capped;
     }
 
-    /** Everything is replaced by a snapshot that a leader sent. */
+    /** Replaces the whole log with a received snapshot. */
     void rebase(SnapshotHeader header, long now) {
         Invariant.check(
                 !header.zxid().isBefore(committed),
@@ -278,12 +283,12 @@ final class History {
         store(new StoreOp.InstallSnapshot(header), 0, now);
     }
 
-    /** By this process, what was cut off again included. */
+    /** Total bytes appended by this process, including bytes that were later truncated. */
     long appendedBytes() {
         return appendedBytes;
     }
 
-    /** A snapshot of this peer's own is published; what stands at or before {@code keepFrom} can no longer be read from here. */
+    /** Publishes a local snapshot. Records at or before {@code keepFrom} can no longer be read. */
     void publish(Zxid snapshot, Zxid keepFrom, long now) {
         if (keepFrom.isAfter(base)) {
             base = keepFrom;
@@ -292,7 +297,7 @@ final class History {
         store(new StoreOp.PublishSnapshot(snapshot, keepFrom), 0, now);
     }
 
-    /** Gives the log an operation that leaves the history's end where it is. */
+    /** Submits an operation that does not change the log end. */
     void store(StoreOp operation, long now) {
         store(operation, 0, now);
     }
@@ -318,7 +323,7 @@ final class History {
         Invariant.check(!durable.isAfter(last), "durable %s is past the end of the log, %s", durable, last);
     }
 
-    /** Everything up to {@code zxid}, or to the end of this log if that is earlier, is committed. Returns whether that was news. */
+    /** Advances the commit point to {@code zxid}, capped at the log end. Returns whether it moved. */
     boolean learnCommit(Zxid zxid) {
         Zxid known = Zxid.min(zxid, last);
         if (!known.isAfter(committed)) {
@@ -336,7 +341,7 @@ final class History {
         return true;
     }
 
-    /** Behind a seal that is committed, and so never cut, earlier configurations are of no more use. */
+    /** Drops configurations that precede one with a committed seal, since that seal can never be truncated. */
     private void forgetReplacedConfigurations() {
         for (int i = configurations.size() - 1; i > 0; i--) {
             Zxid sealedAt = configurations.get(i).sealedAt();

@@ -10,8 +10,8 @@ import io.zab.message.SyncPlan;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes the history that a {@link HistorySender} sends: at a follower, and at a prospective leader that adopts. Each of its methods returns why the session
- * broke a rule, or null.
+ * Receives the history that a {@link HistorySender} sends, at a follower or at an adopting leader. Each handler returns
+ * a description of the protocol violation, or null.
  */
 final class HistoryReceiver {
     private final PeerContext context;
@@ -29,7 +29,7 @@ final class HistoryReceiver {
         this.epoch = epoch;
     }
 
-    /** Whether this log is one with the sender's, as far as it goes. */
+    /** Whether the sync plan is complete, so that this log is a prefix of the sender's. */
     boolean isInStep() {
         return planned && snapshot == null;
     }
@@ -37,7 +37,7 @@ final class HistoryReceiver {
     @Nullable
     String onSync(Message.Sync sync) {
         if (planned) {
-            return "a second sync plan in one session"; // It would be planned from credentials that are out of date.
+            return "a second sync plan in one session"; // It would be based on an outdated log end.
         }
         planned = true;
         History history = context.history;
@@ -55,7 +55,7 @@ final class HistoryReceiver {
             if (!history.holds(trunc.to())) {
                 return "a TRUNC to " + trunc.to() + ", which is not in the log";
             }
-            // Below what is known committed this stops the node. ZOOKEEPER-3526 obeyed, and lost what was acknowledged.
+            // Truncating below the commit point stops the node instead of losing acknowledged writes (ZOOKEEPER-3526).
             history.truncate(trunc.to(), context.now);
             acknowledge();
             return null;
@@ -93,7 +93,7 @@ final class HistoryReceiver {
         return null;
     }
 
-    /** Perhaps this is all there is: who comes back to the leader that it left may hold the epoch record already. */
+    /** Acknowledges the log end. A plan needs this too: a returning follower may already have every record. */
     private void acknowledge() {
         context.sendOnceDurable(from, new Message.Ack(session, epoch, context.history.last()));
     }

@@ -16,9 +16,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings one peer to this peer's history, and goes on from there: one cursor over the log serves synchronisation and broadcast alike, so that no
- * record can fall between the two, or come twice (ZOOKEEPER-1319, -2418, -4925). Used by a leader for each follower and, in an adoption, by the
- * follower with the best history for its leader.
+ * Synchronises one peer to this peer's history and then keeps streaming new records to it. One log cursor serves both
+ * synchronisation and broadcast, so no record is skipped or repeated between the two (ZOOKEEPER-1319, ZOOKEEPER-2418,
+ * ZOOKEEPER-4925).
+ *
+ * <p>A leader has one sender per follower. In an adoption, the follower with the newest history has one for the leader.
  */
 final class HistorySender {
     private enum Mode {
@@ -28,12 +30,15 @@ final class HistorySender {
         ENDED
     }
 
-    /** Commit points that may be told to one who acknowledges nothing. They are no part of its window, and there may be one for every round. */
+    /**
+     * The most commit-only messages sent between two acknowledgements. They need their own limit because they do not
+     * count against the window and every round can produce one.
+     */
     private static final int TOLD_MAX = 32;
 
     /**
-     * So many windows of log are kept for the receiver, and as much as its snapshot is long. Whoever takes that more slowly than the log grows never catches up, and one
-     * who does not must not fill this disk.
+     * The most log retained for a lagging receiver, in windows, in addition to the length of its snapshot. A receiver
+     * that is slower than the log grows never catches up and must not fill this disk.
      */
     private static final int KEPT_WINDOWS = 32;
 
@@ -49,10 +54,10 @@ final class HistorySender {
 
     private Mode mode = Mode.STREAMING;
     private Zxid cursor = Zxid.NONE;
-    /** What the receiver holds, or is being given as a snapshot. */
+    /** The last zxid that the receiver holds, or that of the snapshot it is being sent. */
     private Zxid held = Zxid.NONE;
 
-    // What has been appended since the session began, and how much of that the receiver has.
+    // These track how much was appended since the session began and how much of that the receiver has acknowledged.
     private final Zxid firstEnd;
     private final long firstBytes;
     private long caughtUpBytes;
@@ -70,9 +75,7 @@ final class HistorySender {
     private long creditTold;
     private int toldSinceAck;
 
-    /**
-     * @param creditNow how many bytes the receiver may have forwarded in all; 0 in an adoption
-     */
+    /** {@code creditNow} supplies the total bytes that the receiver may forward, which is 0 in an adoption. */
     HistorySender(PeerContext context, PeerId to, long session, long epoch, java.util.function.LongSupplier creditNow) {
         this.context = context;
         this.to = to;
@@ -83,7 +86,7 @@ final class HistorySender {
         firstBytes = context.history.appendedBytes();
     }
 
-    /** Plans and begins; from now on whatever is appended follows. Returns why it is impossible, or null. */
+    /** Computes the sync plan and starts sending. Returns why synchronisation is impossible, or null. */
     @Nullable
     String start(HistoryRange receiver, List<Place> receiverKnownCommits) {
         SyncPlan plan = SyncPlan.between(context.history.range(), receiver, receiverKnownCommits, epoch);
@@ -114,8 +117,8 @@ final class HistorySender {
             context.effects.mark(Mark.SNAP);
             context.step(FailoverStep.Kind.SYNCHRONISING, to, epoch, end, "SNAP, its log ends at " + from);
         } else if (plan instanceof SyncPlan.Trunc) {
-            // In an adoption nothing need follow the cut. From a leader at least the epoch record does, and may do so
-            // alone: then nothing is inherited.
+            // In an adoption nothing has to follow the truncation. A leader sends at least its epoch record; if that is
+            // all, the follower inherits no records.
             boolean inherits = !cursor.equals(context.history.lastBefore(epoch));
             context.effects.mark(inherits ? Mark.TRUNC_DIFF : Mark.TRUNC);
             context.step(
@@ -130,25 +133,28 @@ final class HistorySender {
         }
     }
 
-    /** Why the session has to end, null if it goes on. */
+    /** Why the session must end, or null if it can continue. */
     @Nullable
     String failure() {
         return failure;
     }
 
-    /** Where the cursor stands: everything up to here has been sent. */
+    /** The last zxid sent. */
     Zxid cursor() {
         return cursor;
     }
 
-    /** From where on the log must stay readable: else a long snapshot ends where the log no longer begins, and the next one, too, without end. */
+    /**
+     * The position after which the log must stay readable for this receiver. Otherwise the log could be compacted
+     * during every long snapshot transfer, and the receiver would never catch up.
+     */
     Zxid lentFrom() {
         long kept = snapshotLength + KEPT_WINDOWS * context.settings.limits().followerWindowBytes();
         boolean lent = mode != Mode.ENDED && context.history.appendedBytes() - firstBytes - caughtUpBytes < kept;
         return lent ? held : context.history.last();
     }
 
-    /** The receiver holds everything up to {@code zxid}. */
+    /** Records that the receiver holds everything up to {@code zxid}. */
     void onAcknowledged(Zxid zxid) {
         held = Zxid.max(held, zxid);
         toldSinceAck = 0;
@@ -159,7 +165,7 @@ final class HistorySender {
         }
     }
 
-    /** Sends what the window allows. */
+    /** Sends as much as the window allows. */
     void pump() {
         if (mode == Mode.SENDING_SNAPSHOT) {
             pumpSnapshot();
@@ -189,8 +195,8 @@ final class HistorySender {
     }
 
     /**
-     * Tells a commit point or credit that no batch has carried: otherwise it would wait for the next heartbeat. One to whom much was told since it last
-     * acknowledged anything does wait: on a slow link these would pile up without bound.
+     * Sends a commit point or credit that no batch has carried, so that it need not wait for the next heartbeat. The
+     * number of such messages between acknowledgements is limited, or they would pile up on a slow link.
      */
     void sendCommit() {
         long credit = creditNow.getAsLong();
@@ -256,7 +262,10 @@ final class HistorySender {
         pumpSnapshot();
     }
 
-    /** Asks for all that the window allows: the disk answers between two syncs, and one piece for each would be slower than a log may grow. */
+    /**
+     * Requests all chunks that the window allows. The disk serves reads between fsyncs, and one chunk per fsync could
+     * be slower than the log grows.
+     */
     private void pumpSnapshot() {
         int chunk = context.settings.limits().snapshotChunkBytes();
         while (snapshot != null
@@ -287,7 +296,7 @@ final class HistorySender {
         pump();
     }
 
-    /** The receiver has taken the snapshot up to {@code offset}. */
+    /** Records that the receiver has written the snapshot up to {@code offset}. */
     void onChunkAcknowledged(long offset) {
         snapshotTaken = Math.max(snapshotTaken, offset);
     }
@@ -304,7 +313,7 @@ final class HistorySender {
         end();
     }
 
-    /** The session is over. */
+    /** Stops sending when the session ends. */
     void end() {
         mode = Mode.ENDED;
         closeSnapshot();

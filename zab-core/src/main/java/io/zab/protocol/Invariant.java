@@ -2,7 +2,7 @@ package io.zab.protocol;
 
 import java.util.Locale;
 
-/** Always-on checks of what can only be false if this library's own code is wrong. A broken one stops the node, not the process. */
+/** Always-on assertions that only a bug in this library can violate. A violation stops the node, not the process. */
 final class Invariant {
     private Invariant() {}
 

@@ -1,6 +1,9 @@
 package io.zab.protocol;
 
-/** This library's own code is wrong: the message has the values. The node stops; its data is left as it is. */
+/**
+ * Signals a bug in this library. The message contains the offending values. The node stops and leaves its data
+ * unchanged.
+ */
 public final class InvariantBrokenException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

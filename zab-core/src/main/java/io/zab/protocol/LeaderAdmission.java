@@ -6,7 +6,7 @@ import io.zab.message.Message;
 import io.zab.message.Promise;
 import org.jspecify.annotations.Nullable;
 
-/** Whom a leader takes as a follower. */
+/** Decides which peers a leader accepts as followers. */
 final class LeaderAdmission {
     private final PeerContext context;
     private final LeaderSessions sessions;
@@ -19,9 +19,9 @@ final class LeaderAdmission {
     }
 
     /**
-     * Opens a session, or refuses it with a reason; or the leader makes way.
+     * Opens a session, rejects it with a reason, or makes the leader step down for a higher epoch.
      *
-     * @param offered whether this leadership has offered its epoch to that directory
+     * @param offered whether this leader has already offered its epoch to that directory
      */
     Transition admit(Links.Link link, Message.FollowerInfo info, long epoch, boolean offered) {
         sessions.end(link.peer);
@@ -48,7 +48,7 @@ final class LeaderAdmission {
         return Transition.STAY;
     }
 
-    /** Why this peer may not have a session, null if it may. */
+    /** Why the peer's reported state cannot belong to this cluster, or null if it can. */
     private @Nullable String foreignClusterReason(PeerId from, Message.FollowerInfo info) {
         if (info.promise().epoch() > context.promise().epoch() + PeerContext.PROMISE_GAP_MAX) {
             return "the accepted epoch " + info.promise() + " of peer " + from + " is implausibly far above "
@@ -62,8 +62,9 @@ final class LeaderAdmission {
     }
 
     /**
-     * Whether it has records of the epoch that this peer has yet to begin, or has promised it to this peer, which has not asked for that: an earlier process of this peer may have led it, and its
-     * directory has forgotten that (rule B10).
+     * Whether the follower has records of the epoch that this leader is about to start, or accepted that epoch from
+     * this peer without being offered it. An earlier process of this peer may then have led the epoch before its
+     * directory was rolled back (rule B10).
      */
     private boolean isLedBefore(Message.FollowerInfo info, long epoch, boolean offered) {
         boolean promisedBefore = !offered && info.promise().equals(new Promise(epoch, context.self));
@@ -71,8 +72,9 @@ final class LeaderAdmission {
     }
 
     /**
-     * It has promised more than this epoch and could never follow: this leader makes way for a higher one, but not for ever. One that does not count
-     * keeps its promises, too (rule B6), and would otherwise learn nothing until the next failover.
+     * Handles a peer that can never follow in this epoch. The leader yields to a higher epoch, a limited number of
+     * times. It also does so for learners, which honour their accepted epoch too (rule B6) and would otherwise receive
+     * nothing until the next failover.
      */
     private Transition onLockedOut(Links.Link link, Message.FollowerInfo info, long epoch) {
         context.election.recordAcceptedEpoch(info.promise().epoch());

@@ -9,9 +9,11 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs what waits, the leader's own requests and the forwarded ones, into batches: everything that has come together while the disks were busy
- * goes in one. Peers take turns block by block, so that none starves another. Takes nothing while too much is undurable, uncommitted or unapplied, or the own disk is late:
- * what waits then stays with those who sent it, by their credit and their permits.
+ * Packs the leader's own requests and forwarded requests into batches. Requests that accumulate while the disks are
+ * busy share a batch. Peers are served round-robin, one block at a time, so that none starves.
+ *
+ * <p>Batching pauses while too many bytes are not yet durable, committed or applied, or while the leader's disk is
+ * slow. Credit and permits then apply backpressure to the senders.
  */
 final class LeaderBatcher {
     private final PeerContext context;
@@ -27,21 +29,22 @@ final class LeaderBatcher {
         this.limits = context.settings.limits();
     }
 
-    /** Then nothing more is taken, and what has been is brought to its end. */
+    /** Whether the epoch has run out of counters. The leader then proposes nothing new and commits what it has. */
     boolean epochIsExhausted() {
         return context.history.last().counter() > limits.epochRecordsMax();
     }
 
     /**
-     * Whether what was appended has waited for half as long as makes a leader step down. One sync covers all that has queued, so what is appended to a
-     * late disk makes its next sync longer, and could by itself take it past the limit: under load no leader would last.
+     * Whether the oldest pending write has waited for half the disk stall limit. One fsync covers the whole queue, so
+     * appending to a slow disk lengthens its next fsync and could push it past the limit. Under load, every leader
+     * would then step down.
      */
     private boolean isDiskLate() {
         long limit = context.settings.timings().diskStall().toNanos();
         return context.history.oldestPendingNanos(context.now) > limit / 2;
     }
 
-    /** The next batch, or null if nothing waits or no more may be taken now. */
+    /** The next batch, or null if no request is waiting or batching is paused. */
     @Nullable
     Batch takeBatch(long leaderTimeMillis) {
         if (epochIsExhausted()
@@ -71,7 +74,7 @@ final class LeaderBatcher {
         if (next == null || builder.count() >= limits.batchRecordsMax()) {
             return null;
         }
-        // What does not fit closes the batch and begins the next one: else it could be passed over for ever.
+        // A block that does not fit closes this batch and starts the next one. Skipping it could starve it.
         int bytesLeft = builder.count() == 0 ? limits.batchBytesMax() : limits.batchBytesMax() - builder.lengthBytes();
         RequestBlock block = take(next, builder, bytesLeft);
         if (block != null) {
@@ -84,7 +87,7 @@ final class LeaderBatcher {
         return block;
     }
 
-    /** The first that has something, behind the one that was served last. */
+    /** The next session with waiting requests, in round-robin order. */
     private @Nullable FollowerProgress nextInRing() {
         PeerId start = lastServed;
         FollowerProgress first = null;

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /**
- * What a leader does to form a cluster (rules B2 to B4): its epoch record carries who votes and with which directory; all voters acknowledge that, and a
- * seal behind it says so. From the seal on majorities suffice.
+ * Bootstraps a new cluster (rules B2 to B4). The leader's epoch record lists every voter and its data directory. Once
+ * all voters have acknowledged it, the leader appends a seal. From then on a majority is a quorum.
  */
 final class LeaderBootstrap {
     private final PeerContext context;
@@ -22,7 +22,7 @@ final class LeaderBootstrap {
         this.sessions = sessions;
     }
 
-    /** Whether the cluster can be formed by those who are here. */
+    /** Steps down unless the peers that have joined may bootstrap the cluster. */
     Transition check() {
         if (!context.membership().isQuorum(sessions.peers())) {
             return Transition.look(
@@ -38,7 +38,7 @@ final class LeaderBootstrap {
                     + "start over without that data, delete the data directories of peers "
                     + peersReplacingCorruptData() + ", including the quarantine folders, and start them again");
         }
-        // Of the directories in an earlier forming record a majority must still be there (rule B3).
+        // A majority of the directories in an earlier bootstrap record must still be present (rule B3).
         Configuration earlier = context.membership().newest();
         long bound = sessions.all().stream().filter(sessions::counts).count();
         return earlier == null || 2 * bound > earlier.voters().size()
@@ -56,8 +56,8 @@ final class LeaderBootstrap {
     }
 
     /**
-     * Those whose empty directories were made in place of damaged ones, or of ones that were older than they had been (rules B8, B9). What stood in those may be all that there is of a cluster that has served; nobody
-     * who is here knows better.
+     * The peers whose empty directories replace corrupt or rolled-back ones (rules B8, B9). The quarantined files may
+     * be all that is left of a cluster that has served, and no connected peer can rule that out.
      */
     private TreeSet<PeerId> peersReplacingCorruptData() {
         TreeSet<PeerId> found = new TreeSet<>();
@@ -69,7 +69,7 @@ final class LeaderBootstrap {
         return found;
     }
 
-    /** The configuration of those who are here: each forming epoch record carries it anew and replaces the earlier one (rule B3). */
+    /** A configuration of the peers that have joined. Each bootstrap attempt replaces the previous one (rule B3). */
     Configuration configuration() {
         Configuration earlier = context.membership().newest();
         if (earlier != null) {

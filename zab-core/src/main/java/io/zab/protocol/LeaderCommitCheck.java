@@ -14,10 +14,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No epoch begins without what its leader was told is committed before its history was fixed (rule B9, S21), whatever a quorum promises: a directory that has forgotten it
- * may have promised since, and look as if it had never held it. Asked before a history is adopted that cuts off what is here, perhaps the last copy, and before the epoch begins.
+ * Prevents an epoch from starting without a record that was reported as committed before the history was fixed (rules
+ * B9, S21). A quorum is not enough: a rolled-back directory may have accepted a later epoch and look as if it had never
+ * held the record.
  *
- * <p>Of two histories that both have commits the later one counts, as everywhere; who holds the other is refused by {@link io.zab.message.SyncPlan}.
+ * <p>The check runs before the epoch starts, and before an adoption that would truncate the local log, which may be the
+ * last copy. If two histories both contain commits, the later one wins and {@link io.zab.message.SyncPlan} rejects
+ * peers that hold the other.
  */
 final class LeaderCommitCheck {
     private final PeerContext context;
@@ -30,12 +33,12 @@ final class LeaderCommitCheck {
         this.rollbackCheck = rollbackCheck;
     }
 
-    /** Whether that history, of that formation, is not the one to begin with. */
+    /** Whether that history lacks a record that is known to be committed in that cluster. */
     boolean isMissing(@Nullable FormationId formation, HistoryRange history) {
         return missing(formation, history) != null;
     }
 
-    /** What is known to be committed, and that history lacks: the latest that anybody has told of, or what this peer itself knows. */
+    /** The latest reported commit or the local commit point, if that history lacks it; otherwise null. */
     private @Nullable Place missing(@Nullable FormationId formation, HistoryRange history) {
         Place own = context.history.committedPlace();
         return Stream.of(context.rollbackTracker.reportedCommit(formation), own)
@@ -44,12 +47,12 @@ final class LeaderCommitCheck {
                 .orElse(null);
     }
 
-    /** Whether to adopt that history would cut off what is here, although it lacks what is committed. */
+    /** Whether adopting that history would truncate the local log although it lacks a committed record. */
     boolean forbidsAdoption(@Nullable FormationId formation, HistoryRange better) {
         return better.lacks(context.history.lastPlace()) && isMissing(formation, better);
     }
 
-    /** Gives the leadership up if something is missing in the best history, unless somebody who is here may yet bring a better one. */
+    /** Steps down if the newest history lacks a committed record, unless a connected peer may still supply it. */
     Transition check(@Nullable FormationId formation, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
         Place missing = missing(formation, best);
         return missing == null || context.links.all().stream().anyMatch(each -> isAwaited(each, missing, best, acked))
@@ -57,11 +60,11 @@ final class LeaderCommitCheck {
                 : giveUp(formation, best, acked);
     }
 
-    /** Gives the leadership up for what is missing, whoever may come. */
+    /** Steps down because of the missing record, without waiting for other peers. */
     Transition giveUp(@Nullable FormationId formation, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
         Place missing = Objects.requireNonNull(missing(formation, best));
         String why = describe(missing, best, acked);
-        // Who is here and is not awaited would not have changed it, either.
+        // Connected peers that are not awaited would not have changed the result either.
         TreeSet<PeerId> inVain = heardOut(acked);
         for (Links.Link link : context.links.all()) {
             if (shownEnd(link) != null && !isAwaited(link, missing, best, acked)) {
@@ -72,7 +75,10 @@ final class LeaderCommitCheck {
         return Transition.look(context, Reason.COMMIT_MISSING, why);
     }
 
-    /** Those that are linked with the very directory that has promised, or was refused for its history: another one may bring another history. */
+    /**
+     * The connected peers whose current directory has accepted the epoch or had its history rejected. A peer with a
+     * different directory is left out, because it may have a different history.
+     */
     TreeSet<PeerId> heardOut(Map<PeerId, Discovery.Acked> acked) {
         TreeSet<PeerId> here = new TreeSet<>();
         for (Links.Link link : context.links.all()) {
@@ -85,7 +91,10 @@ final class LeaderCommitCheck {
         return here;
     }
 
-    /** Whether this one counts and shows a log that may hold it and ranks above the best, and has not promised yet. The time for a discovery bounds the wait. */
+    /**
+     * Whether to wait for this peer: it is a voting member that has not yet accepted the epoch, and its log is newer
+     * than {@code best} and may hold the missing record. The discovery timeout bounds the wait.
+     */
     private boolean isAwaited(Links.Link link, Place missing, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
         FollowerProgress session = sessions.of(link.peer);
         boolean mayYetPromise = session == null
@@ -100,8 +109,9 @@ final class LeaderCommitCheck {
     }
 
     /**
-     * Of one that has come, or looks; else null. One that has not voted for this peer comes only once it has heard of the epoch: by then the others have promised,
-     * and to give up without it would go the same way for ever.
+     * The log end reported by a peer that has joined or is looking; otherwise null. Looking peers matter because one
+     * that did not vote for this leader joins only after it hears of the epoch. The others have accepted it by then, so
+     * without waiting every attempt would fail in the same way.
      */
     private @Nullable Zxid shownEnd(Links.Link link) {
         FollowerProgress session = sessions.of(link.peer);
@@ -117,7 +127,7 @@ final class LeaderCommitCheck {
         TreeSet<PeerId> holders = new TreeSet<>();
         TreeSet<PeerId> others = new TreeSet<>();
         for (Discovery.Acked each : acked.values()) {
-            // What was here when this peer promised may have been cut off since, for the history that it has adopted.
+            // Use the current local history, because an adoption may have truncated the one in this peer's AckEpoch.
             HistoryRange range = each.peer().equals(context.self)
                     ? context.history.range()
                     : each.ack().range();

@@ -7,16 +7,16 @@ import io.zab.message.Configuration;
 import io.zab.message.RecordKind;
 import java.nio.ByteBuffer;
 
-/** The records of configuration that a leader makes behind its epoch record. Each stands alone in its batch. */
+/** Builds the configuration and seal records that a leader appends after its epoch record, one per batch. */
 final class LeaderRecords {
     private LeaderRecords() {}
 
-    /** A configuration that takes the place of the earlier one once it is committed (rule B7). */
+    /** A configuration that replaces the previous one once it is committed (rule B7). */
     static Batch configuration(PeerContext context, Configuration configuration) {
         return next(context, RecordKind.CONFIGURATION, configuration.encode());
     }
 
-    /** "The configuration at {@code configuration} is committed" (rules B4, B7). */
+    /** A seal, which records that the configuration at {@code configuration} is committed (rules B4, B7). */
     static Batch seal(PeerContext context, Zxid configuration) {
         return next(
                 context,

@@ -2,7 +2,7 @@ package io.zab.protocol;
 
 import io.zab.message.Message;
 
-/** Sends a leader's history to its followers, from the plan on to the newest batch, and heartbeats beside it. */
+/** Sends the leader's history and heartbeats to its followers, during both synchronisation and broadcast. */
 final class LeaderReplication {
     private final PeerContext context;
     private final LeaderSessions sessions;
@@ -16,7 +16,7 @@ final class LeaderReplication {
         heartbeatAt = context.now;
     }
 
-    /** Plans how a follower is brought to this history; whatever is appended from now on follows (ZOOKEEPER-1319). */
+    /** Starts synchronising a follower. Records appended from now on follow without a gap (ZOOKEEPER-1319). */
     void synchronise(FollowerProgress session, long epoch) {
         Message.AckEpoch ack = session.ackEpoch;
         if (ack == null || session == sessions.own()) {
@@ -31,17 +31,17 @@ final class LeaderReplication {
     }
 
     /**
-     * The next {@link #replicate} sends a heartbeat, whether one is due or not, to all but those who are far behind with their answers. Returns its number; whoever
-     * does not get it answers a later one.
+     * Makes the next {@link #replicate} send an extra heartbeat and returns its sequence number. Followers with too
+     * many unanswered heartbeats are skipped and answer a later one.
      */
     long heartbeatNow() {
         beatNow = true;
         return heartbeats + 1;
     }
 
-    /** Once a round: what the windows allow, the commit point, and a heartbeat if one is due. */
+    /** Sends records as the windows allow, the commit point, and a heartbeat if one is due. Called once per round. */
     void replicate(long epoch, boolean established) {
-        // The beats that are asked for do not put off those that time brings: these go to everybody.
+        // Extra heartbeats do not delay the periodic ones, which go to every follower.
         boolean due = context.now - heartbeatAt
                 >= context.settings.timings().heartbeat().toNanos();
         boolean beat = beatNow || due;
@@ -59,8 +59,7 @@ final class LeaderReplication {
             }
         }
         if (failed != null && failed.sender != null && failed.sender.failure() != null) {
-            sessions.end(
-                    failed, Message.Rejection.RETRY, failed.sender.failure()); // Another one has its turn next round.
+            sessions.end(failed, Message.Rejection.RETRY, failed.sender.failure()); // At most one per round.
         }
     }
 

@@ -10,26 +10,32 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How peers find out that a directory is older than it was (rule B9): put back from a copy, or on a disk that has lost what it had synced. What it promised and
- * acknowledged since then others rely on, and it does not know it any more; so it must not count.
+ * Detects rolled-back data directories (rule B9). A directory is rolled back if it was restored from a copy or its disk
+ * lost fsynced data. It has then lost accepted epochs or acknowledged records that other peers rely on, so it must be
+ * excluded from quorums.
  *
- * <pre>
- *   a link is up   tells what its process had found  less than this process had seen: remembered, and told to it and to others
- *   FORGOTTEN      tells that to its receiver        it stops, in whatever role, unless it has served meanwhile ({@link Peer})
- *   FOLLOWERINFO   shows promise and end of log      less than this process has seen: refused
- *   ACKEPOCH       tells what its sender has seen    more than somebody has shown: that one's session ends, its promise does not count
- *                                                    more than this leader's own directory held: it stops
- * </pre>
+ * <ul>
+ *   <li>When a link comes up, each peer reports the state that its process found at startup. If that is less than the
+ *       other process has observed, the other process records the rollback and reports it to that peer and to others.
+ *   <li>A peer that receives {@code Forgotten} stops, in any role, unless it has served since it started (see
+ *       {@link Peer}).
+ *   <li>{@code FollowerInfo} carries the follower's accepted epoch and log end. The leader rejects the follower if they
+ *       are less than it has observed.
+ *   <li>{@code AckEpoch} carries the sender's observations. If one exceeds what another follower reported, the leader
+ *       ends that follower's session and ignores its acceptance. If one exceeds the leader's own state, the leader
+ *       stops.
+ * </ul>
  *
- * With each promise that it gives a directory catches up with what it had promised before. So nobody is judged by what he shows later than when his process, or his session, began; and
- * whoever was found out is remembered.
+ * <p>Accepting a new epoch can hide a rollback. The checks therefore use the state from the start of a process or
+ * session, and detected rollbacks are remembered.
  */
 final class LeaderRollbackCheck {
     private final PeerContext context;
     private final LeaderSessions sessions;
 
     /**
-     * What this leadership was told of the time before its epoch. {@link RollbackTracker} keeps only the most that is known of a directory, and that may be the promise of this very epoch, which hides what came before.
+     * Reported observations from before this leader's epoch. {@link RollbackTracker} keeps only the highest observation
+     * per directory, which may be the acceptance of this epoch and hide the earlier ones.
      */
     private final TreeMap<StorageId, Sighting> reportedBeforeEpoch = new TreeMap<>();
 
@@ -38,7 +44,7 @@ final class LeaderRollbackCheck {
         this.sessions = sessions;
     }
 
-    /** Why this follower may not have a session: its directory has forgotten something. Null if nothing is known of that. */
+    /** Describes the rollback of this follower's directory, or returns null if none is known. */
     @Nullable
     String checkFollower(Links.Link link, Message.FollowerInfo info) {
         long promise = info.promise().epoch();
@@ -51,22 +57,23 @@ final class LeaderRollbackCheck {
         }
         context.effects.mark(Mark.ROLL_BACK_SEEN);
         if (certain != null) {
-            // It may never hear of the refusal, and come again with a later promise, which shows nothing.
+            // The follower may miss the rejection and return with a later accepted epoch, which would hide the
+            // rollback.
             context.rollbackTracker.markRolledBack(link.peer, link.storage);
         }
         return describe(missing, promise, info.last());
     }
 
-    /** Whether the directory of this session was found to have forgotten something. */
+    /** Whether this session's directory was detected as rolled back. */
     boolean isRolledBack(FollowerProgress session) {
         return session.rollbackEvidence != null || context.rollbackTracker.isRolledBack(session.peer, session.storage);
     }
 
     /**
-     * Compares what those who have promised this epoch, and count (rule B5), have seen of others with what each of them has shown. Whoever has forgotten something
-     * loses its session; if that is this peer itself, it stops.
+     * Compares the observations of voting members that accepted this epoch (rule B5) with the state that each peer
+     * reported. A rolled-back follower loses its session. If the leader itself was rolled back, it stops.
      *
-     * @param acked all that are not refused for their history: one may have promised, and counted, before another tells
+     * @param acked all acceptances not rejected for their history; a report may concern a peer that accepted earlier
      */
     Transition checkReports(Collection<Discovery.Acked> acked, long epoch) {
         for (Discovery.Acked teller : acked) {
@@ -87,7 +94,8 @@ final class LeaderRollbackCheck {
                 }
             }
         }
-        // Whoever told of one that had come, and not promised yet, may have been started anew since.
+        // Check stored reports too: a follower may report a rollback before the affected peer accepts this epoch, then
+        // restart and lose the report.
         acked.forEach(each ->
                 compare(each, context.rollbackTracker.reportsAbout(each.peer(), each.session().storage), epoch));
         acked.forEach(each -> compare(each, reportedBeforeEpoch.get(each.session().storage), epoch));
@@ -97,7 +105,7 @@ final class LeaderRollbackCheck {
 
     private void compare(Discovery.Acked acked, @Nullable Sighting told, long epoch) {
         FollowerProgress session = acked.session();
-        // Also of one who was expelled for a doubt: this word may be certain.
+        // Also check peers that were expelled on suspicion, because this report may be conclusive.
         if (told == null
                 || !told.isOf(session.peer, session.storage)
                 || context.rollbackTracker.isRolledBack(session.peer, session.storage)) {
@@ -109,15 +117,18 @@ final class LeaderRollbackCheck {
             return;
         }
         session.rollbackEvidence = told;
-        // Remembered only if it is certain: it may have left, promised a later epoch and shown that, and the word of it
-        // has come here before its own.
+        // Remember only conclusive evidence. Otherwise the peer may have left and accepted a later epoch, and the
+        // report of that may simply have arrived first.
         if (certain) {
             context.effects.mark(Mark.ROLL_BACK_TOLD);
             context.rollbackTracker.markRolledBack(session.peer, session.storage);
         }
     }
 
-    /** Its promise does not count; so that its acknowledgements do not, either. Whatever showed it: this leader may have been told before it was promised anything. */
+    /**
+     * Ends a rolled-back follower's session so that its acknowledgements are ignored like its acceptance. The evidence
+     * may have reached this leader before any peer accepted the epoch.
+     */
     private void expelIfRolledBack(FollowerProgress session) {
         if (sessions.has(session) && isRolledBack(session)) {
             long promise = session.promise.epoch();
@@ -128,7 +139,10 @@ final class LeaderRollbackCheck {
         }
     }
 
-    /** Why this peer's own directory is older than it was, by what somebody tells; null if it is not. The promise of this very epoch it has shown since it leads: that says nothing of what was before. */
+    /**
+     * Describes the rollback of this leader's own directory that a report proves, or returns null. An observation of
+     * the current epoch proves nothing, because this leader accepted that epoch after its session began.
+     */
     private @Nullable String ownRollbackReason(Sighting told, long epoch) {
         FollowerProgress own = sessions.own();
         Sighting before = told.promise() > epoch ? told : told.before(epoch);

@@ -14,18 +14,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sessions of a leader: at most one for each peer, its own among them. Says which of them count for what. A session
- * ends with its link, with its follower's next one, and with the leader's role.
+ * The leader's sessions, at most one per peer including itself, and the quorum checks over them. A session ends when
+ * its link goes down, its follower opens a new one, or the leader steps down.
  */
 final class LeaderSessions {
     private final PeerContext context;
     private final TreeMap<PeerId, FollowerProgress> byPeer = new TreeMap<>();
-    /** This peer's own session: a voter among the others. */
+    /** The leader's own session. The leader votes like any other member. */
     private final FollowerProgress own;
-    /** When those whose session has ended were last heard: a link that breaks and is made anew is not yet silence. */
+    /**
+     * Ended sessions, kept for the time they were last heard from, so that a quick reconnect is not taken as silence.
+     */
     private final TreeMap<PeerId, FollowerProgress> former = new TreeMap<>();
 
-    /** Of each peer the last directory whose history was refused. */
+    /** For each peer, the last directory whose history was rejected. */
     private final TreeMap<PeerId, StorageId> strangers = new TreeMap<>();
 
     LeaderSessions(PeerContext context) {
@@ -52,12 +54,12 @@ final class LeaderSessions {
         return byPeer.get(peer);
     }
 
-    /** Whether this very session still goes on. */
+    /** Whether this exact session is still open. */
     boolean has(FollowerProgress session) {
         return byPeer.get(session.peer) == session;
     }
 
-    /** All of them in the order of their peers; ending one while walking is done over a {@link #copy()}. */
+    /** A live view in peer id order. Use {@link #copy()} to end sessions while iterating. */
     Collection<FollowerProgress> all() {
         return byPeer.values();
     }
@@ -70,7 +72,7 @@ final class LeaderSessions {
         return byPeer.keySet();
     }
 
-    // ---- beginning and end
+    // ---- opening and closing
 
     FollowerProgress open(Links.Link link, Message.FollowerInfo info) {
         FollowerProgress session = new FollowerProgress(
@@ -87,7 +89,7 @@ final class LeaderSessions {
         return session;
     }
 
-    /** Refuses a session, or ends it with a reason. */
+    /** Sends a rejection with a reason. */
     void refuse(PeerId to, long session, Message.Rejection reason, String why) {
         context.send(to, new Message.Reject(session, reason, why, context.promise()));
         Links.Link link = context.links.to(to);
@@ -96,7 +98,7 @@ final class LeaderSessions {
         }
     }
 
-    /** Whether this leadership has refused the history of the directory behind that link. */
+    /** Whether this leader has rejected the history of the directory at the other end of that link. */
     boolean isStranger(Links.Link link) {
         return link.storage.equals(strangers.get(link.peer));
     }
@@ -106,13 +108,13 @@ final class LeaderSessions {
         end(session.peer);
     }
 
-    /** Ends the session of one that does not count any more, and must not be taken for one that was heard lately either. */
+    /** Ends a rolled-back follower's session and removes it from the peers that were recently heard from. */
     void expel(FollowerProgress session, String why) {
         end(session, Message.Rejection.ROLLED_BACK, why);
         former.remove(session.peer);
     }
 
-    /** What one is told whose history and this one cannot both be. */
+    /** The rejection message for a follower whose history conflicts with this one. */
     String contradictionReason(FollowerProgress session, String impossible) {
         return "the history of peer " + session.peer + " conflicts with that of its leader, peer " + context.self + ": "
                 + impossible + ". One of the two has lost acknowledged writes and the other may hold the only copy, so "
@@ -131,7 +133,10 @@ final class LeaderSessions {
         }
     }
 
-    /** Rule B2: whoever belongs to another formation is refused, never synchronised, whatever its name. Asked again when the history is fixed: an adoption decides which formation this is. */
+    /**
+     * Rejects followers with a different cluster identity, even if the cluster name matches (rule B2). Runs again when
+     * the history is fixed, because an adoption can change the leader's cluster identity.
+     */
     void endForeign() {
         for (FollowerProgress session : copy()) {
             String foreign = session == own ? null : foreignClusterReason(session.peer, session.formation);
@@ -155,7 +160,7 @@ final class LeaderSessions {
         byPeer.clear();
     }
 
-    // ---- who counts
+    // ---- quorums
 
     boolean countsInDiscovery(FollowerProgress session) {
         return context.membership().countsInDiscovery(session.peer, session.storage);
@@ -165,12 +170,15 @@ final class LeaderSessions {
         return context.membership().counts(session.peer, session.storage);
     }
 
-    /** Whether those who have a session are enough to choose and promise an epoch. */
+    /** Whether the peers with sessions are a quorum for choosing and accepting an epoch. */
     boolean areQuorumInDiscovery() {
         return areQuorum(session -> true);
     }
 
-    /** Whether those who have promised this epoch are enough to choose and promise another: only they know a message of this epoch as theirs. */
+    /**
+     * Whether the peers that accepted this epoch are a quorum for the next one. Only they act on a {@code HandOver} of
+     * this epoch.
+     */
     boolean promisedAreQuorum() {
         return areQuorum(session -> session.ackEpoch != null);
     }
@@ -185,7 +193,10 @@ final class LeaderSessions {
         return context.membership().isQuorum(here);
     }
 
-    /** The last zxid that a quorum holds. While forming: that exactly the directories in the leader's epoch record hold (rule B3). */
+    /**
+     * The last zxid that a quorum holds. During bootstrap, the quorum is all directories in the leader's epoch record
+     * (rule B3).
+     */
     Zxid heldByQuorum() {
         TreeMap<PeerId, Zxid> held = new TreeMap<>();
         for (FollowerProgress session : byPeer.values()) {
@@ -196,7 +207,7 @@ final class LeaderSessions {
         return context.membership().heldByQuorum(held);
     }
 
-    /** Those who count and from whom something was heard within {@code nanos}, this peer among them if it counts. */
+    /** The voting members heard from within {@code nanos}, including this peer if it is one. */
     Set<PeerId> heardWithin(long nanos) {
         TreeSet<PeerId> heard = new TreeSet<>();
         if (counts(own)) {

@@ -11,15 +11,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an established leader makes way on purpose, so that nobody has to notice that it is gone and nobody has to be elected.
+ * Transfers leadership from an established leader to a chosen follower, without failure detection or an election.
  *
- * <pre>
- *   nothing ── begin ──▶ catching up ── the target holds what there was ──▶ draining ── it holds all, and all is committed ──▶ HANDOVER
- *                            └─────────── too late, or its session ends: given up, the leader goes on ◀──┘
- * </pre>
+ * <ol>
+ *   <li>Catching up: the leader keeps proposing until the target holds the log as it was when the transfer began.
+ *   <li>Draining: the leader stops proposing until the target holds the whole log and all of it is committed.
+ *   <li>The leader sends {@code HandOver}.
+ * </ol>
  *
- * Proposals stop only while draining: what is forwarded meanwhile waits, and its sender sends it again to the next leader (rule A5), so that no request
- * fails. Liveness only: the successor goes through discovery like every leader.
+ * <p>If a step times out or the target's session ends, the leader abandons the transfer and continues. Requests
+ * forwarded while draining are queued, and their senders resend them to the next leader (rule A5), so none fails. The
+ * transfer affects only liveness: the successor runs discovery like any leader.
  */
 final class LeaderTransfer {
     private final PeerContext context;
@@ -30,7 +32,7 @@ final class LeaderTransfer {
     private @Nullable FollowerProgress target;
     private Reason reason = Reason.HANDED_OVER;
     private String why = "";
-    /** The end of the log when it began. */
+    /** The log end when the transfer began. */
     private Zxid toCatchUp = Zxid.NONE;
 
     private boolean draining;
@@ -46,14 +48,14 @@ final class LeaderTransfer {
         return target != null;
     }
 
-    /** Whether nothing may be proposed now. */
+    /** Whether proposals are paused. */
     boolean isDraining() {
         return draining;
     }
 
-    // ---- beginning
+    // ---- starting
 
-    /** The application asks. */
+    /** Handles a transfer request from the application. */
     void request(Transfer wish) {
         PeerId to = wish.target();
         if (context.self.equals(to)) {
@@ -79,7 +81,7 @@ final class LeaderTransfer {
         }
     }
 
-    /** To whoever is fittest, for a reason of this peer's own; nothing if it is under way, or nobody is fit. */
+    /** Starts a transfer to the best target. Does nothing if a transfer is in progress or no follower is suitable. */
     void beginToBestTarget(Reason reason, String why) {
         FollowerProgress fittest = target == null ? bestTarget() : null;
         if (fittest != null) {
@@ -96,7 +98,10 @@ final class LeaderTransfer {
         draining = false;
     }
 
-    /** Of the fit ones, first of those whose application is ready to lead, the one that has most, and of those the one whose disk is quickest. */
+    /**
+     * The best suitable follower, or null. Prefers one that is not restoring a snapshot, then the longest log, then the
+     * fastest disk.
+     */
     private @Nullable FollowerProgress bestTarget() {
         return sessions.all().stream()
                 .filter(session -> session != sessions.own() && unsuitableReason(session.peer, session) == null)
@@ -108,7 +113,7 @@ final class LeaderTransfer {
                 .orElse(null);
     }
 
-    /** Why this peer cannot be handed over to, null if it can. */
+    /** Why this peer cannot be the target, or null if it can. */
     private @Nullable String unsuitableReason(PeerId peer, @Nullable FollowerProgress session) {
         if (!context.settings.voters().contains(peer)) {
             return "peer " + peer + " is not one of the voters " + context.settings.voters();
@@ -133,9 +138,9 @@ final class LeaderTransfer {
                 : null;
     }
 
-    // ---- going on
+    // ---- progress
 
-    /** Once a round: goes as far as it can. */
+    /** Advances the transfer as far as possible. Called once per round. */
     Transition advance() {
         FollowerProgress to = target;
         if (to == null) {
@@ -189,8 +194,9 @@ final class LeaderTransfer {
     }
 
     /**
-     * To itself: a new epoch of the same leader, at once, since it has all that there is. If those who follow are no quorum, whoever else is there could
-     * not know whom to follow; then there is an election.
+     * Transfers leadership to this peer itself to start a new epoch. It has the whole log, so it need not wait. If its
+     * followers are not a quorum, it falls back to an election, because the other peers would not learn of the
+     * transfer.
      */
     Transition completeToSelf(Reason reason, String why) {
         if (!sessions.promisedAreQuorum()) {
@@ -211,9 +217,9 @@ final class LeaderTransfer {
         return Transition.follow(context, to, reason, detail);
     }
 
-    // ---- the end
+    // ---- ending
 
-    /** The leader's role has ended; wishes that are left have not come true. */
+    /** Fails the remaining transfer requests when the leader steps down. */
     void end() {
         target = null;
         fail("this peer is no longer the leader");

@@ -9,11 +9,13 @@ import io.zab.message.PeerState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads: prospective through discovery and synchronisation, established once a quorum holds the epoch record {@code (e,0)} durably, and from then
- * on proposes. Its own disk is one voter among the others: its own promise and acknowledgements reach it as messages, once durable.
+ * The leader role. A leader is prospective during discovery and synchronisation. It becomes established, and starts
+ * proposing, once a quorum holds the epoch record {@code (e,0)} durably. It votes like any other member: its own epoch
+ * acceptance and acknowledgements reach it as messages once they are durable.
  *
- * <p>Here are the phases and what leads from one to the next; {@link LeaderSessions} knows who is here, {@link LeaderAdmission} who may come, {@link Discovery} finds
- * epoch and history, {@link Synchronisation} brings a quorum to it, {@link LeaderReplication} sends, and {@link Broadcast} is what an established leader does.
+ * <p>This class holds the phases and their transitions. {@link LeaderSessions} tracks followers,
+ * {@link LeaderAdmission} admits them, {@link Discovery} chooses the epoch and history, {@link Synchronisation} brings
+ * a quorum to that history, {@link LeaderReplication} sends records, and {@link Broadcast} runs the established leader.
  */
 final class Leading extends PeerRole {
     private final LeaderSessions sessions;
@@ -23,21 +25,21 @@ final class Leading extends PeerRole {
     private final Synchronisation synchronisation;
     private final boolean succeeds;
 
-    /** So many times the limit for a stalled disk is borne once it is established. */
+    /** How many disk stall limits an established leader tolerates before it steps down. */
     private int diskPatience = 2;
 
     /** Null until a quorum holds the epoch record. */
     private @Nullable Broadcast broadcast;
 
-    /** Elected. */
+    /** Creates the role for an elected leader. */
     Leading(PeerContext context) {
         this(context, false);
     }
 
     /**
-     * Elected or named.
+     * Creates the role.
      *
-     * @param succeeds whether the former leader has named this peer, so that nobody was asked
+     * @param succeeds true if the previous leader named this peer, false if it was elected
      */
     Leading(PeerContext context, boolean succeeds) {
         super(context);
@@ -165,7 +167,7 @@ final class Leading extends PeerRole {
         return drop(session.peer, message, tooEarly ? Dropped.NOT_IN_THIS_PHASE : Dropped.NOT_IN_THIS_ROLE);
     }
 
-    // ---- who comes and goes
+    // ---- followers joining and leaving
 
     private Transition onNotify(PeerId from, Message.Notify notify) {
         if (notify.state() == PeerState.LOOKING) {
@@ -183,8 +185,8 @@ final class Leading extends PeerRole {
     }
 
     /**
-     * Whether a leader of that epoch comes after this one: a quorum has left this one, which a pause may have kept it from seeing. One of an earlier epoch
-     * is deposed and does not know it yet.
+     * Whether an established leader of that epoch supersedes this one, which may have missed the change during a pause.
+     * A leader of an earlier epoch has itself been deposed and has not noticed yet.
      */
     private boolean isLater(long epoch) {
         return discovery.epoch() == 0 ? epoch >= context.promise().epoch() : epoch > discovery.epoch();
@@ -217,7 +219,7 @@ final class Leading extends PeerRole {
         return remainingVoters(reject.why());
     }
 
-    /** A prospective leader gives up at once when those who are left are no quorum, instead of waiting (ZOOKEEPER-3109). */
+    /** Makes a prospective leader step down as soon as the remaining peers are not a quorum (ZOOKEEPER-3109). */
     private Transition remainingVoters(String why) {
         if (established()) {
             return Transition.STAY;
@@ -227,7 +229,7 @@ final class Leading extends PeerRole {
             return next;
         }
         if (context.quorumIsLinked()) {
-            // Perhaps whoever has left was awaited.
+            // Discovery may have been waiting for the peer that left.
             return synchronisation.hasBegun() ? Transition.STAY : maybeFixHistory();
         }
         context.effects.mark(Mark.VOTERS_LEFT);
@@ -299,7 +301,7 @@ final class Leading extends PeerRole {
     }
 
     private void establish() {
-        // Not less than what it took to come so far, or each write would cost a leader.
+        // Tolerate at least the disk latency that establishment needed, or every write would depose the leader.
         diskPatience = Math.max(diskPatience, context.election.timeoutMultiplier());
         broadcast = new Broadcast(context, sessions, replication, discovery.epoch());
         synchronisation.end();
@@ -310,16 +312,16 @@ final class Leading extends PeerRole {
         context.notifyAll(this);
     }
 
-    // ---- making way
+    // ---- leadership transfer
 
-    /** The application wants another leader; this one is established. */
+    /** Handles a transfer request from the application. The leader must be established. */
     void transfer(Transfer wish) {
         if (broadcast != null) {
             broadcast.leaderTransfer().request(wish);
         }
     }
 
-    /** This peer is about to leave: whoever is fittest shall lead. */
+    /** Starts a transfer to the best target because this node is shutting down. */
     void makeWay() {
         if (broadcast != null) {
             broadcast.leaderTransfer().beginToBestTarget(Reason.HANDED_OVER, "this node is being closed");
@@ -357,11 +359,11 @@ final class Leading extends PeerRole {
         return Transition.STAY;
     }
 
-    /** Whether this leader can still lead. */
+    /** Steps down if this leader can no longer lead. */
     private Transition checkLeadership() {
         PeerSettings.Timings timings = context.settings.timings();
         long stalled = context.diskStalledNanos();
-        // Whoever is established hands over first; this is for one that finds nobody fit to lead.
+        // An established leader tries a transfer first. This limit applies if it finds no suitable target.
         int patience = established() ? diskPatience : context.election.timeoutMultiplier();
         if (stalled > patience * timings.diskStall().toNanos()) {
             context.election.recordTimeout();

@@ -10,21 +10,22 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a directory comes to count that the log does not bind: a voter's disk was emptied or replaced, it has learned everything from this leader, and a
- * configuration binds its new storage id (rule B7). One at a time:
+ * Promotes learners to voting members (rule B7). A peer whose disk was wiped or replaced joins as a learner. Once it
+ * has caught up, the leader registers its new storage id in a configuration. Learners are promoted one at a time:
  *
  * <pre>
- *   learner holds (e,0) ──▶ configuration appended ──▶ committed, without the learner ──▶ seal appended ──▶ the next
+ *   learner holds (e,0) ──▶ configuration appended ──▶ committed without the learner ──▶ seal appended
  * </pre>
  *
- * The learner cannot help to commit its own binding, since until then the old configuration is active, too, and does not bind it (rule B5). From the commit
- * on it counts for this leader; the seal tells the same to whoever reads the log later.
+ * <p>The learner cannot help commit its own promotion, because the old configuration stays active until then (rule B5).
+ * This leader treats it as a voting member from the commit on. The seal records the commit for later readers of the
+ * log.
  */
 final class LearnerPromotion {
     private final PeerContext context;
     private final LeaderSessions sessions;
     private final Zxid epochRecord;
-    /** Whom this leader has re-bound. */
+    /** The peers that this leader has promoted. */
     private final TreeSet<PeerId> rebound = new TreeSet<>();
 
     private @Nullable PeerId lastRebound;
@@ -35,7 +36,7 @@ final class LearnerPromotion {
         this.epochRecord = Zxid.of(epoch, 0);
     }
 
-    /** Once a round of an established leader: takes the next step if it is time. */
+    /** Takes the next step, if one is due. An established leader calls this once per round. */
     void advance() {
         ConfigurationEntry newest = context.history.newestConfiguration();
         if (newest.sealed()) {
@@ -44,20 +45,22 @@ final class LearnerPromotion {
                 promote(learner, newest.configuration());
             }
         } else if (!newest.zxid().isAfter(context.history.committed())) {
-            // If the leader before has appended it, it is committed with this one's epoch record, and sealed likewise.
+            // A configuration inherited from the previous leader was committed with this epoch record and is sealed
+            // too.
             boolean own = newest.zxid().epoch() == epochRecord.epoch();
             context.effects.mark(own ? Mark.REBOUND : Mark.REBINDING_INHERITED);
             Broadcast.propose(context, sessions, LeaderRecords.seal(context, newest.zxid()));
         }
     }
 
-    /** Whether a configuration is not yet sealed. */
+    /** Whether the newest configuration is not yet sealed. */
     boolean isPending() {
         return !context.history.newestConfiguration().sealed();
     }
 
     /**
-     * One after the other: whoever is about to count has to hold the proof of it first. One that has left again, or whose disk stands still, holds up nobody.
+     * Whether the next promotion may start. The last promoted peer must first hold its seal, unless it has left or its
+     * disk is stalled.
      */
     private boolean isHeldByLastPromoted(ConfigurationEntry newest) {
         FollowerProgress last = lastRebound == null ? null : sessions.of(lastRebound);
@@ -69,8 +72,8 @@ final class LearnerPromotion {
     }
 
     /**
-     * Whether those who could commit a configuration have sessions. If they do not, it would stay pending, and the former directory of the one that it binds,
-     * should somebody bring that back, would count no more than the new one.
+     * Whether the voting members with sessions are a quorum. Without one, a new configuration would stay pending, and
+     * neither the learner's new directory nor its old one, if an operator brought it back, could vote.
      */
     private boolean isQuorumHere() {
         TreeSet<PeerId> here = new TreeSet<>();
@@ -82,7 +85,9 @@ final class LearnerPromotion {
         return context.membership().isQuorum(here);
     }
 
-    /** Somebody who holds everything that was committed before this epoch, and does not count. */
+    /**
+     * A learner that holds the epoch record, and thus everything committed in earlier epochs; null if there is none.
+     */
     private @Nullable FollowerProgress nextLearner() {
         for (FollowerProgress session : sessions.all()) {
             if (!sessions.counts(session) && !session.match.isBefore(epochRecord)) {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The links to the other peers, and what was last heard over each. State kept per link dies with it (rule G1). */
+/** The links to other peers and the latest state received over each. That state is dropped with the link (rule G1). */
 final class Links {
     /** One link that is up. */
     static final class Link {
@@ -18,7 +18,9 @@ final class Links {
         final long number;
         final StorageId storage;
         long lastHeard;
-        /** Whom the other side hears; null until it has said so: the handshake has just been two-way. */
+        /**
+         * The peers that the other side hears. Null until it reports them; the handshake has shown that both ways work.
+         */
         @Nullable
         SortedSet<PeerId> theyHear;
 
@@ -32,7 +34,7 @@ final class Links {
         }
     }
 
-    /** What a peer shows as its priority as long as its application is being given a snapshot. */
+    /** The priority that a peer announces while its application restores a snapshot. */
     static final int RESTORING = Integer.MIN_VALUE;
 
     private final TreeMap<PeerId, Link> links = new TreeMap<>();
@@ -48,7 +50,7 @@ final class Links {
         links.put(link.peer, link);
     }
 
-    /** Whether that was the current link. */
+    /** Removes the link if it is the current one, and returns whether it was. */
     boolean down(PeerId peer, long number) {
         Link link = links.get(peer);
         return link != null && link.number == number && links.remove(peer) != null;
@@ -59,7 +61,7 @@ final class Links {
         return links.get(peer);
     }
 
-    /** A peer that says that it is established in a later epoch than this; null if none does. */
+    /** A peer that reports being the established leader of an epoch after {@code epoch}, or null. */
     @Nullable
     PeerId establishedAfter(long epoch) {
         for (Link link : links.values()) {
@@ -71,7 +73,7 @@ final class Links {
         return null;
     }
 
-    /** Whether that peer's application is being given a snapshot, so that it could lead and answer nobody. */
+    /** Whether that peer's application is restoring a snapshot. As leader it could not answer requests yet. */
     boolean isRestoring(PeerId peer) {
         Link link = links.get(peer);
         return link != null && link.latest != null && link.latest.own().priority() == RESTORING;
@@ -92,7 +94,10 @@ final class Links {
         return heard;
     }
 
-    /** Whether each side hears the other: a vote over a one-way link elects a leader that cannot lead (Q- and R-guards). */
+    /**
+     * Whether each side hears the other. Votes over one-way links could elect a leader that cannot lead (see the guards
+     * in {@link Looking}).
+     */
     boolean twoWay(Link link, long now) {
         return now - link.lastHeard <= timeoutNanos && (link.theyHear == null || link.theyHear.contains(self));
     }

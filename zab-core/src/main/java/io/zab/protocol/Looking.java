@@ -13,39 +13,41 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for a leader: fast leader election with two guards. Only liveness rests on it; safety comes from the promises of discovery.
+ * The election role: fast leader election with two guards. The election affects only liveness; safety comes from the
+ * accepted epochs of discovery.
  *
  * <ul>
- *   <li>Q-guard: a peer stands only while it is in two-way touch with a quorum, counts by its own log, does not back off, and has not
- *       given up with those who are here.
- *   <li>R-guard: a peer votes only for one that it is itself in two-way touch with, that says of itself that it looks and may be voted for. Gossip about
- *       others is not adopted, or a star of links would elect a peer that only the hub can hear.
+ *   <li>Q-guard: a peer is a candidate only if it is connected both ways to a quorum, is a voting member according to
+ *       its own log, and is neither backing off nor suspended.
+ *   <li>R-guard: a peer votes only for a candidate that it is connected to both ways and that announces itself as
+ *       looking and eligible. It does not adopt the votes of others; in a star topology, that could elect a peer that
+ *       only the hub can reach.
  * </ul>
  *
- * The table of votes is each live link's latest notification; there are no rounds, since nothing in it outlives its link. Only the candidate tallies;
- * everybody else follows on the candidate's own word that it leads.
+ * <p>The vote table is the latest notification on each live link. No vote outlives its link, so there are no election
+ * rounds. Only the candidate counts votes. The others follow it when it announces that it leads.
  */
 final class Looking extends PeerRole {
     private static final long REPEAT_FIRST_NANOS = 50_000_000;
     private static final long REPEAT_MAX_NANOS = 1_000_000_000;
 
-    /** What was last said, to see whether it has changed. */
+    /** The content of the last notification, kept to detect changes. */
     private record Said(@Nullable PeerId vote, boolean candidate, SortedSet<PeerId> heard) {}
 
     private boolean settled;
     private boolean candidate;
     private @Nullable PeerId vote;
-    /** For whom it has voted since it looks; a leader is followed on any of these votes. */
+    /** Every peer voted for in this election. This peer follows any of them that becomes leader. */
     private final TreeSet<PeerId> votedFor = new TreeSet<>();
 
     private @Nullable Said said;
     private long repeatAt;
     private long repeatEvery = REPEAT_FIRST_NANOS;
-    /** When the vote is final; {@link Long#MAX_VALUE} while no quorum agrees. */
+    /** When to stop waiting for a better vote; {@link Long#MAX_VALUE} while no quorum agrees. */
     private long finalAt = Long.MAX_VALUE;
 
     private @Nullable PeerId declaredLeader;
-    /** Whom the former leader has named as the next one; null if there is none, or it has not come. */
+    /** The successor named by the previous leader, or null if there is none or it did not take over. */
     private @Nullable PeerId successor;
 
     private long successorUntil;
@@ -54,7 +56,9 @@ final class Looking extends PeerRole {
         super(context);
     }
 
-    /** Looks with nobody to look for: the former leader has named {@code successor}. */
+    /**
+     * Creates a role that waits for {@code successor}, named by the previous leader, instead of holding an election.
+     */
     static Looking after(PeerContext context, PeerId successor) {
         Looking looking = new Looking(context);
         looking.successor = successor;
@@ -62,7 +66,7 @@ final class Looking extends PeerRole {
         return looking;
     }
 
-    /** Test only: stand, or follow somebody, as soon as the log has settled. */
+    /** Test only: creates a role that leads, or follows {@code leader}, as soon as the log has no pending writes. */
     static Looking declaring(PeerContext context, PeerId leader) {
         Looking looking = new Looking(context);
         looking.declaredLeader = leader;
@@ -121,7 +125,7 @@ final class Looking extends PeerRole {
         }
         if (message instanceof Message.FollowerInfo info) {
             context.effects.mark(Mark.ASKED_WHILE_LOOKING);
-            // It has heard that this peer leads, which is over; our notification is on its way, this makes sure.
+            // The sender thinks that this peer still leads. Reject it in case the notification is not enough.
             context.send(
                     from,
                     new Message.Reject(
@@ -149,8 +153,7 @@ final class Looking extends PeerRole {
     @Override
     Transition endOfInput() {
         if (!settled) {
-            // A role's end waits for the log (rule G6): what this peer says of its history in the election must be all
-            // of it, and durable.
+            // Wait for the previous role's writes: votes must describe the complete, durable history (rule G6).
             if (!context.history.settled()) {
                 return Transition.STAY;
             }
@@ -183,9 +186,12 @@ final class Looking extends PeerRole {
     }
 
     /**
-     * Rule B8: what others know to be committed, and this log holds, is committed. It may be a configuration, and decide who counts. Only while looking, since
-     * a session may be one of a leader that was deposed long ago, and to cut below what is known committed stops the node: told afterwards,
-     * the plan of that leader is made with this knowledge, and refused (plan row 8).
+     * Advances the commit point to a reported commit that this log contains (rule B8). This can commit a configuration
+     * and so change the voting members.
+     *
+     * <p>Followers do not do this. Their leader may have been deposed long ago, and its truncation below the commit
+     * point would stop the node. A commit learned while looking is sent to the next leader, which then rejects the
+     * session instead (sync plan row 8).
      */
     private void learnCommit(Message.Notify notify) {
         if (settled
@@ -196,11 +202,12 @@ final class Looking extends PeerRole {
     }
 
     /**
-     * Follows a peer that says that it leads: any that is established, a prospective one if this peer has voted for it since it looks, or a quorum has
-     * introduced itself to it, so that it has chosen an epoch. A vote that has changed since does not count against it: the leader was elected by the earlier one, and may
-     * lack its quorum without this peer. So it may without one that comes later, while the others take a snapshot for minutes.
+     * Follows a peer that announces that it leads. An established leader is always followed, because its log may hold a
+     * newer configuration than this peer's.
      *
-     * <p>Whether an established leader's directory counts is for its own log to say, which may hold a configuration that this one does not have yet.
+     * <p>A prospective leader is followed if this peer voted for it at any time in this election, since it may have
+     * been elected by that vote and need this peer for its quorum. It is also followed once it has chosen an epoch,
+     * since it may need a latecomer while its other followers spend minutes receiving a snapshot.
      */
     private Transition followed(PeerId from, Message.Notify notify) {
         Links.Link link = context.links.to(from);
@@ -220,13 +227,13 @@ final class Looking extends PeerRole {
         return new Transition(new Following(context, from), Reason.FOUND_LEADER, "");
     }
 
-    /** An epoch is chosen once a quorum has introduced itself. One that this peer has promised to somebody else, or a later one, would shut it out again. */
+    /** Whether the leader has chosen an epoch that this peer can accept. Choosing one shows that a quorum joined it. */
     private boolean hasAQuorumsWord(PeerId leader, long epoch) {
         Promise own = context.promise();
         return epoch > own.epoch() || epoch != 0 && epoch == own.epoch() && leader.equals(own.leader());
     }
 
-    /** A successor that cannot be reached, or does not come in time, is forgotten: there is an election like any other. */
+    /** Falls back to a normal election if the successor is unreachable or does not take over in time. */
     private void judgeSuccessor() {
         boolean missed = successor != null
                 && (context.now - successorUntil >= 0
@@ -273,7 +280,7 @@ final class Looking extends PeerRole {
         }
     }
 
-    /** Q-guard. While forming the quorum is all voters (rule B3); one that does not count by its own log never stands (rule B5). */
+    /** The Q-guard. During bootstrap the quorum is all voters (rule B3). A learner is never a candidate (rule B5). */
     private boolean isCandidate() {
         return !context.election.isBackingOff() && !context.election.isSuspended() && mayLead();
     }
@@ -293,13 +300,16 @@ final class Looking extends PeerRole {
         return membership.isQuorum(touched);
     }
 
-    /** Its log has settled, so this is a read: whoever stepped down for that must not be elected again for its good history. */
+    /**
+     * Whether a read is stalled; no writes are pending at this point. A leader that stepped down for a stalled read
+     * must not be re-elected just because it has the newest history.
+     */
     private boolean isDiskStalled() {
         return context.diskStalledNanos()
                 > context.settings.timings().diskStall().toNanos();
     }
 
-    /** R-guard: the credentials of one who may be voted for over this link, null if nobody may. */
+    /** The R-guard. Returns the credentials of the peer on this link if it may be voted for, otherwise null. */
     private @Nullable Credentials eligible(Links.Link link) {
         Message.Notify latest = link.latest;
         return latest != null
@@ -312,8 +322,8 @@ final class Looking extends PeerRole {
     }
 
     /**
-     * Whether its log may hold a configuration that this one does not have yet. That it counts by its own log it says itself; without the votes of those who
-     * were away while it was re-bound, it could lack a quorum for ever.
+     * Whether the candidate's log is longer and so may hold a newer configuration that makes it a voting member.
+     * Without the votes of peers that missed its promotion, it might never reach a quorum.
      */
     private boolean knowsMore(Message.Notify candidate) {
         return candidate.own().last().isAfter(context.history.durable());
@@ -348,7 +358,7 @@ final class Looking extends PeerRole {
             finalAt = context.now + context.settings.timings().finalizeWait().toNanos();
         }
         if (!unanimous && context.now - finalAt < 0) {
-            return Transition.STAY; // A better vote may still come.
+            return Transition.STAY; // A better vote may still arrive.
         }
         if (!unanimous) {
             context.effects.mark(Mark.ELECTED_WITH_DISSENT);

@@ -1,171 +1,174 @@
 package io.zab.protocol;
 
-/** Branches that a set of simulated runs must have taken, so that nobody mistakes "never tried" for "never failed". */
+/**
+ * Coverage marks: branches that a set of simulated runs must reach, so that "never tried" is not mistaken for "never
+ * failed".
+ */
 public enum Mark {
-    /** A leader was established for the first time. */
+    /** The first leader of a cluster was established. */
     ELECTION,
-    /** A leader was established after another. */
+    /** A later leader was established. */
     RE_ELECTION,
-    /** A follower was synchronised by records alone. */
+    /** A follower was synchronised with records only. */
     DIFF,
-    /** A follower cut its log and got nothing more than the epoch record. */
+    /** A follower truncated its log and received only the epoch record. */
     TRUNC,
-    /** A follower cut its log and got inherited records. */
+    /** A follower truncated its log and received records of earlier epochs. */
     TRUNC_DIFF,
     /** A follower was sent a snapshot. */
     SNAP,
-    /** A prospective leader adopted a better history. */
+    /** A prospective leader adopted a newer history. */
     ADOPTED,
-    /** An adoption cut the leader's log. */
+    /** An adoption truncated the leader's log. */
     ADOPTED_TRUNC,
-    /** An adoption took a snapshot. */
+    /** An adoption used a snapshot. */
     ADOPTED_SNAP,
-    /** A forming leader gave up before all had acknowledged its epoch record. */
+    /** A bootstrapping leader stepped down before all voters had acknowledged its epoch record. */
     FORMING_INTERRUPTED,
-    /** A later forming leader found the forming record of an earlier one. */
+    /** A bootstrapping leader found the bootstrap record of an earlier attempt. */
     FORMING_RESUMED,
     /** The seal was appended. */
     SEALED,
-    /** A leader ended in discovery. */
+    /** A leader stepped down during discovery. */
     LEADER_ENDED_IN_DISCOVERY,
-    /** A leader ended while synchronising. */
+    /** A leader stepped down during synchronisation. */
     LEADER_ENDED_IN_SYNC,
-    /** An established leader ended. */
+    /** An established leader stepped down. */
     LEADER_ENDED_IN_BROADCAST,
-    /** A commit was decided without the leader's own disk. */
+    /** A record was committed before it was durable at the leader. */
     COMMIT_WITHOUT_OWN_DISK,
-    /** Requests were sent again in a new session. */
+    /** Requests were resent in a new session. */
     RESENT,
-    /** A void took the place of a request that was given up. */
+    /** A no-op record replaced an expired request. */
     VOIDED,
-    /** A request's result was lost to a snapshot. */
+    /** A request's result was lost because a snapshot contained its effect. */
     RESULT_LOST,
-    /** A follower was served from disk, since memory no longer held its place. */
+    /** A follower was served from disk because its next batch was no longer cached. */
     READ_FROM_DISK,
-    /** A peer that does not count learned from the leader. */
+    /** A learner caught up with the leader. */
     LEARNER_SYNCED,
-    /** A configuration that binds a learner's directory was committed and sealed by the leader that made it. */
+    /** A leader committed and sealed its own promotion of a learner. */
     REBOUND,
-    /** A leader sealed a configuration that an earlier one had left unsealed. */
+    /** A leader sealed a configuration that an earlier leader had left unsealed. */
     REBINDING_INHERITED,
-    /** A leader ended before it had sealed a configuration. */
+    /** A leader stepped down before it had sealed a configuration. */
     REBINDING_INTERRUPTED,
-    /** A peer came with yet another directory, after this leader had bound its last one. */
+    /** A leader promoted the same peer again, with yet another directory. */
     REBOUND_AGAIN,
-    /** A leader refused a peer whose directory shows less than it had itself seen of it. */
+    /** A leader rejected a follower whose directory held less than had been observed. */
     ROLL_BACK_SEEN,
-    /** A leader learned from a promise that the directory of another peer is older than it was. */
+    /** A leader learned from an {@code AckEpoch} that another peer's directory was rolled back. */
     ROLL_BACK_TOLD,
-    /** A peer was told that its own directory is older than it was. */
+    /** A peer received a report that its own directory was rolled back. */
     OWN_ROLL_BACK_TOLD,
-    /** A looking peer learned from a vote what of its own log is committed. */
+    /** A looking peer advanced its commit point from a vote. */
     COMMIT_LEARNED_FROM_VOTE,
-    /** A leader made way for a voter's higher promise. */
+    /** A leader yielded to a voter's higher accepted epoch. */
     LOCKED_OUT_VOTER,
     /** A leader named its successor. */
     HANDED_OVER,
-    /** A leader named itself, for a new epoch. */
+    /** A leader named itself as successor to start a new epoch. */
     HANDED_OVER_TO_ITSELF,
-    /** A leader whose disk was stalled named its successor. */
+    /** A leader with a stalled disk named its successor. */
     HANDED_OVER_FOR_ITS_DISK,
-    /** A leader went on, since its successor did not catch up in time. */
+    /** A leader abandoned a transfer, for example because the target did not catch up in time. */
     HAND_OVER_GIVEN_UP,
     /** A named successor was established. */
     SUCCESSOR_ESTABLISHED,
-    /** A named successor did not come, and an election began. */
+    /** A named successor did not take over, and an election began. */
     SUCCESSOR_MISSED,
-    /** A role's end waited for the log. */
+    /** A looking peer had to wait for the previous role's log writes. */
     WAITED_FOR_LOG,
-    /** A pause of this process was not blamed on others. */
+    /** A pause of this process was left out of protocol time. */
     OWN_PAUSE,
-    /** Several reads of one peer went to the leader as one question. */
+    /** Several reads of one peer shared a read index request. */
     READS_SHARED_A_QUESTION,
-    /** The questions of several peers were answered by one round of heartbeats. */
+    /** One heartbeat round answered the read index requests of several peers. */
     READS_SHARED_A_ROUND,
-    /** A question about reads went to another session than the first time. */
+    /** A read index request was repeated in a new session. */
     READ_ASKED_AGAIN,
-    /** A leader ended while it waited for a quorum to confirm that it still led: its answer would have been a guess. */
+    /** A leader stepped down while a read round was waiting for a quorum. */
     READ_NOT_CONFIRMED,
-    /** A peer followed a prospective leader although it had changed its vote since: the leader was elected by the earlier one. */
+    /** A peer followed a prospective leader that it had voted for before changing its vote. */
     FOLLOWED_A_FORMER_VOTE,
-    /** A peer followed a prospective leader that it had not voted for: a quorum had introduced itself to that one. */
+    /** A peer followed a prospective leader that it had not voted for, because a quorum had joined that leader. */
     FOLLOWED_WITHOUT_A_VOTE,
-    /** A leader was elected although somebody who was there did not vote for it, after waiting for a better vote. */
+    /** A leader was elected without the vote of a connected peer, after waiting for a better vote. */
     ELECTED_WITH_DISSENT,
-    /** Somebody came to follow a peer that leads no more. */
+    /** A peer received {@code FollowerInfo} while it was looking. */
     ASKED_WHILE_LOOKING,
-    /** A follower refused an epoch, since it had promised more, or the same to another. */
+    /** A follower rejected an epoch because it had accepted a higher one, or the same one from another leader. */
     OFFER_REFUSED,
-    /** A follower answered an offer of the epoch that it had promised to this very leader before. */
+    /** A follower was offered an epoch that it had already accepted from the same leader. */
     PROMISE_RENEWED,
-    /** A follower left a leader from which it heard nothing more, though the link was up. */
+    /** A follower left a silent leader although the link was up. */
     LEADER_SILENT,
-    /** A follower was told a commit point before its log held the epoch record, and did not believe it. */
+    /** A follower ignored a commit point because its log did not hold the epoch record yet. */
     COMMIT_HELD_BACK,
-    /** A follower gave its better history to its leader. */
+    /** A follower sent its newer history to its leader. */
     HISTORY_LENT,
-    /** A leader heard of one that was established after it. */
+    /** A leader learned of an established leader in a later epoch. */
     DEPOSED,
-    /** A prospective leader gave up at once, since those who were left were no quorum. */
+    /** A prospective leader stepped down at once because the remaining peers were not a quorum. */
     VOTERS_LEFT,
-    /** An established leader stepped down, since it had heard from no quorum lately. */
+    /** An established leader stepped down because no quorum responded within the leader timeout. */
     QUORUM_LOST,
-    /** A leader stepped down, since its disk stood still and nobody was fit to be handed over to. */
+    /** A leader stepped down because its disk stalled and no follower was a suitable transfer target. */
     STEPPED_DOWN_FOR_ITS_DISK,
-    /** A follower promised an epoch whose history was fixed already. */
+    /** A follower accepted an epoch whose history was already fixed. */
     PROMISED_LATE,
-    /** An epoch was chosen above a promise that only an earlier attempt had shown. */
+    /** An epoch was chosen above an accepted epoch seen only in an earlier attempt. */
     EPOCH_ABOVE_A_PROMISE_SEEN,
-    /** A prospective leader learned from a follower what of its own log is committed. */
+    /** A prospective leader advanced its commit point from a follower's report. */
     COMMIT_LEARNED_IN_DISCOVERY,
-    /** The peer whose history was being adopted went away. */
+    /** The source of an adoption disconnected. */
     ADOPTION_SOURCE_LEFT,
-    /** A prospective leader gave up, since no quorum promised its epoch in time. */
+    /** A prospective leader stepped down because no quorum accepted its epoch in time. */
     DISCOVERY_TIMED_OUT,
-    /** A prospective leader learned from the history that it adopted that its own directory does not count. */
+    /** A prospective leader learned from the adopted history that it is not a voting member. */
     FOUND_THAT_IT_DOES_NOT_COUNT,
-    /** A forwarded block closed a batch, since it did not fit into what was left of it. */
+    /** A batch was closed because the next forwarded block did not fit. */
     BLOCK_DID_NOT_FIT,
-    /** What a follower lacked could no longer be read, and its session ended. */
+    /** A session ended because the records that the follower needed could no longer be read. */
     NO_LONGER_READABLE,
-    /** A snapshot was published, and log before the one that it follows was kept for a peer that was being brought up to date. */
+    /** Log compaction was deferred because a lagging peer still needed the records. */
     LOG_KEPT_FOR_ANOTHER,
-    /** A snapshot was opened for a follower whose session had ended meanwhile. */
+    /** A snapshot was opened for a follower whose session had already ended. */
     SNAPSHOT_OPENED_TOO_LATE,
-    /** A follower came back to a leader whose epoch record its log held already. */
+    /** A follower rejoined a leader whose epoch record it already held. */
     CAME_BACK_WITH_THE_EPOCH_RECORD,
-    /** The deadline of a request passed before it had a number: it is certainly not applied. */
+    /** A request expired before it had a sequence number, so it is certainly not applied. */
     EXPIRED_BEFORE_IT_WAS_NUMBERED,
-    /** The deadline of a request passed when it had a number: nobody knows. */
+    /** A request expired after it had a sequence number, so its outcome is unknown. */
     EXPIRED_AFTER_IT_WAS_NUMBERED,
-    /** The deadline of a read passed before any leader was asked. */
+    /** A read expired before a read index request was sent. */
     READ_EXPIRED_UNASKED,
-    /** The deadline of a read passed before the leader had answered. */
+    /** A read expired before the leader replied. */
     READ_EXPIRED_UNANSWERED,
-    /** The deadline of a read passed before its point was applied. */
+    /** A read expired before its read index was applied. */
     READ_EXPIRED_UNAPPLIED,
-    /** A question came while a round of heartbeats was under way, and had to wait for the next. */
+    /** A read index request arrived during a heartbeat round and had to wait for the next one. */
     READ_MISSED_A_ROUND,
-    /** A hand-over was refused, since the successor that was asked for, or everybody, was unfit. */
+    /** A transfer request was rejected because the requested target, or every follower, was unsuitable. */
     HAND_OVER_TO_THE_UNFIT,
-    /** A peer that was told to leave went although something was unfinished, when its time was over. */
+    /** A graceful shutdown reached its time limit with work unfinished. */
     LEFT_WITHOUT_WAITING_ON,
-    /** A peer that was told to leave went at once, since it reached no quorum. */
+    /** A graceful shutdown ended at once because no quorum was reachable. */
     LEFT_WITHOUT_A_QUORUM,
-    /** A leader that was told to leave went when its successor was established. */
+    /** A leader's graceful shutdown ended after its successor was established. */
     LEFT_TO_A_SUCCESSOR,
-    /** A leadership failed for the third time in a row or more, and its peer stands back for longer. */
+    /** A peer failed to become established three or more times in a row and backed off for longer. */
     FAILED_THREE_TIMES,
-    /** What is to be applied had to be read from the log, since memory no longer held it. */
+    /** Records to apply were read from disk because they were no longer cached. */
     APPLIED_FROM_DISK,
-    /** What was read to be applied had been cut or replaced meanwhile. */
+    /** Records read for applying were truncated or replaced during the read. */
     APPLY_READ_OVERTAKEN,
-    /** A configuration was cut off with its records. */
+    /** A truncation removed a configuration. */
     CONFIGURATION_CUT,
-    /** A snapshot was written before the log was durable up to it, and waited. */
+    /** A snapshot had to wait until the log was durable up to its zxid. */
     SNAPSHOT_AHEAD_OF_THE_LOG,
-    /** A snapshot of the peer was given up, since the leader had sent a later one. */
+    /** A local snapshot was discarded because the leader had sent a later one. */
     SNAPSHOT_OVERTAKEN,
-    /** A link over which nothing came any more was broken. */
+    /** A silent link was closed. */
     SILENT_LINK_BROKEN
 }

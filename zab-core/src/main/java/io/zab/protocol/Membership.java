@@ -15,19 +15,20 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who counts, by this peer's own log (rules B1 to B6). Every quorum is asked here, none is computed from the size of a list.
+ * The voting members according to this peer's log (rules B1 to B6). All quorum decisions go through this class; none is
+ * computed from the size of a list. A log is in one of three states:
  *
  * <ul>
- *   <li><em>Virgin</em>: no configuration in the log.
- *   <li><em>Forming</em>: a configuration, but no seal. Every quorum is all voters.
- *   <li><em>Formed</em>: a seal. A quorum is a majority of every configuration that is active: the newest one that is sealed or known
- *       committed, and each later one.
+ *   <li><em>Virgin</em>: it holds no configuration.
+ *   <li><em>Forming</em> (bootstrap): it holds a configuration but no seal. A quorum is all voters.
+ *   <li><em>Formed</em>: it holds a seal. A quorum is a majority of every active configuration. The active ones are the
+ *       newest that is sealed or known to be committed, and all later ones.
  * </ul>
  */
 final class Membership {
     private final SortedSet<PeerId> listed;
     private final boolean formed;
-    /** The newest first. An array: it is walked for each follower in every round. */
+    /** The active configurations, newest first. An array, because it is scanned for each follower in every round. */
     private final Configuration[] active;
 
     private Membership(SortedSet<PeerId> listed, boolean formed, List<Configuration> active) {
@@ -39,7 +40,7 @@ final class Membership {
     static Membership of(List<ConfigurationEntry> entries, Zxid committed, SortedSet<PeerId> listed) {
         boolean formed = entries.stream().anyMatch(ConfigurationEntry::sealed);
         if (!formed) {
-            // Each forming record replaces the earlier one (rule B3).
+            // Each bootstrap record replaces the previous one (rule B3).
             return new Membership(
                     listed,
                     false,
@@ -58,23 +59,23 @@ final class Membership {
         return new Membership(listed, true, active);
     }
 
-    /** Whether a seal stands in the log: majorities suffice. */
+    /** Whether the log holds a seal, so that a majority is a quorum. */
     boolean formed() {
         return formed;
     }
 
-    /** Whether there is no configuration at all. */
+    /** Whether the log holds no configuration. */
     boolean virgin() {
         return active.length == 0;
     }
 
-    /** The newest configuration; null for a virgin. */
+    /** The newest configuration, or null if there is none. */
     @Nullable
     Configuration newest() {
         return virgin() ? null : active[0];
     }
 
-    /** Whether any active configuration binds this directory: it counts, or did, or is to. */
+    /** Whether any active configuration registers this directory, as a current, outgoing or incoming voter. */
     boolean binds(PeerId peer, StorageId storage) {
         for (Configuration each : active) {
             if (each.binds(peer, storage)) {
@@ -84,7 +85,10 @@ final class Membership {
         return false;
     }
 
-    /** Whether this directory of this peer counts: bound by every active configuration. A virgin takes any listed voter's. */
+    /**
+     * Whether this directory is a voting member, that is, registered in every active configuration. Without a
+     * configuration, any directory of a listed voter is.
+     */
     boolean counts(PeerId peer, StorageId storage) {
         if (!listed.contains(peer)) {
             return false;
@@ -98,15 +102,16 @@ final class Membership {
     }
 
     /**
-     * Whether this peer may be voted for and followed, and whether its promise and history count in choosing an epoch and an initial history. While
-     * forming that is any voter's, since the epoch record to come carries the configuration anew (rule B3). A peer that voted only for
-     * the directories in its own forming record could wait for ever for one that has been emptied since, while all others wait for its vote.
+     * Whether this peer may be elected and followed, and whether discovery considers its accepted epoch and history.
+     * During bootstrap this holds for every listed voter, because the next epoch record carries a new configuration
+     * (rule B3). Otherwise a peer could wait forever for a directory that has since been wiped, while all others wait
+     * for its vote.
      */
     boolean countsInDiscovery(PeerId peer, StorageId storage) {
         return formed ? counts(peer, storage) : listed.contains(peer);
     }
 
-    /** How many voters a quorum takes, to tell people; with several active configurations the most that one of them asks for. */
+    /** The quorum size for diagnostics: the largest one if several configurations are active. */
     int quorumSize() {
         return formed
                 ? Arrays.stream(active)
@@ -116,7 +121,7 @@ final class Membership {
                 : listed.size();
     }
 
-    /** Whether these peers, each of which counts, are a quorum. */
+    /** Whether these peers, which must all be voting members, are a quorum. */
     boolean isQuorum(Set<PeerId> peers) {
         if (!formed) {
             return peers.containsAll(listed);
@@ -133,9 +138,7 @@ final class Membership {
         return true;
     }
 
-    /**
-     * The last zxid that a quorum holds, given what each peer that counts holds.
-     */
+    /** The last zxid that a quorum holds, given the last zxid held by each voting member. */
     Zxid heldByQuorum(Map<PeerId, Zxid> held) {
         Zxid point = null;
         if (!formed) {

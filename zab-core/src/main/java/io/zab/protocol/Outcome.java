@@ -1,21 +1,21 @@
 package io.zab.protocol;
 
-/** What the protocol says of a request that did not complete by this peer's own apply. */
+/** The outcome of a request that this peer did not complete by applying it. */
 public sealed interface Outcome {
-    /** Certainly not applied, and never will be: it had not been handed to a leader. */
+    /** The request was never sent to a leader, so it will never be applied. */
     record NotApplied(Cause cause) implements Outcome {}
 
-    /** Handed to a leader; it may still be applied, once. */
+    /** The request was sent to a leader and may still be applied, at most once. */
     record Unknown(Cause cause) implements Outcome {}
 
-    /** Applied, but by a snapshot that this peer was sent: its result was not seen (rule A5). */
+    /** The request was applied, but this peer received its effect in a snapshot and never saw the result (rule A5). */
     record ResultLost() implements Outcome {}
 
-    /** Why it is given up. */
+    /** Why the request was abandoned. */
     enum Cause {
         /** Its deadline passed. */
         DEADLINE,
-        /** The node closes or has failed. */
+        /** The node is closing or has failed. */
         CLOSED
     }
 }

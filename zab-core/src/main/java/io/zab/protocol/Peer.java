@@ -20,20 +20,21 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One voter of ZAB as a deterministic state machine: the same inputs give the same effects, always.
+ * One ZAB peer as a deterministic state machine: the same inputs always produce the same effects.
  *
- * <p>One round of a driver: {@link #tick} with the time, then the inputs that wait, then {@link #endOfInput}. Timeouts are judged in
- * {@code endOfInput} only, so that input that already waits is handled before anybody is blamed for silence. A driver runs a round whenever there
- * is input, and at least every tenth of a heartbeat.
+ * <p>A driver runs the peer in rounds. Each round calls {@link #tick}, delivers the queued inputs and calls
+ * {@link #endOfInput}. Only {@code endOfInput} checks timeouts, so a peer whose messages are already queued is never
+ * considered silent. The driver must run a round whenever there is input, and at least ten times per heartbeat
+ * interval.
  *
- * <p>Confined to one thread at a time. Throws {@link InvariantBrokenException} if this library's own code is wrong, never for what a peer sends; after
- * that only {@link #close} may be called.
+ * <p>Not thread-safe: use it from one thread at a time. {@link InvariantBrokenException} signals a bug in this library,
+ * not bad input from another peer. After it is thrown, only {@link #close} may be called.
  */
 public final class Peer {
     private final PeerContext context;
     private final GracefulShutdown shutdown;
     private final SnapshotPublisher snapshots;
-    /** What this process found in its directory when it began. */
+    /** The state of the data directory when this process started. */
     private final Opening found;
 
     private PeerRole role;
@@ -44,10 +45,12 @@ public final class Peer {
     private boolean left;
 
     /**
-     * @param settings what does not change
-     * @param recovered what the data directory held
-     * @param effects what the peer may ask of the outside
-     * @param random for jitter, the formation id, nothing else
+     * Creates a stopped peer.
+     *
+     * @param settings the fixed settings
+     * @param recovered the state recovered from the data directory
+     * @param effects the receiver of the peer's outputs
+     * @param random used only for jitter and for the cluster identity
      */
     public Peer(PeerSettings settings, Recovered recovered, Effects effects, RandomGenerator random) {
         context = new PeerContext(settings, recovered, effects, random);
@@ -60,7 +63,7 @@ public final class Peer {
                 () -> role.lentFrom());
     }
 
-    /** The first input, once. */
+    /** Starts the peer. Call this once, before any other input. */
     public void start(long nowNanos) {
         Invariant.check(!started, "started twice");
         started = true;
@@ -70,10 +73,10 @@ public final class Peer {
     }
 
     /**
-     * The time, before the inputs of a round.
+     * Sets the time at the start of a round.
      *
-     * @param nowNanos monotonic
-     * @param wallMillis the wall clock, for the time that state machines see
+     * @param nowNanos a monotonic clock
+     * @param wallMillis the wall clock, used for the timestamps that state machines see
      */
     public void tick(long nowNanos, long wallMillis) {
         long passed = nowNanos - context.clock;
@@ -81,13 +84,13 @@ public final class Peer {
         if (passed > heartbeat) {
             context.effects.mark(Mark.OWN_PAUSE);
         }
-        // A pause of this process counts as one heartbeat at most: the silence was its own.
+        // Count a pause of this process as at most one heartbeat interval, so that other peers do not appear silent.
         context.now += Math.max(0, Math.min(passed, heartbeat));
         context.clock = nowNanos;
         context.wallMillis = wallMillis;
     }
 
-    /** All input that waited has been given: judge timeouts, pack and send what waits. */
+    /** Ends a round: checks timeouts, and batches and sends queued work. */
     public void endOfInput() {
         context.submissions.expireDeadlines();
         left = shutdown.advance(role);
@@ -116,7 +119,9 @@ public final class Peer {
         }
     }
 
-    /** A half-open connection is silent for ever; only a new one tells whether the other side lives. */
+    /**
+     * Closes silent links. A half-open connection stays silent forever; only reconnecting shows if the peer is alive.
+     */
     private void breakSilentLinks() {
         long silence = 2 * context.settings.timings().followerTimeout().toNanos();
         for (Links.Link link : List.copyOf(context.links.all())) {
@@ -134,15 +139,15 @@ public final class Peer {
             context.step(FailoverStep.Kind.READY, role.leader(), role.epoch(), context.feed.applied(), "");
         }
         ready = now;
-        // From the moment at which others rely on its acknowledgements.
+        // From this point on, other peers rely on this peer's acknowledgements.
         hasServed |= role.state() == PeerState.LEADING_ESTABLISHED
                 || role instanceof Following following && following.upToDate();
     }
 
     /**
-     * A link is up; an earlier one to the same peer has been reported down.
+     * Reports a new link. Any earlier link to the same peer must already have been reported as down.
      *
-     * @param theirs the process at the other end, and what it found in its directory
+     * @param theirs the remote process and the state of its data directory at startup
      */
     public void linkUp(PeerId peer, long link, Opening theirs) {
         if (!context.settings.voters().contains(peer) || peer.equals(context.self)) {
@@ -164,14 +169,14 @@ public final class Peer {
         step(role.linkUp(peer));
     }
 
-    /** A link is down. */
+    /** Reports that a link is down. */
     public void linkDown(PeerId peer, long link, String detail) {
         if (context.links.down(peer, link)) {
             step(role.linkDown(peer, detail));
         }
     }
 
-    /** Bytes came over a link. */
+    /** Reports that bytes arrived over a link. */
     public void heard(PeerId peer, long link) {
         Links.Link current = context.links.to(peer);
         if (current != null && current.number == link) {
@@ -179,7 +184,7 @@ public final class Peer {
         }
     }
 
-    /** A message came over a link. */
+    /** Delivers a message that arrived over a link. */
     public void message(PeerId from, long link, Message message) {
         Links.Link current = context.links.to(from);
         if (current == null || current.number != link) {
@@ -195,7 +200,7 @@ public final class Peer {
             current.theyHear = notify.heard();
             current.latest = notify;
             if (notify.state() == PeerState.LOOKING && role.role() != Role.LOOKING) {
-                context.notify(from, role); // Whoever looks finds the one who leads.
+                context.notify(from, role); // Help the looking peer find the leader.
             }
         }
         if (message instanceof Message.Forgotten forgotten) {
@@ -211,8 +216,10 @@ public final class Peer {
     }
 
     /**
-     * This directory is older than it was (rule B9). Who hears that before it has served stops: nobody was answered yet without what it has forgotten. Later others
-     * rely on what was done with it since, and a link alone does not end that: it does not show whether its peer could follow ({@link Discovery#onAckEpoch}).
+     * Handles a report that this directory was rolled back (rule B9). The peer stops only if it has not served yet, so
+     * no client has been answered without the lost data. After that, others rely on its new acknowledgements. A report
+     * over a link is then not enough, because it does not show whether the reporter could follow this history (see
+     * {@link Discovery#onAckEpoch}).
      */
     private Transition onForgotten(Message.Forgotten forgotten) {
         Sighting seen = forgotten.seen();
@@ -225,12 +232,12 @@ public final class Peer {
         return Transition.rolledBack(context, forgotten.why());
     }
 
-    /** The application's next request; those of one peer are applied in the order of these calls. */
+    /** Submits an application request. A peer's requests are applied in the order of these calls. */
     public void submit(Request request) {
         context.submissions.submit(request);
     }
 
-    /** The application wants another peer to lead; answered by {@link Effects#transferred}, once. */
+    /** Requests a leadership transfer. {@link Effects#transferred} reports the result exactly once. */
     public void transfer(Transfer wish) {
         if (role instanceof Leading leading && leading.established()) {
             leading.transfer(wish);
@@ -244,37 +251,37 @@ public final class Peer {
     }
 
     /**
-     * The application is about to close the node, and will submit nothing more: what was submitted is finished, and a leader hands over. {@link #hasLeft}
-     * tells when {@link #close} may be called; within a second.
+     * Starts a graceful shutdown: the peer finishes its submitted requests and, if it leads, transfers leadership. The
+     * caller must submit nothing more. {@link #hasLeft} returns true within one second.
      */
     public void leave() {
         shutdown.begin();
     }
 
-    /** Whether this peer was told to leave, and may be closed now. */
+    /** Returns whether the graceful shutdown has finished, so that {@link #close} may be called. */
     public boolean hasLeft() {
         return left;
     }
 
     /**
-     * A read of the application that must see everything that was acknowledged to anybody before this call, wherever. Ends with
+     * Starts a linearizable read, which sees every write acknowledged by any node before this call. It ends with
      * {@link Effects#barrierReached} or {@link Effects#barrierFailed}.
      */
     public void barrier(Barrier barrier) {
         context.barriers.add(barrier);
     }
 
-    /** A read that is content with the state as of {@code point}, or any later one. Ends as {@link #barrier} does. */
+    /** Starts a read that needs the state at {@code point} or later. It ends like {@link #barrier}. */
     public void barrierAt(Barrier barrier, Zxid point) {
         context.barriers.add(barrier, point);
     }
 
-    /** The application is done with these reads: it has run them, or passed over those that had failed. */
+    /** Reports that the application has run these reads, or skipped them because they had failed. */
     public void barriersDone(Collection<? extends Barrier> barriers) {
         context.barriers.onDone(barriers);
     }
 
-    /** All stored operations up to {@code number} are durable. */
+    /** Reports that all log operations up to {@code number} are durable. */
     public void stored(long number) {
         context.history.onStored(number, context.now);
         context.feed.onStored(number);
@@ -282,15 +289,15 @@ public final class Peer {
         step(role.stored());
     }
 
-    /** The answer to a read. */
+    /** Delivers the result of {@link Effects#read}. */
     public void read(long id, ReadResult result) {
         context.logReads.complete(id, result);
     }
 
     /**
-     * The application has applied up to {@code zxid}.
+     * Reports that the application has applied all records up to {@code zxid}.
      *
-     * @param own this peer's entry of the replicated table at that point, null if it has none
+     * @param own this peer's entry in the replicated peer table at that point, or null if it has none
      */
     public void applied(Zxid zxid, @Nullable PeerEntry own) {
         if (context.feed.applied(zxid)) {
@@ -299,24 +306,26 @@ public final class Peer {
         }
     }
 
-    /** The application's state has been replaced by the snapshot at {@code zxid}. */
+    /** Reports that the application has restored the snapshot at {@code zxid}. */
     public void restored(Zxid zxid, @Nullable PeerEntry own) {
         if (context.feed.onRestored(zxid)) {
             snapshots.onInstalled(zxid);
             context.ownEntry = own;
             context.submissions.onRestored(zxid, own);
-            context.notifyAll(role); // It may lead like any other now.
+            context.notifyAll(role); // Announce the normal priority again.
         }
     }
 
-    /** A snapshot of the application at {@code zxid} is written and durable under its temporary name; the peer decides when it is published. */
+    /**
+     * Reports that a snapshot at {@code zxid} is durable under its temporary name. The peer decides when to publish it.
+     */
     public void snapshotWritten(Zxid zxid) {
         if (role.role() != Role.STOPPED) {
             snapshots.onWritten(zxid);
         }
     }
 
-    /** The node ends: the role ends and every request that is left is settled. Nothing may be called afterwards. */
+    /** Stops the peer and completes all remaining requests. No method may be called afterwards. */
     public void close(Reason reason) {
         close(reason, "");
     }
@@ -326,27 +335,27 @@ public final class Peer {
         if (role.role() != Role.STOPPED) {
             become(new Transition(new Stopped(context), reason, detail));
         }
-        context.settleAll(); // Also if it was never started, or something has come since it stopped.
+        context.settleAll(); // Also covers requests submitted before the start or after the stop.
     }
 
-    /** Test only: this peer makes itself a candidate at once, whatever anybody votes (elections must not matter for safety). */
+    /** Test only: makes this peer lead regardless of votes, to show that safety does not depend on the election. */
     public void declareCandidate() {
         become(new Transition(Looking.declaring(context, context.self), Reason.DECLARED_BY_TEST, ""));
     }
 
-    /** Test only: this peer follows {@code leader} at once, whatever it says of itself. */
+    /** Test only: makes this peer follow {@code leader} regardless of that peer's state. */
     public void declareFollower(PeerId leader) {
         become(new Transition(Looking.declaring(context, leader), Reason.DECLARED_BY_TEST, ""));
     }
 
-    /** Test only: the configurations that this peer goes by, oldest first. */
+    /** Test only: returns this peer's configurations, oldest first. */
     public List<ConfigurationEntry> configurations() {
         return List.copyOf(context.history.configurations());
     }
 
     private void step(Transition next) {
         become(next);
-        // What this peer has to say to itself has passed the gate like what it says to others.
+        // Deliver the messages to self that the durable gate has released.
         while (!context.toSelf.isEmpty()) {
             become(role.on(context.self, context.toSelf.removeFirst()));
         }
@@ -361,7 +370,7 @@ public final class Peer {
         PeerId leader = successor.leader() == null ? former.leader() : successor.leader();
         long epoch = Math.max(former.epoch(), successor.epoch());
         shutdown.onRoleEnd(former);
-        // The sessions of the former role end before anything else: nothing of it may leave any more (rules G1, G6).
+        // End the previous role's sessions first, so that none of its messages can still be sent (rules G1, G6).
         former.leave();
         context.gate.clear();
         context.toSelf.clear();
@@ -374,7 +383,7 @@ public final class Peer {
         }
     }
 
-    /** What the peer is now; a fresh value each time. */
+    /** Returns an immutable view of the peer's current state. */
     public PeerStatus status() {
         return PeerStatus.of(context, role, ready);
     }

@@ -17,17 +17,17 @@ import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What all roles of a peer share: what survives a change of role, and the ways out. */
+/** The state that all roles share and that survives role changes, and the methods for sending messages. */
 final class PeerContext {
-    /** How far a promise may be above one's own before its sender is taken to be broken. */
+    /** A peer whose epoch exceeds the local accepted epoch by more than this is considered faulty. */
     static final long PROMISE_GAP_MAX = 1 << 20;
 
     final PeerSettings settings;
     final PeerId self;
     final StorageId storage;
-    /** The mark in the records of each epoch that this process leads. */
+    /** The leadership id that this process writes into the batches of epochs it leads. */
     final int leadership;
-    /** Whether this directory was made in place of a damaged one: empty, it says nothing of there being no data. */
+    /** Whether this directory replaces a quarantined one. If so, being empty does not mean that the cluster is new. */
     final boolean replacesDamaged;
 
     final Effects effects;
@@ -44,17 +44,17 @@ final class PeerContext {
             new RollbackTracker((peer, directory) -> membership().binds(peer, directory));
     final TransferWaiters transferWaiters;
 
-    /** Messages of this peer to itself: its own acknowledgements, which have passed the gate like everybody's. */
+    /** This peer's acknowledgements to itself, after they have passed the durable gate. */
     final ArrayDeque<Message> toSelf = new ArrayDeque<>();
 
-    /** Protocol time: advances by at most one heartbeat per round, so that a pause of this process is blamed on nobody. */
+    /** Protocol time. It advances by at most one heartbeat interval per round, so a local pause causes no timeouts. */
     long now;
-    /** The clock, for the deadlines of requests. */
+    /** The real monotonic clock, used for request deadlines. */
     long clock;
 
-    /** The wall clock, for the time that state machines see; nothing is decided by it. */
+    /** The wall clock, used only for the timestamps that state machines see. */
     long wallMillis;
-    /** This peer's entry of the replicated table, as last applied. */
+    /** This peer's entry in the replicated peer table, as last applied. */
     @Nullable
     PeerEntry ownEntry;
 
@@ -84,7 +84,7 @@ final class PeerContext {
         transferWaiters = new TransferWaiters(this);
     }
 
-    // ---- what this peer is by its log
+    // ---- state derived from the log
 
     Membership membership() {
         if (membership == null || membershipVersion != history.membershipVersion()) {
@@ -95,7 +95,7 @@ final class PeerContext {
         return membership;
     }
 
-    /** Why this peer, as it is set, can be none of the cluster's whose log this is; null if it can. */
+    /** How this peer's settings conflict with the configuration in its log, or null if they match. */
     @Nullable
     String contradiction() {
         membership();
@@ -108,12 +108,12 @@ final class PeerContext {
         return newest == null ? null : newest.formation();
     }
 
-    /** Whether this peer's own directory counts by its own log. */
+    /** Whether this peer is a voting member according to its own log. */
     boolean counts() {
         return membership().counts(self, storage);
     }
 
-    /** Whether those to whom there is a link are a quorum, with this peer. */
+    /** Whether this peer and the connected peers are a quorum. */
     boolean quorumIsLinked() {
         TreeSet<PeerId> reachable = new TreeSet<>();
         reachable.add(self);
@@ -126,19 +126,19 @@ final class PeerContext {
     }
 
     /**
-     * How long the disk has brought nothing to its end although something waits, a write or a read: a leader that cannot read starves those whom it
-     * serves from its log, though nothing of its own waits to be written.
+     * How long the disk has completed nothing while a write or read was pending. Reads matter because a leader that
+     * cannot read starves the followers it serves from disk, even if it has nothing to write.
      */
     long diskStalledNanos() {
         return Math.max(history.stalledNanos(now), logReads.stalledNanos(history.lastStoredNanos()));
     }
 
-    /** How long this peer's disk makes others wait, for them to judge. */
+    /** The disk delay that this peer reports to others. */
     long diskWaitNanos() {
         return Math.max(history.oldestPendingNanos(now), diskStalledNanos());
     }
 
-    /** Of those with equal histories, one whose application is still being restored leads last: it could answer nobody. */
+    /** This peer's rank in elections. While restoring a snapshot it cannot answer requests, so it loses ties. */
     Credentials credentials() {
         int priority = feed.isRestoring() ? Links.RESTORING : settings.priority();
         return new Credentials(history.durable(), priority, self);
@@ -148,7 +148,7 @@ final class PeerContext {
         return promise;
     }
 
-    /** Promises durably; what depends on it goes through the gate. */
+    /** Stores a new accepted epoch. Messages that depend on it must go through the durable gate. */
     void savePromise(Promise newer) {
         Invariant.check(newer.epoch() > promise.epoch(), "promise %s does not rise above %s", newer, promise);
         promise = newer;
@@ -159,14 +159,14 @@ final class PeerContext {
         return ++lastSession;
     }
 
-    /** This peer takes no part any more: whoever waits for something is told. */
+    /** Completes all pending requests, transfers and reads when the peer stops. */
     void settleAll() {
         submissions.close();
         transferWaiters.close();
         barriers.close();
     }
 
-    // ---- ways out
+    // ---- sending
 
     void send(PeerId to, Message.Plain message) {
         Links.Link link = links.to(to);
@@ -175,7 +175,7 @@ final class PeerContext {
         }
     }
 
-    /** Sends once everything given to the log so far is durable; to this peer itself like to any other. */
+    /** Sends the message, possibly to this peer itself, once all log operations submitted so far are durable. */
     void sendOnceDurable(PeerId to, Message.OnceDurable message) {
         if (to.equals(self)) {
             gate.hold(history.lastOperation(), to, 0, message);
@@ -201,7 +201,7 @@ final class PeerContext {
         }
     }
 
-    /** Tells everybody what this peer is now. */
+    /** Sends this peer's current state to all connected peers. */
     void notifyAll(PeerRole role) {
         for (Links.Link link : links.all()) {
             notify(link.peer, role);

@@ -7,7 +7,7 @@ import io.zab.message.Message;
 import io.zab.message.PeerState;
 import org.jspecify.annotations.Nullable;
 
-/** What a peer is, as an object that owns only what means something in that role. An input in, the next role out. */
+/** A peer's current role. Each role owns only its own state, handles inputs and returns a {@link Transition}. */
 abstract class PeerRole {
     final PeerContext context;
 
@@ -17,24 +17,24 @@ abstract class PeerRole {
 
     abstract Role role();
 
-    /** Whom it follows, itself if it leads. */
+    /** The leader that this peer follows, itself if it leads, or null. */
     abstract @Nullable PeerId leader();
 
-    /** The epoch it follows or leads in; 0 if none is known yet. */
+    /** The epoch in which this peer follows or leads, or 0 if it is not known yet. */
     abstract long epoch();
 
-    /** What a notification says of it. */
+    /** The state announced in notifications. */
     abstract PeerState state();
 
-    /** How long the oldest operation of that peer's disk had been waiting when it last told this role; -1 if it does not. */
+    /** The disk delay that {@code peer} last reported to this role, or -1 if it reports none. */
     long diskWaitNanosOf(PeerId peer) {
         return -1;
     }
 
-    /** The role begins; the former one has ended. */
+    /** Starts the role. The previous role has already ended. */
     abstract void enter();
 
-    /** The role ends: its sessions are over before the next one begins. */
+    /** Ends the role and its sessions before the next role starts. */
     void leave() {}
 
     abstract Transition on(PeerId from, Message message);
@@ -45,20 +45,20 @@ abstract class PeerRole {
 
     abstract Transition linkDown(PeerId peer, String detail);
 
-    /** From where on this log is still to be read for others; its end if nobody needs it. */
+    /** The position after which the log must stay readable for other peers; the log end if none needs it. */
     Zxid lentFrom() {
         return context.history.last();
     }
 
-    /** The log has moved: more is durable. */
+    /** Called when more log operations have become durable. */
     Transition stored() {
         return Transition.STAY;
     }
 
-    /** All input that waited has been given. */
+    /** Called at the end of each round. */
     abstract Transition endOfInput();
 
-    /** Why it does not serve yet. */
+    /** Explains why the peer is not ready yet. */
     abstract String missing();
 
     final Transition drop(PeerId from, Message message, Dropped why) {

@@ -7,15 +7,15 @@ import java.time.Duration;
 import java.util.SortedSet;
 
 /**
- * What a peer is told once.
+ * The fixed settings of a peer.
  *
- * @param self its id
- * @param voters the ids of all voters, itself included
- * @param priority breaks ties between equally fresh candidates, before the id
- * @param boot this process (rule A1)
- * @param payloadBytesMax goes into the configuration record
- * @param timings durations
- * @param limits bounds in bytes
+ * @param self this peer's id
+ * @param voters the ids of all voters, including this peer
+ * @param priority breaks ties between candidates with equal histories, before the id does
+ * @param boot the id of this process (rule A1)
+ * @param payloadBytesMax the largest payload; stored in the configuration record
+ * @param timings timeouts and intervals
+ * @param limits size limits
  */
 public record PeerSettings(
         PeerId self,
@@ -26,18 +26,20 @@ public record PeerSettings(
         Timings timings,
         Limits limits) {
     /**
-     * Durations; the relations between them are checked by {@code io.zab.Timeouts}.
+     * Timeouts and intervals. {@code io.zab.Timeouts} validates the relations between them.
      *
-     * @param heartbeat between two heartbeats
-     * @param followerTimeout silence of the leader that a follower bears
-     * @param leaderTimeout silence of a quorum that a leader bears
-     * @param linkTimeout silence after which a link is no longer two-way
-     * @param discoveryTimeout until a quorum has promised, and until a follower is offered an epoch
-     * @param syncTimeout without progress in synchronisation
-     * @param finalizeWait for a better vote, once a quorum agrees but not all that can be reached
-     * @param diskStall in which the leader's own disk brings nothing to its end although something waits, after which it hands over, and after twice that
-     *     steps down; from half of it on, by the age of the oldest write, it proposes nothing
-     * @param handOver for the successor to get everything that is proposed, and then to lead
+     * @param heartbeat the interval between heartbeats
+     * @param followerTimeout how long a follower tolerates a silent leader
+     * @param leaderTimeout how long a leader tolerates not hearing from a quorum
+     * @param linkTimeout the silence after which a link is no longer considered two-way
+     * @param discoveryTimeout how long a leader waits for a quorum to accept its epoch, and a follower for the offer
+     * @param syncTimeout how long synchronisation may make no progress
+     * @param finalizeWait how long a candidate waits for a better vote when a quorum agrees but other connected peers
+     *     do not
+     * @param diskStall how long the leader's disk may complete no pending operation. The leader then transfers
+     *     leadership, and steps down after twice this time. It stops proposing once its oldest write has waited for
+     *     half this time
+     * @param handOver how long a transfer target has to catch up, and then again to take over
      */
     public record Timings(
             Duration heartbeat,
@@ -51,18 +53,19 @@ public record PeerSettings(
             Duration handOver) {}
 
     /**
-     * Bounds, all in bytes but the last two.
+     * Size limits, in bytes except for the last two.
      *
-     * @param batchBytesMax a batch closes at this size; a single larger record stands alone
-     * @param historyCacheBytes recent batches kept in memory
-     * @param followerWindowBytes sent to one follower and not yet acknowledged
-     * @param applyWindowBytes handed to the application and not yet applied
-     * @param undurableTailBytes appended by a leader and not yet durable on its own disk, past which it takes no more
-     * @param uncommittedBytes appended by a leader and not yet committed, past which it takes no more
-     * @param forwardCreditBytes forwarded by one follower and not yet packed
-     * @param snapshotChunkBytes of a snapshot in one message
-     * @param batchRecordsMax a batch closes at this many records
-     * @param epochRecordsMax of an epoch; past it the leader hands over to itself, long before the counter's end
+     * @param batchBytesMax the size at which a batch is closed; a larger record gets a batch of its own
+     * @param historyCacheBytes the size of the in-memory cache of recent batches
+     * @param followerWindowBytes the most data sent to one follower and not yet acknowledged
+     * @param applyWindowBytes the most data dispatched to the application and not yet applied
+     * @param undurableTailBytes a leader stops proposing when this much is not yet durable on its own disk
+     * @param uncommittedBytes a leader stops proposing when this much is not yet committed
+     * @param forwardCreditBytes the most data forwarded by one follower and not yet batched
+     * @param snapshotChunkBytes the most snapshot data in one message
+     * @param batchRecordsMax the record count at which a batch is closed
+     * @param epochRecordsMax the record count after which the leader starts a new epoch, well before the counter
+     *     overflows
      */
     public record Limits(
             int batchBytesMax,
@@ -77,7 +80,7 @@ public record PeerSettings(
             long epochRecordsMax) {
         private static final long COUNTERS_LEFT = 1 << 20;
 
-        /** The defaults. */
+        /** Returns the default limits. */
         public static Limits defaults() {
             return new Limits(
                     1 << 20,

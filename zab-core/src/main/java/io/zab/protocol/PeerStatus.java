@@ -10,25 +10,26 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a peer is at a moment.
+ * The state of a peer at one moment.
  *
- * @param role its role
- * @param leader whom it follows, itself if it leads, null while looking
- * @param epoch the epoch of the role, 0 if none
- * @param established leads established, or follows and is up to date
+ * @param role the current role
+ * @param leader the leader it follows, itself if it leads, or null while looking
+ * @param epoch the epoch of the role, or 0 if there is none
+ * @param established whether it is an established leader or an up-to-date follower
  * @param promisedEpoch the accepted epoch
- * @param last the end of its log
- * @param durable the end of what is durable
- * @param committed what it knows to be committed
- * @param applied what its application has applied
- * @param ready serves: up to date, the gate applied, and born in the replicated table (rule A1)
- * @param counts whether its directory counts by its own log (rule B5)
- * @param formed whether its log holds a seal
- * @param formation the formation in its log
- * @param requests unsettled requests of its application
- * @param reads unanswered reads of its application
+ * @param last the last zxid in the log
+ * @param durable the last durable zxid
+ * @param committed the last zxid known to be committed
+ * @param applied the last zxid that the application has applied
+ * @param ready whether it serves requests: it is up to date and has applied the resend barrier and its registration
+ *     record (rule A1)
+ * @param counts whether it is a voting member according to its own log (rule B5)
+ * @param formed whether the cluster is bootstrapped, that is, the log holds a seal
+ * @param formation the cluster identity in the log, or null
+ * @param requests the number of unfinished application requests
+ * @param reads the number of unfinished application reads
  * @param peers the other peers
- * @param missing what is missing until it is ready, as a sentence; null if it is ready
+ * @param missing why it is not ready, or null if it is ready
  */
 public record PeerStatus(
         Role role,
@@ -78,7 +79,7 @@ public record PeerStatus(
                 ready ? null : missing(context, role, established));
     }
 
-    /** The same, but something that the protocol does not see is missing. */
+    /** Returns a copy that is not ready, for a reason outside the protocol. */
     public PeerStatus unready(String why) {
         return new PeerStatus(
                 role,
@@ -107,15 +108,17 @@ public record PeerStatus(
     }
 
     /**
-     * Another peer as seen from here.
+     * Another peer as seen from this one.
      *
-     * @param peer which
+     * @param peer its id
      * @param connected whether a link to it is up
-     * @param silentNanos how long nothing has been heard from it; -1 if there is no link
-     * @param acknowledged at a leader: what it has acknowledged as durable; null if it has no session here
-     * @param counts at a leader: whether its directory, the one behind its session or else its link, counts; true if there is neither
-     * @param upToDate at a leader: whether it was told that it may serve
-     * @param diskWaitNanos how long the oldest operation of its disk had been waiting when it last said so in this session; -1 if it has none with this peer
+     * @param silentNanos the time since it was last heard from, or -1 if there is no link
+     * @param acknowledged on a leader, the last zxid it has acknowledged as durable; null if it has no session
+     * @param counts on a leader, whether the directory of its session, or else of its link, is a voting member; true if
+     *     it has neither
+     * @param upToDate on a leader, whether it has been sent {@code UpToDate}
+     * @param diskWaitNanos the age of its oldest pending disk operation as last reported in this session, or -1 if it
+     *     has no session with this peer
      */
     public record Other(
             PeerId peer,
@@ -139,7 +142,7 @@ public record PeerStatus(
                     session != null ? session.diskWaitNanos : role.diskWaitNanosOf(peer));
         }
 
-        /** One that has forgotten something counts no more, whatever the log binds (rule B9). */
+        /** A rolled-back directory is not a voting member, even if the log registers it (rule B9). */
         private static boolean counts(PeerId peer, StorageId storage, PeerContext context) {
             return context.membership().counts(peer, storage) && !context.rollbackTracker.isRolledBack(peer, storage);
         }

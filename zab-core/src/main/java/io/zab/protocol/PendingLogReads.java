@@ -7,13 +7,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/** Reads under way. Their answers find the one who asked, who knows whether it still wants to hear. */
+/** Tracks disk reads in flight and passes each result to its callback, which must handle stale results. */
 final class PendingLogReads {
     private final Effects effects;
     private final Map<Long, Consumer<ReadResult>> waiting = new TreeMap<>();
     private final LongSupplier now;
     private long lastId;
-    /** When the first of those that wait was asked, or the last one answered, whichever is later. */
+    /** When the queue last became non-empty or a read last completed, whichever is later. */
     private long waitingSince;
 
     PendingLogReads(Effects effects, LongSupplier now) {
@@ -21,7 +21,10 @@ final class PendingLogReads {
         this.now = now;
     }
 
-    /** How long the disk, which stored something at {@code lastStored}, has brought nothing to its end although a read waits; 0 if none does. */
+    /**
+     * How long the disk has completed nothing while a read was pending, or 0 if none is pending. {@code lastStored} is
+     * the time of the last completed write.
+     */
     long stalledNanos(long lastStored) {
         return waiting.isEmpty() ? 0 : now.getAsLong() - Math.max(waitingSince, lastStored);
     }
@@ -34,7 +37,6 @@ final class PendingLogReads {
         effects.read(lastId, operation);
     }
 
-    /** Asks for something whose answer nobody waits for. */
     void submitIgnoringResult(ReadOp operation) {
         submit(operation, result -> {});
     }

@@ -9,20 +9,20 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Reads that wait for the application to come as far as their point. Used by the runtime's apply thread and by the simulator. Confined to one
- * thread.
+ * Reads that wait for the application to reach their read index. Used by the runtime's apply thread and by the
+ * simulator. Not thread-safe.
  *
- * @param <R> what stands for a read
+ * @param <R> the type that represents a read
  */
 public final class PendingReads<R> {
     private final TreeMap<Zxid, List<R>> byPoint = new TreeMap<>();
 
-    /** A read that may run once {@code point} is applied. */
+    /** Adds a read that may run once {@code point} is applied. */
     public void add(Zxid point, R read) {
         byPoint.computeIfAbsent(point, any -> new ArrayList<>()).add(read);
     }
 
-    /** Gives those whose point is not after {@code applied} to {@code run}, each once: by point, and for the same point as they came. */
+    /** Removes and runs all reads whose point is at most {@code applied}, ordered by point and then by arrival. */
     public void runThrough(Zxid applied, Consumer<R> run) {
         while (!byPoint.isEmpty() && !byPoint.firstKey().isAfter(applied)) {
             Map.Entry<Zxid, List<R>> first = byPoint.pollFirstEntry();
@@ -30,7 +30,7 @@ public final class PendingReads<R> {
         }
     }
 
-    /** Gives those that nobody waits for any more to {@code dropped}, each once: their points may never be applied. */
+    /** Removes abandoned reads, whose points may never be applied, and passes each to {@code dropped}. */
     public void removeIf(Predicate<? super R> over, Consumer<? super R> dropped) {
         byPoint.values().removeIf(reads -> {
             reads.removeIf(read -> {
@@ -44,7 +44,7 @@ public final class PendingReads<R> {
         });
     }
 
-    /** Whether none waits. */
+    /** Returns whether no read is waiting. */
     public boolean isEmpty() {
         return byPoint.isEmpty();
     }

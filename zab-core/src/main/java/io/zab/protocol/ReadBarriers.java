@@ -8,18 +8,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reads of this node's application until they are done: which of them the leader has been asked about, and which may run once the application is far
- * enough.
+ * Tracks the application's reads until they are done.
  *
  * <pre>
- *   waiting ── asked together ──▶ asked ── the leader has answered ──▶ pointed ── run by the application ──▶ gone
+ *   waiting ── ReadIndex sent ──▶ asked ── leader replies ──▶ pointed ── application runs it ──▶ done
  *      ▲                            │
- *      └──── the session is over ───┘
+ *      └─────── session ends ───────┘
  * </pre>
  *
- * One question at a time: what comes while it is under way has the next one together, so that thousands of reads cost a handful of round trips, however fast
- * they come. A question belongs to one session: the answer of a leader that is no longer this peer's says nothing about the present one. What was
- * answered stays so: the point is committed, and was confirmed after the read began.
+ * <p>At most one read index request is in flight. Reads that arrive meanwhile share the next one, so thousands of reads
+ * cost only a few round trips. A request belongs to one session, and replies from a former leader are ignored. A read
+ * index that was already received stays valid: it is committed and was confirmed after the read began.
  */
 final class ReadBarriers {
     private record Asked(long id, List<Barrier> barriers) {}
@@ -28,14 +27,14 @@ final class ReadBarriers {
 
     private final PeerContext context;
     private List<Barrier> waiting = new ArrayList<>();
-    /** The question under way, null if there is none. */
+    /** The read index request in flight, or null. */
     private @Nullable Asked asked;
 
     private final LinkedHashSet<Barrier> pointed = new LinkedHashSet<>();
-    /** Never used twice, in whatever session. */
+    /** Request ids are never reused, even across sessions. */
     private long lastId;
 
-    /** Whether something that waits has been asked of a leader before, in vain. */
+    /** Whether a waiting read was already sent to a leader that did not reply. */
     private boolean again;
 
     private long deadlinesCheckedAt = Long.MIN_VALUE;
@@ -45,7 +44,7 @@ final class ReadBarriers {
         this.context = context;
     }
 
-    /** A read that must see everything acknowledged to anybody before this call. */
+    /** Adds a linearizable read. */
     void add(Barrier barrier) {
         if (closed) {
             fail(barrier, Outcome.Cause.CLOSED, Barrier.Phase.WAITING);
@@ -54,7 +53,7 @@ final class ReadBarriers {
         }
     }
 
-    /** A read that is content with a state as of {@code point}, and needs no leader. */
+    /** Adds a read that only needs {@code point} to be applied, and so needs no leader. */
     void add(Barrier barrier, Zxid point) {
         if (closed) {
             fail(barrier, Outcome.Cause.CLOSED, Barrier.Phase.WAITING);
@@ -69,7 +68,10 @@ final class ReadBarriers {
 
     // ---- the leader, which may be this peer itself
 
-    /** One question for all that wait, to be put to an established leader now; 0 if there is none, or one is under way. */
+    /**
+     * Starts one read index request for all waiting reads and returns its id, which the caller must pass to an
+     * established leader. Returns 0 if no read is waiting or a request is in flight.
+     */
     long ask() {
         if (waiting.isEmpty() || asked != null) {
             return 0;
@@ -86,7 +88,7 @@ final class ReadBarriers {
         return lastId;
     }
 
-    /** The leader of this session has answered all questions up to {@code id}. */
+    /** Handles the leader's reply to all requests up to {@code id}. */
     void onAnswered(long id, Zxid point) {
         Asked question = asked;
         if (question != null && question.id <= id) {
@@ -95,7 +97,7 @@ final class ReadBarriers {
         }
     }
 
-    /** The session is over: what it did not answer is asked of the next leader. */
+    /** Requeues the unanswered reads for the next leader. */
     void closeSession() {
         Asked question = asked;
         if (question != null) {
@@ -113,12 +115,12 @@ final class ReadBarriers {
         context.effects.barrierReached(barrier, point);
     }
 
-    /** The application has run these, or passed them over because they had failed. */
+    /** Forgets reads that the application has run, or skipped because they had failed. */
     void onDone(Collection<? extends Barrier> barriers) {
         barriers.forEach(pointed::remove);
     }
 
-    // ---- deadlines and the end
+    // ---- deadlines and shutdown
 
     void expireDeadlines() {
         if (deadlinesCheckedAt != Long.MIN_VALUE && context.clock - deadlinesCheckedAt < DEADLINE_CHECK_NANOS) {
@@ -128,7 +130,7 @@ final class ReadBarriers {
         waiting.removeIf(barrier -> failedLate(barrier, Barrier.Phase.WAITING));
         if (asked != null) {
             asked.barriers.removeIf(barrier -> failedLate(barrier, Barrier.Phase.ASKED));
-            // An answer that nobody waits for any more holds nobody up.
+            // A request whose reads have all expired must not block the next one.
             asked = asked.barriers.isEmpty() ? null : asked;
         }
         pointed.removeIf(barrier -> failedLate(barrier, Barrier.Phase.POINTED));
@@ -152,7 +154,7 @@ final class ReadBarriers {
         context.effects.barrierFailed(barrier, cause, phase);
     }
 
-    /** The node ends: every read has its answer. */
+    /** Fails all remaining reads. */
     void close() {
         closed = true;
         waiting.forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, Barrier.Phase.WAITING));

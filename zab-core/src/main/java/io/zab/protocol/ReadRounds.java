@@ -8,18 +8,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an established leader answers "how far must an application be, to have seen all that was acknowledged to anybody before now": it notes its commit point, sends a
- * heartbeat, and answers once a quorum has answered that heartbeat or a later one.
+ * Answers read index requests on an established leader. The leader notes its commit point, sends a heartbeat, and
+ * replies once a quorum has answered that heartbeat or a later one.
  *
- * <p>The answer to a heartbeat says that its sender has promised no later epoch. A quorum of them, each given after the questions had come, says that no later leader
- * had been established before; so nothing was acknowledged that this leader does not know to be committed. Without the round a leader that others have
- * deposed, and that was paused meanwhile, would answer with what was true before (ZOOKEEPER-1675); before the epoch record is committed its commit
- * point may lie behind what its predecessor acknowledged (etcd #7331).
+ * <p>A heartbeat reply confirms that its sender has accepted no later epoch. A quorum of replies sent after a request
+ * arrived proves that no later leader was established before the request, so the commit point covers every acknowledged
+ * write. Without the round, a leader that was deposed during a pause would return a stale index (ZOOKEEPER-1675). Until
+ * the epoch record is committed, the commit point may trail what the previous leader acknowledged (etcd #7331).
  *
- * <p>One round at a time: what is asked meanwhile, by however many peers, has the next one together.
+ * <p>Only one round runs at a time. All requests that arrive meanwhile share the next one.
  */
 final class ReadRounds {
-    /** The commit point, noted before the heartbeat with this number was sent. */
+    /** The commit point, noted before the heartbeat with this sequence number was sent. */
     private record Round(Zxid point, long heartbeat) {}
 
     private final PeerContext context;
@@ -35,12 +35,15 @@ final class ReadRounds {
         this.mine = new Promise(epoch, context.self);
     }
 
-    /** A session asks; the answer to {@code id} is one to all before it. */
+    /** Records a request. The reply to {@code id} also answers the session's earlier requests. */
     void ask(FollowerProgress session, long id) {
         session.readAsked = Math.max(session.readAsked, id);
     }
 
-    /** All input has been handled: a round for all that wait, unless one is under way. Its heartbeat leaves when this round of the driver serves. */
+    /**
+     * Starts a round for all waiting requests, unless one is in progress. The next {@link LeaderReplication#replicate}
+     * sends its heartbeat.
+     */
     void begin() {
         if (round != null) {
             return;
@@ -59,10 +62,13 @@ final class ReadRounds {
             context.effects.mark(Mark.READS_SHARED_A_ROUND);
         }
         round = new Round(context.history.committed(), replication.heartbeatNow());
-        confirm(); // A cluster of one has nobody else to ask.
+        confirm(); // A single-node cluster confirms at once.
     }
 
-    /** Answers if a quorum has answered the heartbeat: asked when a round begins, and whenever somebody has answered one. Who begins to count meanwhile answers the next. */
+    /**
+     * Sends the replies if a quorum has answered the heartbeat. Called when a round starts and on every heartbeat
+     * reply. A peer that is promoted in between is included when it answers the next heartbeat.
+     */
     void confirm() {
         Round confirmed = round;
         if (confirmed == null || !context.membership().isQuorum(answered(confirmed.heartbeat))) {
@@ -80,7 +86,7 @@ final class ReadRounds {
         }
     }
 
-    /** Those who count and have said, after the heartbeat was sent, that this leader's epoch is the last they have promised. */
+    /** The voting members that confirmed, after the heartbeat was sent, that they have accepted no later epoch. */
     private TreeSet<PeerId> answered(long heartbeat) {
         TreeSet<PeerId> answered = new TreeSet<>();
         for (FollowerProgress session : sessions.all()) {
@@ -103,7 +109,7 @@ final class ReadRounds {
         }
     }
 
-    /** The role ends: whoever has asked asks the next leader. */
+    /** Called when the leader steps down. Peers repeat unanswered requests with the next leader. */
     void end() {
         if (round != null) {
             context.effects.mark(Mark.READ_NOT_CONFIRMED);

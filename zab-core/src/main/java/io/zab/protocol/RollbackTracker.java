@@ -17,21 +17,22 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this process has seen of the others' directories, itself or by the word of peers that count: their promises, and how far they held a leader's history;
- * and what it was told is committed (rule B9). It outlives every role, and is lost with the process: nobody can notice what nobody remembers.
+ * Tracks the highest accepted epoch and acknowledged zxid of each peer's data directory, and reported commit points, to
+ * detect rollbacks (rule B9). Observations come from this process or from voting members. They are held in memory: they
+ * survive role changes but not a restart.
  *
- * <p>Only what is durable there is noted, so that a crash never makes a directory look older than it is.
+ * <p>Only durable state is recorded, so a crash never makes a directory look rolled back.
  */
 final class RollbackTracker {
-    /** Of one peer, beside those that are bound by this log. */
+    /** The most directories tracked per peer, in addition to those registered in the log. */
     private static final int OTHERS_MAX = 8;
 
     /**
-     * What is known of one directory.
+     * The observations of one directory.
      *
-     * @param own what this process has seen itself: all of that came before whatever the directory shows now
-     * @param told the word of others, which may have overtaken what it shows
-     * @param process which process of its peer had opened it when this one saw something of it last
+     * @param own what this process observed directly, which always predates the directory's current state
+     * @param told what other peers reported, which may be newer than the directory's last message
+     * @param process the process that had the directory open at the last direct observation
      */
     private record Known(
             Sighting own, Sighting told, @Nullable BootId process) {
@@ -40,37 +41,40 @@ final class RollbackTracker {
         }
     }
 
-    /** Whether a directory is one of a peer's by this log: what it has shown others rely on, so it is never forgotten. */
+    /** Whether the log registers a directory. Other peers rely on such a directory, so it is never evicted. */
     private final BiPredicate<PeerId, StorageId> bound;
 
-    /** Of each peer its directories, the one that was seen last, or told of with news, at the end. */
+    /** The directories of each peer, least recently updated first. */
     private final TreeMap<PeerId, LinkedHashMap<StorageId, Known>> directories = new TreeMap<>();
 
-    /** Of each peer the process that was linked last. */
+    /** The most recently connected process of each peer. */
     private final TreeMap<PeerId, BootId> linked = new TreeMap<>();
 
-    /** Of each formation the last record that somebody with a log of it knew to be committed; whether this log holds it or not, since it may yet be cut off. */
+    /**
+     * The latest reported commit for each cluster identity. It is kept even if the local log holds the record, because
+     * the log may still be truncated.
+     */
     private final LinkedHashMap<FormationId, Place> commits = new LinkedHashMap<>();
 
     RollbackTracker(BiPredicate<PeerId, StorageId> bound) {
         this.bound = bound;
     }
 
-    /** Somebody whose log is of that formation knows this to be committed. */
+    /** Records a commit reported by a peer with that cluster identity. */
     void recordCommit(@Nullable FormationId of, Place place) {
         if (of != null) {
             commits.merge(of, place, Place::max);
         }
     }
 
-    /** What must be in every history of that formation from which an epoch begins, as far as others have told. */
+    /** The latest reported commit, which the initial history of every new epoch of that cluster must contain. */
     Place reportedCommit(@Nullable FormationId of) {
         return of == null ? Place.NONE : commits.getOrDefault(of, Place.NONE);
     }
 
     /**
-     * A link to this process is up. All that was seen of its directory before it began must still be there; later, by a promise that it gives, it could hide what is
-     * missing. So that is found out now, and remembered.
+     * Checks a newly connected process for a rollback. Its directory must still hold everything observed before the
+     * process started. The check cannot wait, because accepting a new epoch would hide the loss.
      */
     void checkOnConnect(PeerId peer, Opening process) {
         linked.put(peer, process.boot());
@@ -81,19 +85,22 @@ final class RollbackTracker {
         }
     }
 
-    /** That directory has promised {@code epoch}. */
+    /** Records that the directory has accepted {@code epoch}. */
     void recordAcceptedEpoch(PeerId peer, StorageId storage, long epoch) {
         Known known = of(peer, storage);
         store(new Known(known.own.promised(epoch), known.told, linked.get(peer)));
     }
 
-    /** That directory holds all up to {@code end} of the history of the leader of {@code epoch}. */
+    /** Records that the directory holds the history of the leader of {@code epoch} up to {@code end}. */
     void recordAcknowledged(PeerId peer, StorageId storage, long epoch, Zxid end) {
         Known known = of(peer, storage);
         store(new Known(known.own.holding(epoch, end), known.told, linked.get(peer)));
     }
 
-    /** That directory shows this. A log that ends in the promised epoch only grows as long as that is the promise; any other end may be cut. */
+    /**
+     * Records a directory's reported state. The log end is recorded only if it is in the accepted epoch, where the log
+     * can only grow. Any other log end may still be truncated.
+     */
     void recordState(PeerId peer, StorageId storage, long promise, Zxid end) {
         recordAcceptedEpoch(peer, storage, promise);
         if (end.epoch() == promise) {
@@ -101,12 +108,15 @@ final class RollbackTracker {
         }
     }
 
-    /** That directory is older than it was. It may promise anew, and then show no less than others do: what it has forgotten stays forgotten. */
+    /** Marks the directory as rolled back. The mark is permanent, because accepting a new epoch recovers no data. */
     void markRolledBack(PeerId peer, StorageId storage) {
         recordReport(Sighting.none(peer, storage).forgetful());
     }
 
-    /** Somebody else has seen this. Everybody tells of directories that are long gone; so only what is new makes one of the last. */
+    /**
+     * Records another peer's observation. Peers keep reporting directories that are long gone, so only new information
+     * refreshes an entry's position in the eviction order.
+     */
     void recordReport(Sighting sighting) {
         Known known = of(sighting.peer(), sighting.storage());
         Known told = new Known(known.own, known.told.and(sighting), known.process);
@@ -115,7 +125,10 @@ final class RollbackTracker {
         }
     }
 
-    /** Each directory of a peer that is emptied again and again is one more; of one that has promised nothing there is nothing to remember. */
+    /**
+     * Stores an entry and evicts one if needed, since every wipe of a peer creates another directory. Directories that
+     * have accepted no epoch are not tracked.
+     */
     private void store(Known known) {
         if (known.all().promise() == 0) {
             return;
@@ -127,7 +140,7 @@ final class RollbackTracker {
         List<StorageId> others = new ArrayList<>(ofPeer.keySet());
         others.removeIf(storage -> bound.test(peer, storage));
         if (others.size() > OTHERS_MAX) {
-            // What this process has seen itself may be known to nobody else.
+            // Prefer to evict second-hand entries. No other peer may know what this process observed directly.
             StorageId forgotten = others.stream()
                     .filter(storage -> of(peer, storage).own.promise() == 0)
                     .findFirst()
@@ -146,31 +159,34 @@ final class RollbackTracker {
         return known;
     }
 
-    /** What was seen of that directory and is more than it shows now; null if it shows as much. */
+    /** The combined observation if it exceeds the directory's reported state, otherwise null. */
     @Nullable
     Sighting missingIn(PeerId peer, StorageId storage, long promise, Zxid end) {
         Sighting seen = of(peer, storage).all();
         return seen.exceeds(promise, end) ? seen : null;
     }
 
-    /** What this process itself has seen of it and is more than it shows now, which is certain: the word of others may be of a later time. Null if it shows as much. */
+    /**
+     * The direct observation if it exceeds the directory's reported state, otherwise null. This is conclusive, whereas
+     * other peers' reports may be newer than the reported state.
+     */
     @Nullable
     Sighting certainlyMissingIn(PeerId peer, StorageId storage, long promise, Zxid end) {
         Sighting seen = of(peer, storage).own;
         return seen.exceeds(promise, end) ? seen : null;
     }
 
-    /** All that others have told of that directory. */
+    /** The combined reports of other peers about that directory. */
     Sighting reportsAbout(PeerId peer, StorageId storage) {
         return of(peer, storage).told;
     }
 
-    /** Whether it was found to be older than it was. */
+    /** Whether the directory was detected as rolled back. */
     boolean isRolledBack(PeerId peer, StorageId storage) {
         return of(peer, storage).told.isForgetful();
     }
 
-    /** What the process that has opened this directory is to be told: what this one has seen there before, and is no more; null if nothing is missing. */
+    /** The direct observation that proves to this process that its directory was rolled back, or null. */
     @Nullable
     Sighting lostBy(PeerId peer, Opening process) {
         Known known = of(peer, process.storage());
@@ -180,8 +196,9 @@ final class RollbackTracker {
     }
 
     /**
-     * A promise is worded before it is durable, and a link may have come up while it waited. Whoever was found out by that is told of, too: else it would count
-     * beside one who knows better (seed 284138044867). Not {@link #all()} anew, which by now holds the leader's own offer.
+     * Adds the rollbacks detected while an {@code AckEpoch} waited for the disk. Otherwise the leader could count a
+     * rolled-back peer in a quorum with a peer that knows of the rollback. This does not call {@link #all()} again,
+     * which by now includes the leader's own offer.
      */
     Message.AckEpoch withLateDetections(Message.AckEpoch ack) {
         List<Sighting> now = ack.witnessed().stream()
@@ -190,7 +207,7 @@ final class RollbackTracker {
         return new Message.AckEpoch(ack.session(), ack.epoch(), ack.range(), ack.knownCommit(), ack.heardCommit(), now);
     }
 
-    /** All of it, for others. */
+    /** All observations, for reporting to a leader. */
     List<Sighting> all() {
         List<Sighting> all = new ArrayList<>();
         directories.values().forEach(ofPeer -> ofPeer.values().forEach(known -> all.add(known.all())));

@@ -7,18 +7,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshots of this peer's application. Each is written under a temporary name beside the protocol, and published here once the log behind it is
- * durable: the state must never be ahead of what this disk could replay.
+ * Publishes the application's snapshots. A snapshot is written in the background under a temporary name. It is
+ * published once the log is durable up to its zxid, so that it is never ahead of the log on disk.
  */
 final class SnapshotPublisher {
     private final PeerContext context;
-    /** From where on the log is still read for others. */
+    /** The position after which the log must stay readable for other peers. */
     private final Supplier<Zxid> lentFrom;
-    /** The newest that was published or installed. */
+    /** The newest published or installed snapshot. */
     private @Nullable Zxid newest;
-    /** Oldest first. */
+    /** Snapshots that are written but not yet published, oldest first. */
     private final ArrayDeque<Zxid> written = new ArrayDeque<>();
-    /** So far the log would have been cut, had it not been read by others; null if it was. */
+    /** The position up to which compaction was deferred for a lagging peer, or null. */
     private @Nullable Zxid cutLater;
 
     SnapshotPublisher(PeerContext context, @Nullable Zxid newest, Supplier<Zxid> lentFrom) {
@@ -35,7 +35,7 @@ final class SnapshotPublisher {
         }
     }
 
-    /** A leader's snapshot has taken the place of the application's state. */
+    /** Records that a received snapshot has replaced the application's state. */
     void onInstalled(Zxid zxid) {
         newest = zxid;
     }
@@ -45,7 +45,7 @@ final class SnapshotPublisher {
             publish(written.remove());
         }
         if (cutLater != null && newest != null && !lentFrom.get().isBefore(cutLater)) {
-            // Not with the next snapshot: for that there may be no room as long as this log is there.
+            // Do not wait for the next snapshot: the disk may have no space for it until this log is deleted.
             context.history.publish(newest, cutLater, context.now);
             cutLater = null;
         }
@@ -54,7 +54,8 @@ final class SnapshotPublisher {
     private void publish(Zxid zxid) {
         if (zxid.isBefore(context.history.base()) || newest != null && !zxid.isAfter(newest)) {
             context.effects.mark(Mark.SNAPSHOT_OVERTAKEN);
-            // A leader's snapshot has overtaken it. It is older than the store's base, so the store only removes it.
+            // A received snapshot has superseded this one. It is older than the store's base, so the store just deletes
+            // it.
             context.history.store(new StoreOp.PublishSnapshot(zxid, Zxid.NONE), context.now);
             return;
         }

@@ -6,7 +6,7 @@ import io.zab.message.Message;
 import io.zab.message.PeerState;
 import org.jspecify.annotations.Nullable;
 
-/** Takes no part any more. */
+/** The role of a peer that has not started or has stopped. It drops all messages. */
 final class Stopped extends PeerRole {
     Stopped(PeerContext context) {
         super(context);

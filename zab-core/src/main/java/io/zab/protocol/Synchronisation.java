@@ -8,10 +8,10 @@ import io.zab.message.RecordKind;
 import java.nio.ByteBuffer;
 
 /**
- * The second duty of a prospective leader: its history, closed by the epoch record {@code (e,0)}, becomes the initial history of the epoch and is
- * brought to all who come. Once a quorum holds that record durably, the leader is established.
+ * The second phase of a prospective leader. It appends the epoch record {@code (e,0)} to the initial history and sends
+ * that history to its followers. The leader is established once a quorum holds the epoch record durably.
  *
- * <p>Who joins later, while it broadcasts, is synchronised the same way.
+ * <p>Followers that join during broadcast are synchronised in the same way.
  */
 final class Synchronisation {
     private final PeerContext context;
@@ -21,7 +21,7 @@ final class Synchronisation {
 
     /** 0 until the history is fixed. */
     private long epoch;
-    /** Whether the epoch record carries a configuration that all voters have to acknowledge. */
+    /** Whether the epoch record carries a bootstrap configuration, which all voters must acknowledge. */
     private boolean formsCluster;
 
     private long progressAt;
@@ -42,12 +42,12 @@ final class Synchronisation {
         return formsCluster;
     }
 
-    /** Somebody has come closer to this history. */
+    /** Restarts the timeout because a peer has made progress. */
     void recordProgress() {
         progressAt = context.now;
     }
 
-    /** This log is the initial history of the epoch: the epoch record closes it, and all who have promised get it. */
+    /** Fixes this log as the initial history, appends the epoch record and starts synchronising the followers. */
     Transition begin(long ofEpoch) {
         sessions.endForeign();
         if (!context.counts()) {
@@ -80,7 +80,7 @@ final class Synchronisation {
         return Transition.STAY;
     }
 
-    /** A follower that has promised is brought to this history. */
+    /** Starts synchronising a follower that has accepted the epoch. */
     void bring(FollowerProgress session) {
         replication.synchronise(session, epoch);
     }
@@ -93,14 +93,14 @@ final class Synchronisation {
         return !sessions.heldByQuorum().isBefore(epochRecord());
     }
 
-    /** A quorum holds the epoch record: with it everything before is committed. */
+    /** Commits the epoch record, and with it the whole initial history, once a quorum holds it. */
     void end() {
         context.election.resetFailures();
         context.effects.mark(formsCluster ? Mark.ELECTION : Mark.RE_ELECTION);
         context.history.learnCommit(epochRecord());
         context.step(FailoverStep.Kind.ESTABLISHED, null, epoch, epochRecord(), "");
         if (formsCluster) {
-            // All voters hold the configuration durably; from the seal on a majority is enough (rule B4).
+            // All voters hold the configuration durably. After the seal a majority is a quorum (rule B4).
             context.effects.mark(Mark.SEALED);
             Broadcast.propose(context, sessions, LeaderRecords.seal(context, epochRecord()));
         }

@@ -3,9 +3,9 @@ package io.zab.protocol;
 import io.zab.PeerId;
 import org.jspecify.annotations.Nullable;
 
-/** The application's wish that another peer leads; answered once, by {@link Effects#transferred}. */
+/** A leadership transfer request from the application. {@link Effects#transferred} completes it exactly once. */
 public interface Transfer {
-    /** Who is to lead; null for the follower that is fittest. */
+    /** Returns the peer that should lead, or null to let the leader choose the best target. */
     @Nullable
     PeerId target();
 }

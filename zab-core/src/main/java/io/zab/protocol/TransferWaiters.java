@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Wishes of the application whose hand-over has been sent: they come true, or not, when somebody is established in a later epoch. */
+/**
+ * Transfer requests whose {@code HandOver} has been sent. Each completes when a leader is established in a later epoch,
+ * or when it times out.
+ */
 final class TransferWaiters {
     private record Sent(Transfer wish, PeerId target, long epoch, long until) {}
 
@@ -16,17 +19,17 @@ final class TransferWaiters {
         this.context = context;
     }
 
-    /** The hand-over to {@code target} by the leader of {@code epoch}, this peer, has been sent. */
+    /** Adds requests after this peer, as leader of {@code epoch}, has named {@code target}. */
     void add(List<Transfer> wishes, PeerId target, long epoch) {
         PeerSettings.Timings timings = context.settings.timings();
         long patience = timings.handOver().toNanos() + timings.followerTimeout().toNanos();
         wishes.forEach(wish -> sent.add(new Sent(wish, target, epoch, context.now + patience)));
     }
 
-    /** Once a round. */
+    /** Completes the requests whose result is known. Called once per round. */
     void completeFinished(PeerRole role) {
         if (sent.isEmpty()) {
-            return; // as in nearly every round
+            return; // Fast path.
         }
         sent.removeIf(wish -> {
             PeerId leader = leaderAfter(wish.epoch, role);
@@ -44,14 +47,14 @@ final class TransferWaiters {
         });
     }
 
-    /** Who is established in a later epoch than that, as far as this peer knows; null if nobody is. */
+    /** The established leader of an epoch after {@code epoch}, or null if this peer knows of none. */
     private @Nullable PeerId leaderAfter(long epoch, PeerRole role) {
         return role instanceof Leading leading && leading.established() && leading.epoch() > epoch
                 ? context.self
                 : context.links.establishedAfter(epoch);
     }
 
-    /** The node ends. */
+    /** Fails all remaining requests. */
     void close() {
         sent.forEach(wish -> context.effects.transferred(
                 wish.wish, "this peer stopped before peer " + wish.target + " was established"));

@@ -1,31 +1,94 @@
 /**
- * One voter of ZAB as a deterministic state machine. Nothing here reads a clock, a file, a socket or a random source of its own: the same inputs give the
- * same effects, always.
+ * One ZAB peer as a deterministic state machine. This package is internal; the runtime and the testkit use it.
+ *
+ * <p>Nothing here has its own clock, file, socket or random source, so the same inputs always produce the same effects.
+ * A peer is used by one thread at a time. After a crash it knows only what {@link io.zab.message.Recovered} holds: the
+ * accepted epoch, the log and the snapshot. Votes and the current commit point are not stored. The package depends only
+ * on the value types of {@code io.zab} and {@code io.zab.message}.
  *
  * <pre>
  *   tick, message, link, stored, applied, request ──▶ Peer ──▶ role ──▶ next role, calls on Effects
  *                        ▲                                                     │
  *                        └──────────────── io.zab.runtime, or a simulator ◀────┘
- *
- *   Looking ──▶ Following: HistoryReceiver                       what outlives a role (PeerContext):
- *           └─▶ Leading:   LeaderSessions, LeaderAdmission, LeaderRollbackCheck,         History, Membership, Links, DurableGate,
- *                          Discovery: Adoption, LeaderCommitCheck,     Submissions, ReadBarriers, TransferWaiters,
- *                          Synchronisation, LeaderBootstrap, LeaderReplication,      ApplyFeed, ElectionState, RollbackTracker
- *                          Broadcast: LeaderBatcher, ReadRounds,
- *                                     LeaderTransfer, LearnerPromotion
  * </pre>
  *
- * Start at {@link io.zab.protocol.Peer} and {@link io.zab.protocol.Effects}, then {@code PeerContext}, {@code History}, {@code Looking}, {@code Following},
- * {@code Leading}; {@code LocalCluster} in the tests runs three of them on one thread, for a debugger. {@link io.zab.protocol.Applier} stands beside: it
- * decides what has an effect, on the apply thread. {@code docs/internals/architecture.md} follows one transaction and one failover through these files,
- * {@code docs/internals/protocol.md} has the rules that comments cite (A1, B3, G6, ...).
+ * <p>Start reading at {@link io.zab.protocol.Peer} and {@link io.zab.protocol.Effects}, then {@code PeerContext},
+ * {@code History} and the roles. {@code LocalCluster} in the tests runs several peers on one thread, which suits a
+ * debugger. {@code docs/internals/architecture.md} traces one transaction and one failover through these classes.
+ * Comments cite the protocol rules in {@code docs/internals} by id (A1, B3, G6, ...).
  *
- * <p>Knows the values of {@code io.zab} and {@code io.zab.message}, nothing else; used by the runtime and by the testkit. One thread at a time, whichever it
- * is. After a crash only what {@link io.zab.message.Recovered} brings is known: promise, log, snapshot; votes and the commit point are not kept.
+ * <h2>Driver interface</h2>
  *
- * <p>Source: Junqueira, Reed, Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN 2011. Departures, by the number in
- * {@code docs/internals/decisions}: the current epoch is a record of the log (1), the durable gate is a type (2), no election rounds (3), forming by all voters (5),
- * exactly-once submission (6), one cursor for synchronisation and broadcast (7), time of its own (8), hand-over by name (17), reads by heartbeat (18).
+ * <ul>
+ *   <li>{@code Peer}, {@code Effects}: the inputs and the outputs.
+ *   <li>{@code PeerSettings}, {@code PeerStatus}: the settings and the observable state. {@code FormedWith} checks the
+ *       settings against the log.
+ *   <li>{@code Request}, {@code Barrier}, {@code Transfer}: an application's write, read and leadership transfer.
+ *   <li>{@code Outcome}, {@code Dropped}, {@code Mark}: request outcomes, drop reasons and coverage marks.
+ *   <li>{@code Applier}, {@code PendingReads}: decide which records take effect and when a read may run. The driver
+ *       calls them on its apply thread.
+ *   <li>{@code InvariantBrokenException}: thrown by the always-on checks of {@code Invariant}.
+ * </ul>
+ *
+ * <h2>Roles</h2>
+ *
+ * <p>{@code Looking}, {@code Following}, {@code Leading} and {@code Stopped} extend {@code PeerRole}. A role handles an
+ * input and returns a {@code Transition}.
+ *
+ * <h2>Election</h2>
+ *
+ * <ul>
+ *   <li>{@code ElectionState}: leaders to skip, the candidate back-off and the highest accepted epoch seen.
+ *   <li>{@code ElectionSuspension}: prevents repeating an attempt to lead that is bound to fail.
+ *   <li>{@code ElectionDiagnostics}: explains to operators why there is no leader.
+ * </ul>
+ *
+ * <h2>Leader</h2>
+ *
+ * <ul>
+ *   <li>{@code LeaderAdmission}, {@code LeaderSessions}, {@code FollowerProgress}: admit and track followers.
+ *   <li>{@code Discovery}, {@code Adoption}: choose the epoch and the history, and fetch a follower's newer history.
+ *   <li>{@code LeaderRollbackCheck}, {@code LeaderCommitCheck}: detect rolled-back directories and lost commits.
+ *   <li>{@code Synchronisation}, {@code LeaderBootstrap}: append the epoch record and replicate it to a quorum. In a
+ *       new cluster that record carries the first configuration.
+ *   <li>{@code LeaderReplication}: sends records and heartbeats.
+ *   <li>{@code Broadcast}, {@code LeaderBatcher}: batch requests, advance the commit point and monitor the quorum.
+ *   <li>{@code ReadRounds}: confirms leadership for linearizable reads.
+ *   <li>{@code LeaderTransfer}: transfers leadership to a follower that has caught up.
+ *   <li>{@code LearnerPromotion}, {@code LeaderRecords}: register a peer's new data directory as a voting member.
+ * </ul>
+ *
+ * <h2>History</h2>
+ *
+ * <ul>
+ *   <li>{@code History}: the index of the log and a cache of recent batches.
+ *   <li>{@code HistorySender}, {@code HistoryReceiver}: replicate a log from leader to follower, or in the other
+ *       direction during an adoption.
+ *   <li>{@code ApplyFeed}: the application's cursor over the log.
+ *   <li>{@code PendingLogReads}: disk reads in flight.
+ *   <li>{@code SnapshotPublisher}: publishes local snapshots and compacts the log.
+ * </ul>
+ *
+ * <h2>State that survives role changes</h2>
+ *
+ * <ul>
+ *   <li>{@code PeerContext}: the accepted epoch, the clocks and references to the shared state.
+ *   <li>{@code Membership}: the voting members; decides every quorum.
+ *   <li>{@code Links}: the live links and each peer's latest notification.
+ *   <li>{@code DurableGate}: holds back acknowledgements until the log is durable.
+ *   <li>{@code Submissions}, {@code ReadBarriers}, {@code TransferWaiters}: the application's unfinished writes, reads
+ *       and transfer requests.
+ *   <li>{@code RollbackTracker}: observations of other peers' data directories.
+ *   <li>{@code GracefulShutdown}: finishes requests and transfers leadership before the peer stops.
+ * </ul>
+ *
+ * <h2>Source</h2>
+ *
+ * <p>Junqueira, Reed, Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN 2011. These records
+ * in {@code docs/internals/decisions} explain the differences from the paper: the current epoch is a log record (1),
+ * the durable gate is a type (2), elections have no rounds (3), bootstrap needs all voters (5), submission is exactly
+ * once (6), one cursor serves synchronisation and broadcast (7), timeouts use protocol time (8), a leader can name its
+ * successor (17), and reads are confirmed by heartbeats (18).
  */
 @NullMarked
 package io.zab.protocol;
