@@ -1,7 +1,5 @@
-/**
- * The network over Netty. Its messages are open to protobuf, which looks at them by reflection when it prints one.
- */
-@SuppressWarnings("requires-automatic") // protobuf is no module yet
+/** The TCP transport on Netty. The wire package is open to protobuf, which uses reflection to print a message. */
+@SuppressWarnings("requires-automatic") // protobuf is not a named module yet
 module io.zab.transport.netty {
     requires transitive io.zab;
     requires com.google.protobuf;

@@ -3,24 +3,35 @@ package io.zab.transport;
 import io.zab.PeerId;
 import io.zab.message.Message;
 
-/** One peer's end of the network. All methods may be called by any thread, return at once and never throw. */
+/** One peer's side of a {@link Transport}. Thread-safe. No method throws, and only {@link #close} may block. */
 public interface Endpoint extends AutoCloseable {
     /**
-     * Sends over a link. Lost silently if that link is no longer the one in use: the listener was or will be told that it is down. The sender
-     * bounds what it has under way; an endpoint whose queue still outgrows its bound breaks the link.
+     * Sends a message over a link.
+     *
+     * <p>The message is silently dropped if that link is no longer current; the listener has been or will be notified
+     * that it is down. The caller is responsible for flow control. If the send queue still exceeds its limit, the
+     * endpoint breaks the link.
+     *
+     * @param to the receiving peer
+     * @param link the link number from {@link LinkListener#linkUp}
+     * @param message the message to send
      */
     void send(PeerId to, long link, Message message);
 
     /**
-     * Breaks a link, if it is still the one in use; it is dialled anew as after any break.
+     * Breaks a link if it is still current. The endpoint then reconnects, as after any link failure.
      *
-     * @param why for the log of both sides
+     * @param peer the peer at the other end
+     * @param link the link number from {@link LinkListener#linkUp}
+     * @param why the reason, logged on both sides
      */
     void disconnect(PeerId peer, long link, String why);
 
     /**
-     * Stops listening and dialling and breaks all links. Idempotent; returns when no call to the listener is under way or will follow. For one that does not return, it waits 2 s
-     * and no longer, and logs where it is.
+     * Stops listening and connecting, and breaks all links. Idempotent.
+     *
+     * <p>Returns when no listener call is in progress and no more will follow. If a listener call has not returned
+     * after 2 s, this method logs its stack trace and returns anyway.
      */
     @Override
     void close();

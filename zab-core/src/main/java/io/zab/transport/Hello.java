@@ -8,16 +8,16 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a peer says it is when a link is made.
+ * The identity and settings that a peer sends in the handshake of a link.
  *
  * @param cluster the cluster's name
- * @param voters the ids it was configured with
- * @param peer its id
- * @param opening its process, its data directory, and what the one has found in the other
- * @param formation the formation in its log, null if it has none yet
- * @param payloadBytesMax its payload limit
- * @param heartbeat its heartbeat interval
- * @param followerTimeout its follower timeout; a difference in the two is a warning
+ * @param voters the peer ids that the sender was configured with
+ * @param peer the sender's id
+ * @param opening the sender's process and data directory, with the state that the process found at startup
+ * @param formation the cluster identity in the sender's log, or null if it has none yet
+ * @param payloadBytesMax the sender's payload limit
+ * @param heartbeat the sender's heartbeat interval; a mismatch causes only a warning
+ * @param followerTimeout the sender's follower timeout; a mismatch causes only a warning
  */
 public record Hello(
         String cluster,
@@ -29,18 +29,21 @@ public record Hello(
         Duration heartbeat,
         Duration followerTimeout) {
     /**
-     * Why these two may not be linked, as a sentence for people, or null if they may. Every transport asks this of both sides before a link is up. The sentence is read on either
-     * side, so it names both by their ids.
+     * Checks whether two peers may be linked. Every transport must call this on both sides before a link is up.
+     *
+     * @param mine this peer's hello
+     * @param theirs the other peer's hello
+     * @return null if they may be linked; otherwise the reason, which names peers by id because both sides log it
      */
     public static @Nullable String whyNotLinked(Hello mine, Hello theirs) {
         String here = "peer " + mine.peer;
         String there = "peer " + theirs.peer;
         if (!mine.cluster.equals(theirs.cluster)) {
-            return there + " belongs to cluster \"" + theirs.cluster + "\", " + here + " to \"" + mine.cluster
-                    + "\". Correct cluster(...) or the address";
+            return there + " belongs to cluster \"" + theirs.cluster + "\", but " + here + " belongs to \""
+                    + mine.cluster + "\". Correct cluster(...) or the address";
         }
         if (theirs.peer.equals(mine.peer)) {
-            return "both have the id " + mine.peer
+            return "both peers have the id " + mine.peer
                     + ". Two peers must never share an id: correct id(...) or the address";
         }
         if (!mine.voters.contains(theirs.peer)) {
@@ -48,17 +51,18 @@ public record Hello(
                     + ". Correct peers(...) or id(...)";
         }
         if (!mine.voters.equals(theirs.voters)) {
-            return there + " was configured with peers " + theirs.voters + ", " + here + " with " + mine.voters
+            return there + " was configured with peers " + theirs.voters + ", but " + here + " with " + mine.voters
                     + ". Give every peer the same ids in peers(...)";
         }
         if (mine.payloadBytesMax != theirs.payloadBytesMax) {
-            return there + " has a payload limit of " + theirs.payloadBytesMax + " bytes, " + here + " one of "
+            return there + " has a payload limit of " + theirs.payloadBytesMax + " bytes, but " + here + " has "
                     + mine.payloadBytesMax + ". Give every peer the same payloadBytesMax(...)";
         }
         if (mine.formation != null && theirs.formation != null && !mine.formation.equals(theirs.formation)) {
-            return "the data of " + there + " belongs to formation " + theirs.formation + ", that of " + here + " to "
+            return "the data of " + there + " belongs to formation " + theirs.formation + ", but the data of " + here
+                    + " belongs to "
                     + mine.formation + ": two clusters were formed under the name \"" + mine.cluster
-                    + "\". Find out which one is wanted; delete the other's data directories";
+                    + "\". Decide which cluster to keep, and delete the data directories of the other";
         }
         return null;
     }

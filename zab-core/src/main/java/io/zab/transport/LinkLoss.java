@@ -1,12 +1,12 @@
 package io.zab.transport;
 
-/** How a link was lost. */
+/** The reason that a link went down. */
 public enum LinkLoss {
-    /** The other side reset or closed it, or its process is gone. */
+    /** The other side reset or closed the link, or its process exited. */
     RESET,
-    /** This side broke it: silence, a message that cannot be read, a full queue, or the protocol asked for it. */
+    /** This side broke the link because of a timeout, a malformed message, a full queue or a disconnect call. */
     BROKEN_HERE,
-    /** A new process of the peer has taken its place. */
+    /** A new process of the same peer has connected and replaced the old one. */
     REPLACED,
     /** The endpoint is closing. */
     CLOSING

@@ -5,34 +5,35 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of a link within the JVM: what is under way from {@link #from} to {@link #to}, in two lanes. Guarded by the network's lock.
+ * One direction of an in-memory link: the urgent and ordinary messages in flight from {@link #from} to {@link #to}.
+ * Guarded by the network's lock.
  *
- * <p>Due times never fall within a direction, so that a delay which shrinks cannot make a message overtake an earlier one. Of what is due the
- * urgent goes first; what is not urgent waits for every urgent message that was sent before it, since that is due no later.
+ * <p>Due times never decrease within a direction, so reducing the delay cannot reorder messages. Among due messages,
+ * urgent ones are delivered first. An ordinary message therefore never overtakes an earlier urgent one.
  */
 final class MemoryLane {
-    /** What is under way may grow to this; then the link is broken, as over any transport. */
+    /** The limit for bytes in flight. Exceeding it breaks the link, as with any transport. */
     private static final long BYTES_MAX = 64L << 20;
 
-    /** For a message without bulk; an estimate. */
+    /** The estimated size of a message without its bulk data. */
     private static final int SMALL_MESSAGE_BYTES = 200;
 
-    private record UnderWay(Message message, long dueNanos) {}
+    private record InFlight(Message message, long dueNanos) {}
 
     final MemoryEndpoint from;
     final MemoryEndpoint to;
 
-    /** The numbers by which the two ends know the link. They differ, so that a mix-up shows. */
+    /** The link's number at each end. The two differ, so that tests catch code that confuses them. */
     final long linkOfSender;
 
     final long linkOfReceiver;
 
-    /** Whether the receiver was told that the link is up. */
+    /** Whether the receiver has been notified that the link is up. */
     boolean upTold;
 
-    private final ArrayDeque<UnderWay> urgent = new ArrayDeque<>();
-    private final ArrayDeque<UnderWay> ordinary = new ArrayDeque<>();
-    private long underWayBytes;
+    private final ArrayDeque<InFlight> urgent = new ArrayDeque<>();
+    private final ArrayDeque<InFlight> ordinary = new ArrayDeque<>();
+    private long inFlightBytes;
     private long lastDueNanos;
     private long heardNanos;
 
@@ -45,7 +46,7 @@ final class MemoryLane {
         this.heardNanos = lastDueNanos;
     }
 
-    /** The time at which what is sent now arrives. */
+    /** Returns the arrival time of a message sent now. */
     long due(long delayNanos) {
         long due = Timeline.now() + delayNanos;
         if (due - lastDueNanos > 0) {
@@ -54,7 +55,7 @@ final class MemoryLane {
         return lastDueNanos;
     }
 
-    /** False if the receiver knows of the link, or something is under way to it. */
+    /** Resets the due time of an unused lane. Returns false if the link was announced or has messages in flight. */
     boolean beginsAnew() {
         if (upTold || size() > 0) {
             return false;
@@ -63,39 +64,39 @@ final class MemoryLane {
         return true;
     }
 
-    /** Adds a message. False if there is no room for it. */
+    /** Adds a message. Returns false if the lane now exceeds its limit. */
     boolean add(Message message, long dueNanos) {
-        underWayBytes += sizeOf(message);
-        (message instanceof Message.Urgent ? urgent : ordinary).add(new UnderWay(message, dueNanos));
-        return underWayBytes <= BYTES_MAX;
+        inFlightBytes += sizeOf(message);
+        (message instanceof Message.Urgent ? urgent : ordinary).add(new InFlight(message, dueNanos));
+        return inFlightBytes <= BYTES_MAX;
     }
 
-    /** How many messages are under way. */
+    /** Returns the number of messages in flight. */
     int size() {
         return urgent.size() + ordinary.size();
     }
 
-    /** Takes the next message that is due; null if none is. */
+    /** Removes and returns the next message that is due, or null if there is none. */
     @Nullable
     Message take() {
         long now = Timeline.now();
-        UnderWay taken = takeFrom(urgent, now);
+        InFlight taken = takeFrom(urgent, now);
         if (taken == null) {
             taken = takeFrom(ordinary, now);
         }
         if (taken == null) {
             return null;
         }
-        underWayBytes -= sizeOf(taken.message);
+        inFlightBytes -= sizeOf(taken.message);
         return taken.message;
     }
 
-    private static @Nullable UnderWay takeFrom(ArrayDeque<UnderWay> lane, long now) {
-        UnderWay first = lane.peek();
+    private static @Nullable InFlight takeFrom(ArrayDeque<InFlight> lane, long now) {
+        InFlight first = lane.peek();
         return first != null && first.dueNanos - now <= 0 ? lane.remove() : null;
     }
 
-    /** Whether the receiver should be told that it hears from the sender: a few times in each {@code heartbeatNanos}. */
+    /** Returns whether to call {@link LinkListener#heard} now: at most four times per heartbeat interval. */
     boolean tellHeard(long heartbeatNanos) {
         long now = Timeline.now();
         if (now - heardNanos < heartbeatNanos / 4) {

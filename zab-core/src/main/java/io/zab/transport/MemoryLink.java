@@ -1,6 +1,6 @@
 package io.zab.transport;
 
-/** A link between two endpoints of an {@link InMemoryNetwork}: two lanes with the hello that each side gave. Guarded by the network's lock. */
+/** A link of an {@link InMemoryNetwork}: one lane per direction and both hellos. Guarded by the network's lock. */
 final class MemoryLink {
     final MemoryLane lowToHigh;
     final MemoryLane highToLow;
@@ -23,22 +23,20 @@ final class MemoryLink {
         this.helloOfHigh = helloOfHigh;
     }
 
-    /** The direction in which {@code endpoint} sends. */
+    /** Returns the lane on which {@code endpoint} sends. */
     MemoryLane outOf(MemoryEndpoint endpoint) {
         return endpoint == lowToHigh.from ? lowToHigh : highToLow;
     }
 
-    /** The direction in which {@code endpoint} receives. */
+    /** Returns the lane on which {@code endpoint} receives. */
     MemoryLane into(MemoryEndpoint endpoint) {
         return endpoint == lowToHigh.to ? lowToHigh : highToLow;
     }
 
-    /** What the sender of {@code lane} said of itself. */
     Hello helloOfSender(MemoryLane lane) {
         return lane == lowToHigh ? helloOfLow : helloOfHigh;
     }
 
-    /** What the receiver of {@code lane} said of itself. */
     Hello helloOfReceiver(MemoryLane lane) {
         return lane == lowToHigh ? helloOfHigh : helloOfLow;
     }

@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
-/** An {@link InMemoryNetwork} as one peer sees it. */
+/** One peer's {@link Transport} on an {@link InMemoryNetwork}. */
 final class MemoryTransport implements Transport {
     private final InMemoryNetwork network;
     private final PeerId peer;

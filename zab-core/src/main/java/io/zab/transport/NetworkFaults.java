@@ -7,9 +7,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** What a test has done to an {@link InMemoryNetwork}: which pairs are cut, which directions hold back, what is slow. Guarded by the network's lock. */
+/** The partitions and delays that a test has injected into an {@link InMemoryNetwork}. Guarded by its lock. */
 final class NetworkFaults {
-    /** Two peers, in either order. */
+    /** An unordered pair of peers. */
     record Pair(PeerId low, PeerId high) {
         static Pair of(PeerId a, PeerId b) {
             return a.compareTo(b) < 0 ? new Pair(a, b) : new Pair(b, a);
@@ -18,7 +18,7 @@ final class NetworkFaults {
 
     private record Direction(PeerId from, PeerId to) {}
 
-    /** A century: longer ones mean the same, and sums of a few do not overflow. */
+    /** Delays are capped at a century, so that adding a few of them cannot overflow. */
     private static final Duration DELAY_MAX = Duration.ofDays(36_500);
 
     private final Set<Pair> cut = new HashSet<>();
@@ -34,7 +34,7 @@ final class NetworkFaults {
         heldBack.add(new Direction(from, to));
     }
 
-    /** Ends all cuts; delays stay. */
+    /** Removes all partitions but keeps the delays. */
     void heal() {
         cut.clear();
         heldBack.clear();
@@ -51,7 +51,7 @@ final class NetworkFaults {
 
     private static long nanos(Duration delay) {
         if (delay.isNegative()) {
-            throw new IllegalArgumentException("A delay of " + delay + " is less than nothing");
+            throw new IllegalArgumentException("The delay must not be negative, but was " + delay);
         }
         return delay.compareTo(DELAY_MAX) > 0 ? DELAY_MAX.toNanos() : delay.toNanos();
     }
@@ -64,7 +64,7 @@ final class NetworkFaults {
         return heldBack.contains(new Direction(from, to));
     }
 
-    /** Whether a handshake between the two would never end. */
+    /** Returns whether either direction is blocked, so that a handshake cannot complete. */
     boolean isSilent(Pair pair) {
         return holdsBack(pair.low, pair.high) || holdsBack(pair.high, pair.low);
     }

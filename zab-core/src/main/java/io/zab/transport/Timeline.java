@@ -8,14 +8,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The one thread of an {@link InMemoryNetwork}: runs what is due, one task after the other, in the order of the due times and then of their
- * arrival. The thread lives as long as somebody {@linkplain #retain() uses} it.
+ * The single thread of an {@link InMemoryNetwork}. Runs tasks in order of due time, then of submission. The thread runs
+ * while it is {@linkplain #retain() retained}.
  */
 final class Timeline {
     private static final Logger LOG = LoggerFactory.getLogger(Timeline.class);
 
     private record Task(long dueNanos, long number, Runnable run) {
-        // By difference: nanoTime may wrap.
+        // Compare by difference, because nanoTime may wrap.
         static final Comparator<Task> ORDER = (a, b) -> {
             int byTime = Long.signum(a.dueNanos - b.dueNanos);
             return byTime != 0 ? byTime : Long.compare(a.number, b.number);
@@ -27,12 +27,12 @@ final class Timeline {
     private int users;
     private long numbers;
 
-    /** The present, on the scale of {@link #at}. */
+    /** Returns the current time on the clock that {@link #at} uses. */
     static long now() {
         return System.nanoTime();
     }
 
-    /** One user more; the first starts the thread. */
+    /** Adds a user. The first user starts the thread. */
     synchronized void retain() {
         if (users++ == 0) {
             Thread started = new Thread(this::loop, "zab-in-memory-network");
@@ -43,7 +43,8 @@ final class Timeline {
     }
 
     /**
-     * One user less; with the last the thread ends, and what it still had to do is forgotten. Returns once it has ended, or at {@code untilNanos}.
+     * Removes a user. The last user stops the thread, discards the pending tasks and waits for the thread to exit, at
+     * most until {@code untilNanos}.
      */
     void release(long untilNanos) {
         Thread ended;
@@ -57,18 +58,16 @@ final class Timeline {
             notifyAll();
         }
         if (ended != null && ended != Thread.currentThread() && !Waiting.forEnd(ended, untilNanos)) {
-            LOG.warn(
-                    "The in-memory network's thread goes on after close(), until it has done what it is at; {}",
-                    Waiting.at(ended));
+            LOG.warn("The in-memory network's thread is still running a task after close(); {}", Waiting.at(ended));
         }
     }
 
-    /** What its thread is doing, for the log. */
+    /** Returns the thread's stack trace, for the log. */
     synchronized String whereItIs() {
         return thread == null ? "its thread has ended" : Waiting.at(thread);
     }
 
-    /** Runs {@code task} at a time, or as soon as possible after it. Does nothing while nobody uses the thread. */
+    /** Schedules {@code task} for the given time. Does nothing if the timeline has no users. */
     synchronized void at(long dueNanos, Runnable task) {
         if (thread != null) {
             tasks.add(new Task(dueNanos, numbers++, task));
@@ -76,12 +75,12 @@ final class Timeline {
         }
     }
 
-    /** Runs {@code task} now, behind what is due already. */
+    /** Schedules {@code task} to run after the tasks that are already due. */
     void soon(Runnable task) {
         at(now(), task);
     }
 
-    /** Whether the caller is a task of this timeline. */
+    /** Returns whether the caller runs on this timeline's thread. */
     synchronized boolean isCurrent() {
         return Thread.currentThread() == thread;
     }
@@ -91,7 +90,7 @@ final class Timeline {
             try {
                 task.run();
             } catch (RuntimeException | Error e) {
-                // A mistake of one peer; the network goes on, or all others would stand still with it.
+                // One peer's bug must not stop the network for all peers.
                 LOG.error("A task of the in-memory network failed", e);
             }
         }
@@ -112,8 +111,8 @@ final class Timeline {
                     TimeUnit.NANOSECONDS.timedWait(this, wait);
                 }
             } catch (InterruptedException e) {
-                // Nobody but a stranger interrupts this thread; release() ends it.
-                LOG.warn("The in-memory network's thread was interrupted; that is ignored", e);
+                // This class never interrupts the thread; only release() stops it.
+                LOG.warn("Ignoring an interrupt of the in-memory network's thread", e);
             }
         }
         return null;

@@ -6,35 +6,40 @@ import java.util.SortedMap;
 import java.util.function.Supplier;
 
 /**
- * The network as a node sees it: one duplex <em>link</em> to each other peer.
+ * The network interface of a node: one duplex <em>link</em> to each other peer.
  *
- * <p>What an implementation guarantees (held by the conformance suite of the testkit):
+ * <p>An implementation must provide these guarantees, which the testkit's conformance suite checks:
  *
  * <ul>
- *   <li>A link loses nothing and keeps its order while it lives; it loses only by breaking, and then both ends are told, each once. An
- *       {@linkplain io.zab.message.Message.Urgent urgent} message may overtake others, nothing overtakes it.
- *   <li>At most one link per pair lives at a time. A broken one is dialled anew, from either side, with back-off, for as long as the endpoint is
- *       open; names are resolved at each attempt. A new link starts with a new handshake and carries nothing of the old one.
- *   <li>Before a link is up both sides have asked {@link Hello#whyNotLinked} and agreed; a refusal is told to the listener of the refusing side,
- *       and logged with limited rate.
- *   <li>A hello from another process (boot id) of a peer whose link is alive: the old one is pinged. If it answers, the newcomer is refused as a
- *       second process with the same id; else its link replaces the old one.
- *   <li>Messages reach the other side as equal values. Bytes are passed by reference within a JVM and never changed.
- *   <li>Closing the endpoint, or the transport, leaves no thread and no socket behind.
+ *   <li>A link delivers messages in order and without loss until it breaks. Each end is then notified once. An
+ *       {@linkplain io.zab.message.Message.Urgent urgent} message may overtake ordinary ones, but is never overtaken.
+ *   <li>Each pair of peers has at most one link at a time. While the endpoint is open, either side reconnects after a
+ *       failure, with backoff, and resolves the host name on each attempt. A new link starts with a new handshake and
+ *       carries no messages from the old one.
+ *   <li>Both sides check {@link Hello#whyNotLinked} before a link is up. The side that refuses reports the reason to
+ *       its listener and logs it with a rate limit.
+ *   <li>If a linked peer sends a hello from a different process (boot id), the transport pings the old process. If that
+ *       responds, the new one is refused as a second process with the same id. Otherwise the new link replaces the old
+ *       one.
+ *   <li>A received message equals the sent one. Within a JVM, bytes are passed by reference and never modified.
+ *   <li>Closing the endpoint or the transport leaves no thread or socket behind.
  * </ul>
  */
 public interface Transport extends AutoCloseable {
     /**
-     * Starts to listen and to dial for one peer. Does not wait for any link.
+     * Starts listening and connecting for one peer, without waiting for any link.
      *
-     * @param hello asked anew at each handshake, since the formation becomes known while the node runs; any thread
-     * @param addresses of all peers, this one included
-     * @param listener told everything that happens
-     * @throws io.zab.StartException if it cannot listen, for instance because the port is in use: the message names it
+     * @param hello supplies this peer's hello; called for each handshake, from any thread, because the cluster identity
+     *     may become known while the node runs
+     * @param addresses the addresses of all peers, including this one
+     * @param listener receives the link events and messages
+     * @return the open endpoint
+     * @throws io.zab.StartException if the endpoint cannot listen, for example because its port is in use; the message
+     *     names the port
      */
     Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener);
 
-    /** Frees what the endpoints of this transport share, once they are closed. Idempotent. */
+    /** Releases the resources that this transport's endpoints share, after they are closed. Idempotent. */
     @Override
     void close();
 }

@@ -3,23 +3,33 @@ package io.zab.transport;
 import java.util.List;
 
 /**
- * Waits that an interrupt does not cut short, and that end all the same: {@code close()} has to leave nothing behind, and to return. For our transports and our runtime,
- * and for whoever writes a transport.
+ * Uninterruptible waits with a deadline, for {@code close()} methods that must clean up fully and still return.
+ *
+ * <p>The runtime and the built-in transports use these, and custom transports may too.
  */
 public final class Waiting {
-    /** A wait for so many nanoseconds. */
+    /** A wait with a timeout. */
     @FunctionalInterface
     public interface Timed {
-        /** Waits for so long, or less; what it says is whether that which is waited for has come. */
+        /**
+         * Waits for a condition.
+         *
+         * @param nanos the maximum time to wait
+         * @return whether the condition holds
+         * @throws InterruptedException if the thread is interrupted
+         */
         boolean await(long nanos) throws InterruptedException;
     }
 
     private Waiting() {}
 
     /**
-     * Waits until {@code untilNanos} on the clock of {@link System#nanoTime} at the latest; once that has passed it only looks. An interrupt is kept for the caller.
+     * Runs a wait until a deadline, ignoring interrupts. Restores the interrupt status before it returns.
      *
-     * @return what {@code wait} says in the end
+     * @param untilNanos the deadline, on the {@link System#nanoTime} clock; if it has passed, the condition is only
+     *     polled
+     * @param wait the wait to run
+     * @return the result of {@code wait}
      */
     public static boolean uninterruptibly(long untilNanos, Timed wait) {
         boolean interrupted = false;
@@ -38,16 +48,22 @@ public final class Waiting {
         }
     }
 
-    /** Waits until {@code thread} has ended; false if it has not by {@code untilNanos}. An interrupt is kept for the caller. */
+    /**
+     * Waits for a thread to exit, ignoring interrupts. Restores the interrupt status before it returns.
+     *
+     * @param thread the thread to wait for
+     * @param untilNanos the deadline, on the {@link System#nanoTime} clock
+     * @return whether the thread has exited
+     */
     public static boolean forEnd(Thread thread, long untilNanos) {
         return uninterruptibly(untilNanos, left -> {
-            // Zero would mean for ever.
+            // join(0) would wait forever.
             thread.join(Math.max(1, left / 1_000_000));
             return !thread.isAlive();
         });
     }
 
-    /** What a thread that has not ended is doing, for the log. */
+    /** Returns a thread's name and stack trace, for the log. */
     public static String at(Thread thread) {
         return "thread " + thread.getName() + " is at " + List.of(thread.getStackTrace());
     }

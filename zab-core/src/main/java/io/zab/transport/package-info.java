@@ -1,12 +1,15 @@
 /**
- * The network SPI, and the network within one JVM for tests.
+ * The transport SPI, and an in-memory network for tests.
  *
  * <pre>
  *   runtime ── send, disconnect ──▶ Endpoint ═══ link ═══ Endpoint ── LinkListener ──▶ runtime
  * </pre>
  *
- * Start at {@link io.zab.transport.Transport}: its list of guarantees is what the protocol builds on, and what the conformance suite of the testkit
- * checks. {@link io.zab.transport.Waiting} helps to close. Uses the values of {@code io.zab} and {@code io.zab.message}; knows neither log nor protocol.
+ * <p>Start at {@link io.zab.transport.Transport}. The protocol relies on the guarantees listed there, and the testkit's
+ * conformance suite checks them. {@link io.zab.transport.Waiting} helps to implement {@code close()}.
+ *
+ * <p>This package uses the value types of {@code io.zab} and {@code io.zab.message}. It depends on neither storage nor
+ * the protocol.
  */
 @NullMarked
 package io.zab.transport;

@@ -16,7 +16,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Two peers that do not belong together are never linked, and the sentence that says why is true on both sides. */
+/** Tests that mismatched peers are refused, with a reason that reads correctly on both sides. */
 class HelloTest {
     private static final FormationId ONE = new FormationId(new UUID(1, 1));
     private static final FormationId OTHER = new FormationId(new UUID(2, 2));
@@ -50,11 +50,13 @@ class HelloTest {
 
     private static void assertRefused(Hello one, Hello other, String... words) {
         assertThat(Hello.whyNotLinked(one, other)).contains(words);
-        assertThat(Hello.whyNotLinked(other, one)).as("also by the other").isNotNull();
+        assertThat(Hello.whyNotLinked(other, one))
+                .as("refused in the other direction too")
+                .isNotNull();
     }
 
     @Test
-    void twoOfOneClusterAreLinked() {
+    void linksTwoPeersOfOneCluster() {
         assertThat(Hello.whyNotLinked(usual(1), usual(2))).isNull();
         assertThat(Hello.whyNotLinked(usual(1), hello(2, "orders", ids(1, 2, 3), null, 1000)))
                 .as("a new directory has no formation yet")
@@ -64,28 +66,28 @@ class HelloTest {
     @Test
     void anotherClusterIsRefused() {
         Hello foreign = hello(2, "shop", ids(1, 2, 3), ONE, 1000);
-        assertRefused(usual(1), foreign, "peer 2 belongs to cluster \"shop\"", "peer 1 to \"orders\"");
-        assertRefused(foreign, usual(1), "peer 1 belongs to cluster \"orders\"", "peer 2 to \"shop\"");
+        assertRefused(usual(1), foreign, "peer 2 belongs to cluster \"shop\"", "peer 1 belongs to \"orders\"");
+        assertRefused(foreign, usual(1), "peer 1 belongs to cluster \"orders\"", "peer 2 belongs to \"shop\"");
     }
 
     @Test
     void theSameIdIsRefused() {
-        assertRefused(usual(1), usual(1), "both have the id 1");
+        assertRefused(usual(1), usual(1), "both peers have the id 1");
     }
 
     @Test
-    void whoIsNotAmongThePeersIsRefused() {
+    void unconfiguredPeerIsRefused() {
         assertRefused(
                 usual(1), hello(4, "orders", ids(1, 2, 3, 4), ONE, 1000), "peer 4 is not among the peers", "[1, 2, 3]");
     }
 
-    /** A shorter list would have majorities of its own. */
+    /** A peer with a shorter list would count different majorities. */
     @Test
     void anotherListOfPeersIsRefused() {
         assertRefused(
                 usual(1),
                 hello(2, "orders", ids(1, 2), ONE, 1000),
-                "peer 2 was configured with peers [1, 2], peer 1 with [1, 2, 3]");
+                "peer 2 was configured with peers [1, 2], but peer 1 with [1, 2, 3]");
     }
 
     @Test
@@ -99,6 +101,6 @@ class HelloTest {
                 usual(1),
                 hello(2, "orders", ids(1, 2, 3), OTHER, 1000),
                 "the data of peer 2 belongs to formation " + OTHER,
-                "that of peer 1 to " + ONE);
+                "the data of peer 1 belongs to " + ONE);
     }
 }

@@ -26,12 +26,12 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What only this network can do. That it keeps the promises of {@link Transport} is shown by the conformance suite of the testkit. */
+/** Tests the features specific to this network. The testkit's conformance suite covers {@link Transport}. */
 class InMemoryNetworkTest {
     private final InMemoryNetwork network = new InMemoryNetwork();
 
     @Test
-    void aCutBreaksTheLinkOnBothSidesAndAHealMakesANewOne() throws Exception {
+    void cutBreaksTheLinkOnBothSidesAndHealReconnects() throws Exception {
         Node one = new Node(1);
         Node two = new Node(2);
         one.up(2);
@@ -51,7 +51,7 @@ class InMemoryNetworkTest {
     }
 
     @Test
-    void aDelayIsOfAnyLengthButNotLessThanNothing() throws Exception {
+    void acceptsAnyDelayExceptANegativeOne() throws Exception {
         Node one = new Node(1);
         Node two = new Node(2);
         long link = one.up(2);
@@ -62,7 +62,7 @@ class InMemoryNetworkTest {
         }
 
         network.delay(1, 2, Duration.ofSeconds(Long.MAX_VALUE));
-        one.send(2, link, ack(1)); // for ever under way
+        one.send(2, link, ack(1)); // stays in flight forever
         network.cut(1, 2);
 
         assertThat(two.next("linkDown").message).isNull();
@@ -71,7 +71,7 @@ class InMemoryNetworkTest {
     }
 
     @Test
-    void aCutOfTwoLeavesTheThirdLinkedToBoth() throws Exception {
+    void cuttingOnePairKeepsTheOtherLinks() throws Exception {
         Node one = new Node(1);
         Node two = new Node(2);
         Node three = new Node(3);
@@ -91,7 +91,7 @@ class InMemoryNetworkTest {
     }
 
     @Test
-    void aOneWayCutHoldsMessagesBackUntilItIsHealedAndTellsNobody() throws Exception {
+    void oneWayCutSilentlyHoldsMessagesUntilHealed() throws Exception {
         Node one = new Node(1);
         Node two = new Node(2);
         long toTwo = one.up(2);
@@ -121,7 +121,7 @@ class InMemoryNetworkTest {
         Node three = new Node(3);
         one.up(3);
         two.up(3);
-        // Both attempts between 1 and 2 were due before these.
+        // Both connection attempts between 1 and 2 were due before these links came up.
         assertThat(one.saw("linkUp", 2)).isFalse();
 
         network.heal();
@@ -134,7 +134,7 @@ class InMemoryNetworkTest {
     }
 
     @Test
-    void aDelayHoldsForEachMessageAndNeverLetsOneOvertake() throws Exception {
+    void reducingTheDelayDoesNotReorderMessages() throws Exception {
         Node one = new Node(1);
         Node two = new Node(2);
         long toTwo = one.up(2);
@@ -154,12 +154,12 @@ class InMemoryNetworkTest {
     }
 
     @Test
-    void aLinkThatIsBeingMadeWaitsNoLongerThanTheDelayOfToday() throws Exception {
+    void reducingTheDelaySpeedsUpAPendingLink() throws Exception {
         network.delay(1, 2, Duration.ofHours(1));
         Node one = new Node(1);
         Node two = new Node(2);
         Node three = new Node(3);
-        one.up(3); // Made after that of one and two, of which nobody knows yet.
+        one.up(3); // Created after the link between 1 and 2, which is still pending.
 
         network.delay(Duration.ZERO);
 
@@ -206,7 +206,7 @@ class InMemoryNetworkTest {
     }
 
     @Test
-    void aTransportIsForOnePeer() {
+    void transportRejectsTheHelloOfAnotherPeer() {
         assertThatThrownBy(() -> network.transport(1).open(() -> hello(2), addresses(), new Quiet()))
                 .isInstanceOf(StartException.class)
                 .hasMessageContaining("peer 1")
@@ -241,7 +241,7 @@ class InMemoryNetworkTest {
 
     @Test
     @Timeout(value = 20, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aListenerThatThrowsKeepsNobodyFromClosing() throws Exception {
+    void closeSucceedsIfAListenerThrows() throws Exception {
         Node one = new Node(1);
         Node two = new Node(2);
         one.up(2);

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports of the loopback interface on which nothing listens. Taken below the range from which systems give ports to outgoing connections, so that no
- * connection of a test that runs at the same time takes one before it is used.
+ * Finds free ports on the loopback interface. The ports lie below the ephemeral range, so that an outgoing connection
+ * of a concurrent test cannot take one before it is used.
  */
 public final class FreePorts {
     private static final int LOWEST = 15_000;
@@ -23,7 +23,7 @@ public final class FreePorts {
 
     private FreePorts() {}
 
-    /** Loopback addresses for the peers 1 to {@code count}. */
+    /** Returns loopback addresses with free ports for the peers 1 to {@code count}. */
     public static SortedMap<PeerId, PeerAddress> addresses(int count) {
         SortedMap<PeerId, PeerAddress> addresses = new TreeMap<>();
         for (int port : ports(count)) {
@@ -33,7 +33,7 @@ public final class FreePorts {
         return addresses;
     }
 
-    /** So many different ports. */
+    /** Returns {@code count} distinct free ports. */
     public static List<Integer> ports(int count) {
         List<ServerSocket> held = new ArrayList<>();
         List<Integer> ports = new ArrayList<>();
@@ -46,7 +46,7 @@ public final class FreePorts {
                     socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
                     ports.add(port);
                 } catch (IOException taken) {
-                    // The next attempt tries another; too many of them fail below.
+                    // Try another port.
                 }
             }
         } catch (IOException e) {

@@ -15,12 +15,12 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Links come up, or are refused. */
+/** Conformance tests for establishing and refusing links. */
 abstract class LinkConformance extends TransportFixture {
-    // ---- Links come up
+    // ---- Establishing links
 
     @Test
-    void eachPairGetsALinkAndEachSideTheHelloOfTheOther() {
+    void linksEachPairAndExchangesHellos() {
         TestPeer one = open(1);
         TestPeer two = open(2);
         TestPeer three = open(3);
@@ -38,14 +38,14 @@ abstract class LinkConformance extends TransportFixture {
     }
 
     @Test
-    void ofTwoSidesThatDialAtOnceExactlyOneLinkStays() {
+    void keepsOneLinkWhenBothSidesConnectAtOnce() {
         for (int round = 0; round < 20; round++) {
             TestPeer one = open(1);
             TestPeer two = open(2);
             one.link(2);
             two.link(1);
 
-            // Were there a second handshake that replaces the link, one of these would be lost on the way.
+            // If a second handshake replaced the link, one of these messages would be lost.
             one.send(2, ordinary(1));
             assertEquals(ordinary(1), two.next(LinkEvent.Received.class).message());
             two.send(1, ordinary(2));
@@ -57,10 +57,10 @@ abstract class LinkConformance extends TransportFixture {
     }
 
     @Test
-    void aPeerThatIsNotThereIsToldAndReachedOnceItIs() {
+    void reportsAnUnreachablePeerAndLinksOnceItStarts() {
         TestPeer one = open(1);
 
-        assertTrue(String.valueOf(one.next(LinkEvent.Unreachable.class, told -> told.peer() == 2)
+        assertTrue(String.valueOf(one.next(LinkEvent.Unreachable.class, event -> event.peer() == 2)
                         .why())
                 .contains("2"));
 
@@ -71,14 +71,15 @@ abstract class LinkConformance extends TransportFixture {
     // ---- Refusals
 
     @Test
-    void aPeerOfAnotherClusterIsRefusedBySentenceUntilItsHelloFits() {
+    void refusesAPeerOfAnotherClusterUntilItsHelloMatches() {
         Hello stranger = hello(2, "other", null);
         TestPeer one = open(1);
         TestPeer two = open(2, stranger);
 
         String why = String.valueOf(one.next(
                         LinkEvent.Unreachable.class,
-                        told -> told.peer() == 2 && String.valueOf(told.why()).contains("other"))
+                        event ->
+                                event.peer() == 2 && String.valueOf(event.why()).contains("other"))
                 .why());
         assertTrue(why.contains("test"), why);
         assertFalse(one.linked(2));
@@ -91,18 +92,22 @@ abstract class LinkConformance extends TransportFixture {
     }
 
     @Test
-    void twoFormationsUnderOneNameAreNeverLinked() {
+    void refusesAPeerWithTheSameClusterNameButAnotherIdentity() {
         TestPeer one = open(1, hello(1, "test", new FormationId(UUID.randomUUID())));
         TestPeer two = open(2, hello(2, "test", new FormationId(UUID.randomUUID())));
 
-        two.next(LinkEvent.Unreachable.class, told -> String.valueOf(told.why()).contains("formation"));
-        one.next(LinkEvent.Unreachable.class, told -> String.valueOf(told.why()).contains("formation"));
+        two.next(
+                LinkEvent.Unreachable.class,
+                event -> String.valueOf(event.why()).contains("formation"));
+        one.next(
+                LinkEvent.Unreachable.class,
+                event -> String.valueOf(event.why()).contains("formation"));
         assertFalse(one.linked(2));
     }
 
     @Test
     void aSecondProcessIsRefusedWhileTheFirstOneAnswers() {
-        // A follower timeout that no pause of a busy machine outlasts: within it the first has to answer.
+        // The first process must respond within this timeout, so make it longer than any pause on a busy machine.
         Duration followerTimeout = Duration.ofSeconds(20);
         TestPeer one = open(1, hello(1, "test", null, followerTimeout));
         TestPeer two = open(2, hello(2, "test", null, followerTimeout));
@@ -113,10 +118,10 @@ abstract class LinkConformance extends TransportFixture {
 
         two.next(
                 LinkEvent.Unreachable.class,
-                told -> told.peer() == 1 && String.valueOf(told.why()).contains("second"));
+                event -> event.peer() == 1 && String.valueOf(event.why()).contains("second"));
         second.next(
                 LinkEvent.Unreachable.class,
-                told -> told.peer() == 2 && String.valueOf(told.why()).contains("second"));
+                event -> event.peer() == 2 && String.valueOf(event.why()).contains("second"));
         assertFalse(second.linked(2));
         assertEquals(link, two.link(1));
         one.send(2, ordinary(1));

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** What is sent over a link arrives: all of it, in order, as equal values. */
+/** Conformance tests for message delivery: complete, in order and unchanged. */
 abstract class MessageConformance extends LinkConformance {
     // ---- Messages
 
@@ -98,7 +98,7 @@ abstract class MessageConformance extends LinkConformance {
     }
 
     @Test
-    void eachOfManySendingThreadsKeepsItsOrder() throws InterruptedException {
+    void preservesTheOrderOfEachSendingThread() throws InterruptedException {
         TestPeer one = open(1);
         TestPeer two = open(2);
         long link = one.link(2);
@@ -126,7 +126,7 @@ abstract class MessageConformance extends LinkConformance {
     }
 
     @Test
-    void signsOfLifeAreToldButNotForEachMessage() {
+    void reportsLivenessWithARateLimit() {
         TestPeer one = open(1);
         TestPeer two = open(2);
         one.link(2);
@@ -134,7 +134,7 @@ abstract class MessageConformance extends LinkConformance {
         long begin = System.nanoTime();
         int sent = 0;
 
-        // For three heartbeats or more, and until it was told.
+        // Send for at least three heartbeat intervals, then wait for a heard() call.
         while (System.nanoTime() - begin < 3 * HEARTBEAT.toNanos()) {
             one.send(2, ordinary(++sent));
             two.atLeast(sent, LinkEvent.Received.class);

@@ -11,21 +11,21 @@ import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Messages for tests of networks. Each carries a number by which it is known again. */
+/** Sample messages for transport tests. Each carries a number that {@link #numberOf} recovers. */
 public final class SampleMessages {
     private SampleMessages() {}
 
-    /** A small message that keeps its place. */
+    /** Returns a small message that is not urgent. */
     public static Message.Ack ordinary(long number) {
         return new Message.Ack(number, 1, Zxid.of(1, number));
     }
 
-    /** A small message that may overtake. */
+    /** Returns a small urgent message. */
     public static Message.Heartbeat urgent(long number) {
         return new Message.Heartbeat(number, 1, number, Zxid.of(1, number), number, number);
     }
 
-    /** A batch with a payload of so many bytes. */
+    /** Returns a batch with one record of the given payload size. */
     public static Message.Records records(long number, int payloadBytes) {
         return new Message.Records(
                 number,
@@ -37,12 +37,12 @@ public final class SampleMessages {
                 number);
     }
 
-    /** A piece of a snapshot. */
+    /** Returns a snapshot chunk of the given size. */
     public static Message.SnapshotChunk chunk(long number, int bytes) {
         return new Message.SnapshotChunk(number, 1, Zxid.of(1, 1), number, random(number, bytes), false);
     }
 
-    /** Requests that {@code from} forwards. */
+    /** Returns requests forwarded by {@code from}. */
     public static Message.Forward forward(PeerId from, long number, int payloadBytes) {
         RequestBlock requests = new RequestBlock.Builder(64)
                 .add(RecordKind.TRANSACTION, 0, from.value(), 1, number, random(number, payloadBytes))
@@ -51,7 +51,7 @@ public final class SampleMessages {
         return new Message.Forward(number, 1, requests);
     }
 
-    /** The number that was given to a message. */
+    /** Returns the number that a sample message was created with. */
     public static long numberOf(Message message) {
         if (message instanceof Message.Ack ack) {
             return ack.session();
@@ -64,10 +64,10 @@ public final class SampleMessages {
         } else if (message instanceof Message.Forward forward) {
             return forward.session();
         }
-        throw new IllegalArgumentException("Not one of these samples: " + message);
+        throw new IllegalArgumentException("Not a sample message: " + message);
     }
 
-    /** A set of peers. */
+    /** Returns the given ids as a set of peers. */
     public static SortedSet<PeerId> peers(int... ids) {
         SortedSet<PeerId> peers = new TreeSet<>();
         for (int id : ids) {

@@ -21,11 +21,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An endpoint with a listener that writes every call down, and that notes what no listener may ever see: two calls about one link at a time, a
- * message over a link that is not up, a link number used twice, a second link beside a living one, a call after {@code close()} has returned.
+ * An endpoint whose listener records every call and checks the listener contract.
+ *
+ * <p>It detects concurrent calls for one link, a message on a link that is not up, a reused link number, two links to
+ * one peer, and a call after {@code close()} has returned. Methods that wait fail after 20 s.
  */
 public final class TestPeer implements LinkListener, AutoCloseable {
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
     private final List<LinkEvent> events = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
@@ -44,17 +46,17 @@ public final class TestPeer implements LinkListener, AutoCloseable {
         this.endpoint = transport.open(() -> this.hello, addresses, this);
     }
 
-    /** What this peer says of itself from now on. */
+    /** Sets the hello for future handshakes. */
     public void hello(Hello changed) {
         hello = changed;
     }
 
-    /** What this peer says of itself. */
+    /** Returns this peer's current hello. */
     public Hello hello() {
         return hello;
     }
 
-    /** The endpoint. */
+    /** Returns the endpoint under test. */
     public Endpoint endpoint() {
         return endpoint;
     }
@@ -64,28 +66,28 @@ public final class TestPeer implements LinkListener, AutoCloseable {
         reaction = what;
     }
 
-    /** Sends over the link that is up. */
+    /** Sends a message over the current link, waiting until one is up. */
     public void send(int to, Message message) {
         endpoint.send(PeerId.of(to), link(to), message);
     }
 
-    /** The link to {@code peer}, waiting until one is up. */
+    /** Returns the number of the link to {@code peer}, waiting until one is up. */
     public synchronized long link(int peer) {
         await("a link to peer " + peer, () -> up.containsKey(peer));
         return up.getOrDefault(peer, 0L);
     }
 
-    /** Whether a link to {@code peer} is up at this moment. */
+    /** Returns whether a link to {@code peer} is currently up. */
     public synchronized boolean linked(int peer) {
         return up.containsKey(peer);
     }
 
-    /** The next event of a kind that was not returned yet, skipping others; waits for it. */
+    /** Waits for the next unconsumed event of the given kind and returns it, consuming all events before it. */
     public synchronized <E extends LinkEvent> E next(Class<E> kind) {
         return next(kind, any -> true);
     }
 
-    /** The next event of a kind that fits; skips others; waits for it. */
+    /** Like {@link #next(Class)}, but also skips events that do not satisfy {@code fits}. */
     public synchronized <E extends LinkEvent> E next(Class<E> kind, Predicate<E> fits) {
         int[] found = {-1};
         await(kind.getSimpleName(), () -> {
@@ -101,21 +103,22 @@ public final class TestPeer implements LinkListener, AutoCloseable {
         return kind.cast(events.get(found[0]));
     }
 
-    /** All events of a kind so far. */
+    /** Returns all events of the given kind so far. */
     public synchronized <E extends LinkEvent> List<E> all(Class<E> kind) {
         return events.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    /** Waits until so many events of a kind have come, and returns all of them. */
+    /** Waits for at least {@code count} events of the given kind, and returns all of that kind. */
     public synchronized <E extends LinkEvent> List<E> atLeast(int count, Class<E> kind) {
         await(count + " times " + kind.getSimpleName(), () -> all(kind).size() >= count);
         return all(kind);
     }
 
-    /** Fails if the listener ever saw what it must not. */
+    /** Throws an {@link AssertionError} if the transport has violated the listener contract. */
     public synchronized void check() {
         if (!violations.isEmpty()) {
-            throw new AssertionError("Peer " + hello.peer() + " saw what no listener may see: " + violations);
+            throw new AssertionError(
+                    "Peer " + hello.peer() + " saw violations of the listener contract: " + violations);
         }
     }
 
@@ -133,11 +136,11 @@ public final class TestPeer implements LinkListener, AutoCloseable {
     }
 
     private synchronized void await(String what, Condition condition) {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (!condition.holds()) {
             long left = deadline - System.nanoTime();
             if (left <= 0) {
-                throw new AssertionError("Peer " + hello.peer() + " waited in vain for " + what + "; it last saw "
+                throw new AssertionError("Peer " + hello.peer() + " timed out waiting for " + what + "; last events: "
                         + events.subList(Math.max(0, events.size() - 20), events.size()));
             }
             try {
@@ -160,7 +163,7 @@ public final class TestPeer implements LinkListener, AutoCloseable {
             }
             Long other = up.put(peer, link);
             if (other != null) {
-                violations.add("link " + link + " to peer " + peer + " beside " + other);
+                violations.add("link " + link + " to peer " + peer + " came up while link " + other + " was still up");
             }
         }
         leave(link, new LinkEvent.Up(peer, link, theirs));
@@ -176,14 +179,14 @@ public final class TestPeer implements LinkListener, AutoCloseable {
     @Override
     public void heard(PeerId from, long link) {
         enter(link);
-        mustBeUp(from, link, "a sign of life");
+        mustBeUp(from, link, "heard()");
         leave(link, new LinkEvent.Heard(from.value(), link));
     }
 
     @Override
     public void linkDown(PeerId peer, long link, LinkLoss loss, String detail) {
         enter(link);
-        mustBeUp(peer, link, "the end");
+        mustBeUp(peer, link, "linkDown()");
         synchronized (this) {
             up.remove(peer.value());
         }
@@ -204,7 +207,7 @@ public final class TestPeer implements LinkListener, AutoCloseable {
 
     private synchronized void enter(long link) {
         if (!busy.add(link)) {
-            violations.add("two calls about link " + link + " at a time");
+            violations.add("concurrent calls for link " + link);
         }
     }
 

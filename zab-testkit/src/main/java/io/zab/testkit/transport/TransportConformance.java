@@ -18,19 +18,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * The promises of {@link Transport}, {@link io.zab.transport.Endpoint} and {@link io.zab.transport.LinkListener}, one test each: of links that break and of
- * the end here, the others in what this extends. Extend it, say how your transport is made, and run it with JUnit.
+ * A JUnit suite that checks the contracts of {@link Transport}, {@link io.zab.transport.Endpoint} and
+ * {@link io.zab.transport.LinkListener}. Extend it and implement {@link #transport}.
+ *
+ * <p>This class tests link failures and shutdown; its superclasses test handshakes and message delivery.
  */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 public abstract class TransportConformance extends MessageConformance {
-    /** A transport for one peer; closed by the suite. All of one test have to reach each other. */
+    /**
+     * Creates the transport for one peer. The suite closes it.
+     *
+     * @param id the peer's id
+     * @return a transport that can reach all others created in the same test
+     */
     @Override
     protected abstract Transport transport(int id);
 
-    // ---- Links break
+    // ---- Link failures
 
     @Test
-    void aBrokenLinkIsToldOnceOnEachSideAndANewOneCarriesNothingOfIt() {
+    void reportsABrokenLinkOnceOnEachSideAndIgnoresItsNumberAfterwards() {
         TestPeer one = open(1);
         TestPeer two = open(2);
         long old = one.link(2);
@@ -57,7 +64,7 @@ public abstract class TransportConformance extends MessageConformance {
     }
 
     @Test
-    void linksThatBreakAgainAndAgainComeBackAndNeverMix() {
+    void reconnectsRepeatedlyWithoutMixingMessagesOfDifferentLinks() {
         TestPeer one = open(1);
         TestPeer two = open(2);
         Map<Long, List<Long>> received = new HashMap<>();
@@ -76,7 +83,7 @@ public abstract class TransportConformance extends MessageConformance {
         two.all(LinkEvent.Received.class)
                 .forEach(event -> received.computeIfAbsent(event.link(), link -> new ArrayList<>())
                         .add(numberOf(event.message())));
-        // Whatever came over one link is the beginning of what was sent over one link.
+        // The messages received on each link are a prefix of those sent in one round.
         received.values().forEach(numbers -> {
             for (int i = 0; i < numbers.size(); i++) {
                 assertEquals(i, numbers.get(i) % 1000, numbers + "");
@@ -85,10 +92,10 @@ public abstract class TransportConformance extends MessageConformance {
         });
     }
 
-    // ---- The end
+    // ---- Shutdown
 
     @Test
-    void closingTellsBothSidesAndThenNothingMore() {
+    void closeNotifiesBothSidesAndEndsAllListenerCalls() {
         TestPeer one = open(1);
         TestPeer two = open(2);
         long link = one.link(2);
@@ -124,10 +131,10 @@ public abstract class TransportConformance extends MessageConformance {
         assertEquals(LinkLoss.CLOSING, two.next(LinkEvent.Down.class).loss());
     }
 
-    /** A listener's mistake, but whoever closes a node must get its thread back. */
+    /** A listener that hangs is a bug, but close() must still return. */
     @Test
-    void aListenerThatHangsHoldsUpClosingForAWhileAndNotForEver() throws InterruptedException {
-        closedByListener = true; // The thread that hangs ends only once it is let go.
+    void closeReturnsEvenIfAListenerHangs() throws InterruptedException {
+        closedByListener = true; // The blocked thread exits only after it is released.
         CountDownLatch hanging = new CountDownLatch(1);
         CountDownLatch go = new CountDownLatch(1);
         TestPeer one = open(1);
@@ -157,7 +164,7 @@ public abstract class TransportConformance extends MessageConformance {
                 latch.await();
                 return;
             } catch (InterruptedException e) {
-                // Nothing may end this but the test.
+                // Only the test may end this wait.
             }
         }
     }
@@ -176,7 +183,7 @@ public abstract class TransportConformance extends MessageConformance {
 
         assertEquals(List.of(LinkLoss.CLOSING), losses(one));
         two.next(LinkEvent.Down.class);
-        // Peers may share a transport, and then it is closed, too.
+        // Peers may share one transport, in which case peer 2 was closed as well.
         two.close();
         open(2);
         TestPeer again = new TestPeer(transport, hello(1, "test", null), addresses);

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** Peers on transports under test, and what each test leaves behind: nothing. */
+/** Opens peers on the transport under test, and checks after each test that no thread has leaked. */
 abstract class TransportFixture {
     static final Duration HEARTBEAT = Duration.ofMillis(100);
     private static final int PEERS = 3;
@@ -36,10 +36,10 @@ abstract class TransportFixture {
     private Set<Thread> before = Set.of();
     boolean closedByListener;
 
-    /** A transport for one peer; closed by the suite. All of one test have to reach each other. */
+    /** Creates the transport for one peer. The suite closes it. It must reach all others of the same test. */
     protected abstract Transport transport(int id);
 
-    /** The addresses of the peers of this test. */
+    /** Returns the addresses of this test's peers. */
     protected final SortedMap<PeerId, PeerAddress> addresses() {
         return addresses;
     }
@@ -50,17 +50,17 @@ abstract class TransportFixture {
     }
 
     @AfterEach
-    void closeAllAndFindNothingLeft() throws InterruptedException {
+    void closeAllAndCheckForLeakedThreads() throws InterruptedException {
         long began = System.nanoTime();
         peers.forEach(TestPeer::close);
         transports.forEach(Transport::close);
-        // One that closes waits two seconds for its threads, and this process may have stood still.
+        // close() waits at most two seconds for its threads, and this process may have been paused for that long.
         boolean tookLong = System.nanoTime() - began > 1_000_000_000L;
         Set<Thread> left = liveThreads();
         left.removeAll(before);
         left.removeIf(thread -> !thread.getName().startsWith("zab"));
         if (closedByListener || tookLong) {
-            // The thread that closed could not wait for its own end.
+            // close() could not wait for these threads, so wait here.
             for (Thread thread : left) {
                 thread.join(5_000);
             }
@@ -69,7 +69,7 @@ abstract class TransportFixture {
         assertEquals(Set.of(), left, "threads that outlived close()");
     }
 
-    // ---- What the tests have
+    // ---- Helpers
 
     static List<LinkLoss> losses(TestPeer peer) {
         return peer.all(LinkEvent.Down.class).stream().map(LinkEvent.Down::loss).toList();
@@ -83,7 +83,7 @@ abstract class TransportFixture {
         return open(id, hello, addresses);
     }
 
-    /** A second process of a peer, which cannot have the first one's port. */
+    /** Opens a second process of a peer on a different port. */
     final TestPeer openElsewhere(int id) {
         SortedMap<PeerId, PeerAddress> moved = new java.util.TreeMap<>(addresses);
         moved.put(
@@ -105,7 +105,7 @@ abstract class TransportFixture {
         peers.clear();
     }
 
-    /** What a peer of these tests says of itself. */
+    /** Returns a hello for one of three peers, with a new storage id and boot id. */
     protected static Hello hello(int id, String cluster, @Nullable FormationId formation) {
         return hello(id, cluster, formation, Duration.ofSeconds(1));
     }

@@ -1,13 +1,12 @@
 /**
- * What every network for zab has to keep, as tests: for those who write a {@link io.zab.transport.Transport}.
+ * A conformance suite for implementations of {@link io.zab.transport.Transport}.
  *
  * <pre>
- *   your test ── extends ──▶ TransportConformance, with it MessageConformance, LinkConformance, TransportFixture
- *                                                                   └── opens ──▶ TestPeer (an endpoint, and a listener that writes everything down)
+ *   your test ── extends ──▶ TransportConformance ── opens ──▶ TestPeer (an endpoint with a recording listener)
  * </pre>
  *
- * Start at {@link io.zab.testkit.transport.TransportConformance}. Needs JUnit Jupiter on the class path. Listeners are called on the transport's
- * threads, everything else happens on the thread of the test.
+ * <p>Start at {@link io.zab.testkit.transport.TransportConformance}. It needs JUnit Jupiter on the class path.
+ * Listeners run on the transport's threads, and everything else on the test's thread.
  */
 @NullMarked
 package io.zab.testkit.transport;

@@ -3,7 +3,7 @@ package io.zab.testkit.transport;
 import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.Transport;
 
-/** The network within one JVM keeps what every network has to keep. */
+/** Runs the conformance suite against the in-memory network. */
 class InMemoryNetworkConformanceTest extends TransportConformance {
     private final InMemoryNetwork network = new InMemoryNetwork();
 

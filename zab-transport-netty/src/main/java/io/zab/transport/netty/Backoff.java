@@ -3,8 +3,8 @@ package io.zab.transport.netty;
 import java.util.random.RandomGenerator;
 
 /**
- * How long to wait before the next attempt to connect: short at first, since a process that died comes back soon, then twice as long each time, with
- * jitter, so that peers which lost each other at one moment do not dial at one moment for ever.
+ * Exponential backoff between connection attempts. It starts short, because a crashed process usually restarts soon.
+ * Jitter keeps two peers that lost their link together from always reconnecting at the same moment.
  */
 final class Backoff {
     private static final long FIRST_MILLIS = 20;
@@ -17,14 +17,14 @@ final class Backoff {
         this.random = random;
     }
 
-    /** The wait before the next attempt, in milliseconds. */
+    /** Returns the delay before the next attempt, in milliseconds. */
     long next() {
         long wait = nextMillis;
         nextMillis = Math.min(MAX_MILLIS, nextMillis * 2);
         return wait * 3 / 4 + random.nextLong(wait / 2);
     }
 
-    /** The last link was a good one. */
+    /** Returns to the shortest delay, after a link has been stable. */
     void reset() {
         nextMillis = FIRST_MILLIS;
     }

@@ -12,21 +12,21 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One socket and its framing. Knows nothing of what is said over it: that is its {@link Phase}. Confined to the event loop. */
+/** One socket and its framing. The current {@link Phase} interprets the frames. Confined to the event loop. */
 final class Connection extends ChannelInboundHandlerAdapter implements FrameReader.Sink {
     private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
-    /** A hello is a few hundred bytes; nobody needs more before we know who it is. */
-    private static final int STRANGER_FRAME_BYTES_MAX = 64 << 10;
+    /** The frame limit before the handshake has identified the peer. A hello is a few hundred bytes. */
+    private static final int HANDSHAKE_FRAME_BYTES_MAX = 64 << 10;
 
-    /** The largest frame without raw bytes is the header of a snapshot, with an entry for each peer that ever was. */
+    /** The largest frame is a snapshot header, which has an entry for every peer that ever existed. */
     private static final int PEER_FRAME_BYTES_MAX = 8 << 20;
 
-    /** A usual batch or piece of a snapshot; what claims to be larger is allocated as it comes. */
+    /** Allocated up front; enough for a typical batch or snapshot chunk. Larger buffers grow as bytes arrive. */
     private static final int PEER_TRUSTED_BYTES = 2 << 20;
 
     private final Channel channel;
-    private final FrameReader reader = new FrameReader(STRANGER_FRAME_BYTES_MAX, 0, this);
+    private final FrameReader reader = new FrameReader(HANDSHAKE_FRAME_BYTES_MAX, 0, this);
     private Phase phase;
     private final byte[] preface = new byte[HelloCodec.PREFACE_BYTES];
     private int prefaceFilled;
@@ -38,7 +38,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         this.phase = phase;
     }
 
-    /** From now on the connection is used for {@code next}, with a peer that is known. */
+    /** Switches to the next phase once the peer is identified, and raises the size limits. */
     void become(Phase next, int rawBytesMax) {
         phase = next;
         reader.limits(PEER_FRAME_BYTES_MAX, rawBytesMax, PEER_TRUSTED_BYTES);
@@ -48,23 +48,23 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         return channel;
     }
 
-    /** Where the other side is, for logs. */
+    /** Returns the remote address, for logs. */
     @Nullable
     SocketAddress remote() {
         return channel.remoteAddress();
     }
 
-    /** When bytes of any kind last came. */
+    /** Returns when bytes last arrived. */
     long lastReadNanos() {
         return lastReadNanos;
     }
 
-    // ---- Out
+    // ---- Writing
 
     void sendPreface() {
         ByteBuf out = channel.alloc().directBuffer(HelloCodec.PREFACE_BYTES);
         out.writeInt(HelloCodec.MAGIC).writeShort(HelloCodec.VERSION_MIN).writeShort(HelloCodec.VERSION_MAX);
-        // What fails comes back as an exception of the channel.
+        // A write failure is reported through exceptionCaught.
         var unused = channel.write(out, channel.voidPromise());
     }
 
@@ -81,7 +81,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         }
     }
 
-    /** Closes the connection; the phase hears nothing more. */
+    /** Closes the connection. The phase receives no further calls. */
     void close() {
         if (!closed) {
             closed = true;
@@ -90,7 +90,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         }
     }
 
-    // ---- In
+    // ---- Reading
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
@@ -117,7 +117,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         ByteBuffer read = ByteBuffer.wrap(preface);
         if (prefaceFilled >= Integer.BYTES && read.getInt(0) != HelloCodec.MAGIC) {
             throw new MalformedFrameException(
-                    String.format("It begins with %08x, which is not how a zab peer begins", read.getInt(0)));
+                    String.format("The stream begins with %08x instead of zab's magic number", read.getInt(0)));
         }
         if (prefaceFilled == preface.length) {
             phase.preface(read.getShort(4) & 0xFFFF, read.getShort(6) & 0xFFFF);
@@ -149,7 +149,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException) && !closed) {
-            LOG.error("The connection to {} failed in a way it must not", remote(), cause);
+            LOG.error("Unexpected error on the connection to {}", remote(), cause);
         }
         String message = cause.getMessage();
         lose(message == null ? cause.toString() : message);

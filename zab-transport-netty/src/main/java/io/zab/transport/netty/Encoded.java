@@ -6,18 +6,17 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message on its way out: its frame and, by reference, the raw bytes behind it.
+ * An outgoing message: its frame and a reference to the raw bytes that follow it.
  *
- * @param frame without what is said of the raw bytes
- * @param raw from position 0; null if there are none
- * @param checksum whether the frame has to carry a checksum of the raw bytes; a batch has its own
+ * @param frame the frame, without the length and checksum of the raw bytes
+ * @param raw the raw bytes from position 0, or null
+ * @param checksum whether the frame must carry a checksum of the raw bytes; a batch has its own
  */
 record Encoded(Wire.Frame.Builder frame, @Nullable ByteBuffer raw, boolean checksum) {
     static Encoded of(Wire.Frame.Builder frame) {
         return new Encoded(frame, null, false);
     }
 
-    /** How many raw bytes there are. */
     int rawBytes() {
         return raw == null ? 0 : raw.remaining();
     }

@@ -25,10 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The threads that the endpoints of one transport share: event loops, and the lookup of names. They run while an endpoint is open.
+ * The event loops that the endpoints of one transport share. They run while any endpoint is open.
  *
- * <p>The loops stand alone, without a group of Netty's around them: a group's shutdown is told by Netty's global executor, whose thread would
- * outlive {@code close()} by a second.
+ * <p>The loops are not in a Netty event loop group: a group reports its shutdown through Netty's global executor, whose
+ * thread would outlive {@code close()} by a second.
  */
 final class EventLoops {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
@@ -39,10 +39,10 @@ final class EventLoops {
     private int users;
     private int next;
 
-    /** Threads that nobody could wait for, since one of them was asked to end them. */
+    /** Threads that are shutting down but have not been joined, for example because one of them called close(). */
     private final List<Thread> ending = new CopyOnWriteArrayList<>();
 
-    /** What runs from the first user to the last. */
+    /** The loops and threads that exist from the first retain to the last release. */
     private static final class Running {
         final List<EventLoop> loops = new ArrayList<>();
         final List<Thread> threads = new CopyOnWriteArrayList<>();
@@ -72,7 +72,7 @@ final class EventLoops {
         return epoll ? EpollSocketChannel::new : NioSocketChannel::new;
     }
 
-    /** One user more, and the loop on which everything of its endpoint happens. */
+    /** Adds a user and returns the loop that its endpoint runs on. */
     synchronized EventLoop retain() {
         int index = next++ % threads;
         List<EventLoop> loops = running.loops;
@@ -80,7 +80,8 @@ final class EventLoops {
             index = loops.size();
             loops.add(startLoop(running, "zab-network-" + (index + 1)));
         }
-        users++; // Last: without file descriptors there is no loop, and nobody who would release it.
+        // Count the user last. Starting a loop can fail for lack of file descriptors, and no release() would follow.
+        users++;
         return loops.get(index);
     }
 
@@ -90,10 +91,7 @@ final class EventLoops {
         return new SingleThreadIoEventLoop(null, thread, io);
     }
 
-    /**
-     * One user less; with the last the threads end. Returns once they have, or at {@code untilNanos} on the clock of {@link System#nanoTime}; at once if it is one of them that
-     * asks.
-     */
+    /** Removes a user. The last user stops the threads and waits for them as {@link #awaitEnd} does. */
     void release(long untilNanos) {
         Running ended;
         synchronized (this) {
@@ -104,7 +102,7 @@ final class EventLoops {
             running = new Running();
         }
         for (EventLoop loop : ended.loops) {
-            // What may go wrong here is told by the loop's own log; what there is to wait for is its thread.
+            // The loop logs its own shutdown errors. Wait for its thread instead of this future.
             var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
         }
         ending.removeIf(thread -> !thread.isAlive());
@@ -112,7 +110,10 @@ final class EventLoops {
         awaitEnd(untilNanos);
     }
 
-    /** Returns once the threads that were told to end have ended, or at {@code untilNanos}; at once if it is one of them that asks. */
+    /**
+     * Waits for the stopped threads to exit, at most until {@code untilNanos} on the {@link System#nanoTime} clock.
+     * Returns at once if called from one of them.
+     */
     void awaitEnd(long untilNanos) {
         if (ending.contains(Thread.currentThread())) {
             return;
@@ -121,15 +122,13 @@ final class EventLoops {
             if (Waiting.forEnd(thread, untilNanos)) {
                 ending.remove(thread);
             } else {
-                LOG.warn(
-                        "A thread of the network goes on after close(), until it has done what it is at; {}",
-                        Waiting.at(thread));
+                LOG.warn("A network thread is still running a task after close(); {}", Waiting.at(thread));
             }
         }
     }
 
-    /** What the threads are doing, for the log. */
-    synchronized String whereTheyAre() {
+    /** Returns the threads' stack traces, for the log. */
+    synchronized String stackTraces() {
         return running.threads.stream().map(Waiting::at).collect(Collectors.joining("; "));
     }
 }

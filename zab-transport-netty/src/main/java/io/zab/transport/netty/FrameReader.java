@@ -11,29 +11,29 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a stream of bytes into frames and puts the pieces of long messages together. Raw bytes are copied once, from the socket's buffer into the
- * array that the message keeps.
+ * Splits a byte stream into frames and reassembles the pieces of long messages. Raw bytes are copied once, from the
+ * socket buffer into the array that the message keeps.
  *
- * <p>Believes no length: each is compared with its limit before anything is allocated, and what is allocated grows with what has really arrived.
- * Confined to the event loop.
+ * <p>Lengths are untrusted: each is checked against its limit before any allocation, and buffers grow with the bytes
+ * that have actually arrived. Confined to the event loop.
  */
 final class FrameReader {
-    /** Takes what was read. */
+    /** Receives the reader's output. */
     interface Sink {
         /**
-         * A whole message.
+         * Called for each complete message.
          *
-         * @param raw its raw bytes; the receiver may keep them
+         * @param raw its raw bytes, which the sink may keep
          */
         void frame(Wire.Frame frame, byte[] raw) throws MalformedFrameException;
 
-        /** Raw bytes of a message have come that is not whole yet. */
+        /** Called when raw bytes of an incomplete message have arrived. */
         void progress();
     }
 
     private static final int HEADER_BYTES = 8;
 
-    /** Nested deeper than any frame of ours; what is deeper wants to exhaust the stack. */
+    /** Deeper than any valid frame. The limit protects the stack from malicious nesting. */
     private static final int RECURSION_MAX = 16;
 
     private static final int SCRATCH_BYTES = 1 << 10;
@@ -45,7 +45,7 @@ final class FrameReader {
     private int frameBytesMax;
     private int rawBytesMax;
 
-    /** What is allocated on the word of the other side alone. */
+    /** The most that is allocated from a claimed length before the bytes arrive. */
     private int trustedBytes = 4 << 10;
 
     private boolean stopped;
@@ -53,16 +53,16 @@ final class FrameReader {
     private final byte[] header = new byte[HEADER_BYTES];
     private int headerFilled;
 
-    // The frame that is being read; meaningful once its header is whole.
+    // The frame being read; valid once its header is complete.
     private int frameLength;
     private int frameChecksum;
     private byte[] frame = new byte[SCRATCH_BYTES];
     private int frameFilled;
 
-    // The raw bytes that stand behind the last frame.
+    // The unread raw bytes that follow the last frame.
     private int rawHereLeft;
 
-    // The message that is put together; null if none is.
+    // The message being reassembled, or null.
     private Wire.@Nullable Frame assembled;
     private int rawTotal;
     private byte[] raw = NO_BYTES;
@@ -74,14 +74,14 @@ final class FrameReader {
         this.sink = sink;
     }
 
-    /** Sets limits for the frames to come: those of strangers are tighter. */
+    /** Sets the limits for later frames. They are tighter during the handshake. */
     void limits(int frameBytes, int rawBytes, int trusted) {
         this.frameBytesMax = frameBytes;
         this.rawBytesMax = rawBytes;
         this.trustedBytes = trusted;
     }
 
-    /** Reads nothing more. May be called by the sink. */
+    /** Stops reading. The sink may call this. */
     void stop() {
         stopped = true;
     }
@@ -124,7 +124,7 @@ final class FrameReader {
 
     private void readFrame(ByteBuf in) throws MalformedFrameException {
         int length = Math.min(in.readableBytes(), frameLength - frameFilled);
-        frame = roomFor(frame, frameFilled + length, frameLength);
+        frame = ensureCapacity(frame, frameFilled + length, frameLength);
         in.readBytes(frame, frameFilled, length);
         frameFilled += length;
         if (frameFilled < frameLength) {
@@ -140,7 +140,7 @@ final class FrameReader {
         } else if (whole.getRawTotal() != 0) {
             firstPiece(whole);
         } else if (whole.getRawHere() != 0) {
-            throw new MalformedFrameException(whole.getRawHere() + " raw bytes behind a frame that has none in all");
+            throw new MalformedFrameException(whole.getRawHere() + " raw bytes follow a frame whose raw total is 0");
         } else if (assembled != null && !mayOvertake(whole)) {
             throw new MalformedFrameException(
                     whole.getBodyCase() + " came between the pieces of " + assembled.getBodyCase());
@@ -154,7 +154,7 @@ final class FrameReader {
         crc.update(frame, 0, frameLength);
         if ((int) crc.getValue() != frameChecksum) {
             throw new MalformedFrameException(String.format(
-                    "A frame of %d bytes has checksum %08x, and %08x was sent with it",
+                    "A frame of %d bytes has checksum %08x, but its header says %08x",
                     frameLength, (int) crc.getValue(), frameChecksum));
         }
         try {
@@ -193,7 +193,7 @@ final class FrameReader {
         }
         if (assembled != null) {
             throw new MalformedFrameException(
-                    first.getBodyCase() + " begins before " + assembled.getBodyCase() + " is whole");
+                    first.getBodyCase() + " begins before " + assembled.getBodyCase() + " is complete");
         }
         assembled = first;
         rawTotal = total;
@@ -204,7 +204,7 @@ final class FrameReader {
 
     private void nextPiece(Wire.Frame piece) throws MalformedFrameException {
         if (assembled == null) {
-            throw new MalformedFrameException("A piece came that belongs to no message");
+            throw new MalformedFrameException("Received a piece that belongs to no message");
         }
         if (piece.getRawTotal() != 0) {
             throw new MalformedFrameException("A piece claims to begin a message");
@@ -214,15 +214,15 @@ final class FrameReader {
 
     private void expectRaw(int here) throws MalformedFrameException {
         if (here <= 0 || here > rawTotal - rawFilled) {
-            throw new MalformedFrameException("A piece of " + Integer.toUnsignedString(here) + " raw bytes, where "
-                    + (rawTotal - rawFilled) + " of " + rawTotal + " are missing");
+            throw new MalformedFrameException("A piece of " + Integer.toUnsignedString(here)
+                    + " raw bytes arrived, but " + (rawTotal - rawFilled) + " of " + rawTotal + " remain");
         }
         rawHereLeft = here;
     }
 
     private void readRaw(ByteBuf in) throws MalformedFrameException {
         int length = Math.min(in.readableBytes(), rawHereLeft);
-        raw = roomFor(raw, rawFilled + length, rawTotal);
+        raw = ensureCapacity(raw, rawFilled + length, rawTotal);
         in.readBytes(raw, rawFilled, length);
         rawFilled += length;
         rawHereLeft -= length;
@@ -239,8 +239,8 @@ final class FrameReader {
         }
     }
 
-    /** {@code bytes} with room for {@code needed}, of {@code total} that may come. */
-    private byte[] roomFor(byte[] bytes, int needed, int total) {
+    /** Returns {@code bytes}, grown if necessary to hold {@code needed} bytes, but never beyond {@code total}. */
+    private byte[] ensureCapacity(byte[] bytes, int needed, int total) {
         if (bytes.length >= needed) {
             return bytes;
         }

@@ -10,22 +10,22 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The hello of a handshake, to and from its wire form. */
+/** Converts a {@link Hello} to and from its wire form. */
 final class HelloCodec {
-    /** What every connection begins with: "ZABP". */
+    /** The first four bytes of every connection: "ZABP". */
     static final int MAGIC = 0x5A414250;
 
-    /** The magic, and two versions of two bytes. */
+    /** The magic number, followed by two 16-bit versions. */
     static final int PREFACE_BYTES = 8;
 
-    /** The versions of the wire protocol that this code speaks. */
+    /** The range of wire protocol versions that this code supports. */
     static final int VERSION_MIN = 1;
 
     static final int VERSION_MAX = 1;
 
     private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-    /** Durations beyond an hour are a mistake, or an attack on arithmetic. */
+    /** A duration above one hour is rejected: it is a mistake, or an attempt to cause an overflow. */
     private static final long MICROS_MAX = Duration.ofHours(1).toNanos() / 1000;
 
     private HelloCodec() {}
@@ -54,10 +54,10 @@ final class HelloCodec {
     static Hello decode(Wire.Hello in) throws MalformedFrameException {
         if (!CLUSTER.matcher(in.getCluster()).matches()) {
             throw new MalformedFrameException(
-                    "A hello names the cluster \"" + ValueCodec.text(in.getCluster()) + "\", which is no name");
+                    "A hello has the invalid cluster name \"" + ValueCodec.text(in.getCluster()) + "\"");
         }
         if (!in.hasStorage() || !in.hasBoot() || !in.hasPromise()) {
-            throw new MalformedFrameException("A hello without storage id, boot id or promise");
+            throw new MalformedFrameException("A hello lacks its storage id, boot id or accepted epoch");
         }
         @Nullable
         FormationId formation = in.hasFormation() ? new FormationId(ValueCodec.uuid(in.getFormation())) : null;
@@ -78,7 +78,7 @@ final class HelloCodec {
 
     private static Duration duration(long micros) throws MalformedFrameException {
         if (micros < 0 || micros > MICROS_MAX) {
-            throw new MalformedFrameException("A hello with a duration of " + micros + " microseconds");
+            throw new MalformedFrameException("A hello has an invalid duration of " + micros + " microseconds");
         }
         return Duration.ofNanos(micros * 1000);
     }

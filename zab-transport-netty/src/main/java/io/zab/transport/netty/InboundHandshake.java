@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handshake over a connection that came in: hear a hello, answer with one, hear "ready". The whole has one time limit. Until the hello is read the other side
- * is a stranger, and is told nothing. Confined to the event loop.
+ * The handshake of an accepted connection: receive a hello, reply with a hello, receive "ready". One timeout covers all
+ * steps. This peer's hello is sent only after the remote hello has been accepted. Confined to the event loop.
  */
 final class InboundHandshake implements Phase {
     private final NettyEndpoint endpoint;
@@ -34,7 +34,7 @@ final class InboundHandshake implements Phase {
                 TimeUnit.MILLISECONDS);
     }
 
-    /** The process that dialled, once it has said hello. */
+    /** Returns the remote hello, which must have arrived. */
     Hello theirs() {
         if (theirs == null) {
             throw new IllegalStateException("No hello yet");
@@ -42,22 +42,22 @@ final class InboundHandshake implements Phase {
         return theirs;
     }
 
-    /** Whether nothing has been heard that a peer would say. */
+    /** Returns whether no hello has arrived yet. */
     boolean isSilent() {
         return theirs == null;
     }
 
-    /** Others want to be heard, and this one has said nothing for longest. */
-    void makeRoom() {
-        fail("it says nothing, and too many others have connected");
+    /** Closes this silent connection to make way for a newer one. */
+    void evict() {
+        fail("it has sent no hello, and too many handshakes are pending");
     }
 
-    /** Whether this connection is gone, or has become a link. */
+    /** Returns whether this connection has closed or become a link. */
     boolean isEnded() {
         return ended;
     }
 
-    /** The number of its hello. */
+    /** Returns the sequence number of the remote hello. */
     long helloNumber() {
         return helloNumber;
     }
@@ -83,20 +83,21 @@ final class InboundHandshake implements Phase {
         } else if (frame.hasRefusal() && answered) {
             refused(frame.getRefusal());
         } else {
-            throw new MalformedFrameException("A frame " + frame.getBodyCase() + " is out of place in the handshake");
+            throw new MalformedFrameException(
+                    "Frame " + frame.getBodyCase() + " is unexpected at this point of the handshake");
         }
     }
 
     private void hello(Wire.Hello in) throws MalformedFrameException {
-        Hello heard = HelloCodec.decode(in);
+        Hello received = HelloCodec.decode(in);
         Hello own = endpoint.hello();
-        theirs = heard;
+        theirs = received;
         mine = own;
         helloNumber = in.getNumber();
-        String why = Hello.whyNotLinked(own, heard);
-        connector = endpoint.neighbour(heard.peer());
+        String why = Hello.whyNotLinked(own, received);
+        connector = endpoint.neighbour(received.peer());
         if (why == null && connector == null) {
-            why = "peer " + own.peer() + " has no address of peer " + heard.peer() + ". Correct peers(...)";
+            why = "peer " + own.peer() + " has no address for peer " + received.peer() + ". Correct peers(...)";
         }
         if (why != null || connector == null) {
             refuse(Wire.Refusal.Kind.MISMATCH, String.valueOf(why));
@@ -105,7 +106,7 @@ final class InboundHandshake implements Phase {
         }
     }
 
-    /** The other side may go on: says this side's hello. */
+    /** Accepts the remote hello and replies with this peer's. */
     void accept() {
         if (!ended && mine != null) {
             answered = true;
@@ -146,7 +147,7 @@ final class InboundHandshake implements Phase {
     }
 
     private String name() {
-        return (theirs == null ? "a stranger" : "peer " + theirs.peer()) + " at " + open().remote();
+        return (theirs == null ? "an unidentified client" : "peer " + theirs.peer()) + " at " + open().remote();
     }
 
     @Override
@@ -157,13 +158,13 @@ final class InboundHandshake implements Phase {
 
     @Override
     public void lost(String why) {
-        // Nobody waits for this connection: if it was a peer it dials again, and this side dials, too.
+        // No report is needed: if this was a peer, both sides will reconnect.
         abandon();
     }
 
     @Override
     public void malformed(MalformedFrameException why) {
-        fail("it does not keep to the protocol. " + why.getMessage());
+        fail("it violated the protocol. " + why.getMessage());
     }
 
     private void fail(String why) {
@@ -172,11 +173,11 @@ final class InboundHandshake implements Phase {
             endpoint.complain(
                     LinkErrorReporter.Kind.REFUSED,
                     connector == null ? null : connector.peer,
-                    name() + " is cut off: " + why);
+                    name() + " was disconnected: " + why);
         }
     }
 
-    /** Closes the connection without a word. */
+    /** Closes the connection without sending a reason. */
     void abandon() {
         end();
         open().close();

@@ -18,16 +18,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A link that is up. {@link #send} may be called by any thread: it puts the message into the inbox, and only the first of a burst wakes the event
- * loop, where everything else happens; a burst leaves in as few writes as it fits into.
+ * An established link. Any thread may call {@link #send}, which queues the message; everything else runs on the event
+ * loop. Only the first message of a burst wakes the loop, which writes the burst in as few calls as possible.
  *
- * <p>A link over which nothing comes is broken here, for the kernel would keep it for a quarter of an hour: half way through the silence a ping asks
- * for a sign of life. Pings and their answers are no sign of life to the listener, since they say nothing of the process behind the network.
+ * <p>An idle link is pinged after half the idle timeout and broken after all of it, because the kernel would keep a
+ * dead connection for 15 minutes. Pings and pongs are not reported to the listener as liveness: they show only that the
+ * remote event loop runs, not that its protocol thread does.
  */
 final class Link implements Phase {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
-    /** Silence is at least this, so that a pause of a process is not taken for it at the fastest settings. */
+    /** The minimum idle timeout, so that a process pause does not break links when the follower timeout is short. */
     private static final long SILENCE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
 
     private static final Wire.Frame PING =
@@ -35,8 +36,8 @@ final class Link implements Phase {
     private static final Wire.Frame PONG =
             Wire.Frame.newBuilder().setPong(Wire.Pong.getDefaultInstance()).build();
 
-    /** Who wants to know whether the other side lives. */
-    interface Asked {
+    /** Receives the result of a ping. */
+    interface PingCallback {
         void alive(boolean alive);
     }
 
@@ -44,7 +45,7 @@ final class Link implements Phase {
     final long number;
     final Hello theirs;
 
-    /** The number of the hello that made this link; a hello of the same process with a lower one came late. */
+    /** The number of the hello that created this link. A lower number from the same process marks a stale hello. */
     final long helloNumber;
 
     final long upSinceNanos = System.nanoTime();
@@ -63,9 +64,9 @@ final class Link implements Phase {
     private final AtomicBoolean overflown = new AtomicBoolean();
     private final Runnable drain = this::drain;
 
-    // Of the event loop.
+    // Confined to the event loop.
     private final OutboundLanes lanes = new OutboundLanes();
-    private final List<Asked> asked = new ArrayList<>();
+    private final List<PingCallback> pendingPings = new ArrayList<>();
     private boolean draining;
     private boolean pongOwed;
     private boolean down;
@@ -86,31 +87,31 @@ final class Link implements Phase {
         this.connection = connection;
         this.channel = connection.channel();
         this.loop = channel.eventLoop();
-        // A payload of the largest size must not break the link by itself.
+        // One payload of the maximum size must not overflow the queue.
         this.queueBytesMax = Math.max(queueBytesMax, 4L * mine.payloadBytesMax());
         this.heardEveryNanos = mine.heartbeat().toNanos() / 4;
         this.silenceNanos =
                 Math.max(SILENCE_NANOS_MIN, 3 * mine.followerTimeout().toNanos());
     }
 
-    /** Starts to watch for silence. */
+    /** Starts the idle check. */
     void start() {
         watch();
     }
 
-    // ---- Out
+    // ---- Writing
 
-    /** Sends a message; any thread. */
+    /** Sends a message. Thread-safe. */
     void send(Message message) {
         if (overflown.get()) {
-            // One was left out, and the link is about to break: nothing may follow it, even if there is room again.
+            // A message was dropped and the link is about to break. Sending a later one would leave a gap.
             return;
         }
         long queued = queuedBytes.addAndGet(OutboundLanes.weigh(message));
         if (queued > queueBytesMax) {
             if (overflown.compareAndSet(false, true)) {
                 execute(() -> breakHere("more than " + queueBytesMax
-                        + " bytes wait to be sent, the other side or the network is too slow"));
+                        + " bytes are queued for sending; the other side or the network is too slow"));
             }
             return;
         }
@@ -124,13 +125,13 @@ final class Link implements Phase {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
-            // The transport was closed, and this link with it, while somebody was about to send.
+            // The transport, and with it this link, was closed during the call.
             LOG.trace("The event loop of the link to peer {} has ended", connector.peer, e);
         }
     }
 
     private void drain() {
-        // Set before the inbox is looked at: what comes later asks for another drain.
+        // Clear the flag before reading the inbox, so that a later message schedules another drain.
         drainDue.set(false);
         writable();
     }
@@ -158,10 +159,10 @@ final class Link implements Phase {
                 }
             }
         } catch (RuntimeException | Error e) {
-            // No memory for a buffer, perhaps: a message may have left its queue, and a link loses only by breaking.
-            // Break it first: there may be no memory for the log line.
+            // For example, no memory for a buffer. A dequeued message may be lost, so the link must break. Break it
+            // before logging, which may also run out of memory.
             breakHere("a message could not be written: " + e);
-            LOG.error("A message to peer {} cannot be written; the link is broken", connector.peer, e);
+            LOG.error("Could not write a message to peer {}; the link was broken", connector.peer, e);
         } finally {
             draining = false;
         }
@@ -174,7 +175,7 @@ final class Link implements Phase {
         return !lanes.isEmpty();
     }
 
-    /** Fills one buffer; what is urgent and comes meanwhile goes in between. */
+    /** Fills and writes one buffer. Urgent messages that arrive meanwhile go ahead of the remaining pieces. */
     private void writeSome() {
         int expected = (int) Math.min(queuedBytes.get(), OutboundLanes.PIECE_BYTES) + 2 * OutboundLanes.MESSAGE_BYTES;
         ByteBuf out = channel.alloc().directBuffer(expected);
@@ -186,23 +187,23 @@ final class Link implements Phase {
             out.release();
             throw e;
         }
-        // What fails comes back as an exception of the channel.
+        // A write failure is reported through exceptionCaught.
         var unused = channel.write(out, channel.voidPromise());
     }
 
-    // ---- In
+    // ---- Reading
 
     @Override
     public void preface(int min, int max) throws MalformedFrameException {
-        throw new MalformedFrameException("A second preface");
+        throw new MalformedFrameException("Received a second preface");
     }
 
     @Override
     public void frame(Wire.Frame frame, byte[] raw) throws MalformedFrameException {
         switch (frame.getBodyCase()) {
             case PING -> {
-                // One answer for all, once there is room: whoever asks without reading must not fill this side's
-                // memory.
+                // Send one pong for all pending pings once the channel is writable, so that a peer that pings without
+                // reading cannot exhaust this side's memory.
                 pongOwed = true;
                 writable();
             }
@@ -230,31 +231,32 @@ final class Link implements Phase {
         goDown(LinkLoss.RESET, "peer " + connector.peer + " broke the link: " + ValueCodec.text(goodbye.getWhy()));
     }
 
-    // ---- Life and death
+    // ---- Liveness and closing
 
-    /** Asks the other side for a sign of life, and tells {@code who} whether it came in time. */
-    void ping(long withinNanos, Asked who) {
-        asked.add(who);
+    /** Pings the other side and reports to {@code callback} whether it responded in time. */
+    void ping(long withinNanos, PingCallback callback) {
+        pendingPings.add(callback);
         connection.send(PING);
-        judgeAfter(withinNanos, () -> {
-            if (asked.remove(who)) {
-                who.alive(false);
+        checkAfter(withinNanos, () -> {
+            if (pendingPings.remove(callback)) {
+                callback.alive(false);
             }
         });
     }
 
     /**
-     * Runs {@code judge} after a time, unless this process was then late itself, by a pause perhaps: then the answer may lie in the socket, and it is
-     * read before anybody is judged. That is granted once: a machine that is always late has to come to a judgement, too.
+     * Runs {@code check} after a delay. If the timer fires late, for example after a process pause, the response may be
+     * waiting unread in the socket, so the check is postponed. That happens only once, so that an overloaded machine
+     * still reaches a decision.
      */
-    private void judgeAfter(long nanos, Runnable judge) {
+    private void checkAfter(long nanos, Runnable check) {
         long due = System.nanoTime() + nanos;
         var unused = loop.schedule(
                 () -> {
                     if (System.nanoTime() - due > nanos / 2) {
-                        var unusedLater = loop.schedule(judge, nanos / 2, TimeUnit.NANOSECONDS);
+                        var unusedLater = loop.schedule(check, nanos / 2, TimeUnit.NANOSECONDS);
                     } else {
-                        judge.run();
+                        check.run();
                     }
                 },
                 nanos,
@@ -262,9 +264,9 @@ final class Link implements Phase {
     }
 
     private void answer(boolean alive) {
-        List<Asked> all = List.copyOf(asked);
-        asked.clear();
-        all.forEach(who -> who.alive(alive));
+        List<PingCallback> all = List.copyOf(pendingPings);
+        pendingPings.clear();
+        all.forEach(callback -> callback.alive(alive));
     }
 
     private void watch() {
@@ -273,11 +275,11 @@ final class Link implements Phase {
         }
         long silent = System.nanoTime() - connection.lastReadNanos();
         if (silent >= silenceNanos) {
-            breakHere("nothing has come over it for " + TimeUnit.NANOSECONDS.toMillis(silent) + " ms");
+            breakHere("nothing received for " + TimeUnit.NANOSECONDS.toMillis(silent) + " ms");
             return;
         }
-        // The next look first: there may be no memory for the ping.
-        judgeAfter(silenceNanos / 4, this::watch);
+        // Schedule the next check first, because sending the ping may run out of memory.
+        checkAfter(silenceNanos / 4, this::watch);
         if (silent >= silenceNanos / 2) {
             connection.send(PING);
         }
@@ -290,15 +292,15 @@ final class Link implements Phase {
 
     @Override
     public void malformed(MalformedFrameException why) {
-        breakHere("what came over it cannot be read. " + why.getMessage());
+        breakHere("received a malformed frame. " + why.getMessage());
     }
 
-    /** Breaks the link, telling the other side why. */
+    /** Breaks the link as {@link LinkLoss#BROKEN_HERE} and sends the reason to the other side. */
     void breakHere(String why) {
         breakAs(LinkLoss.BROKEN_HERE, why);
     }
 
-    /** Breaks the link, telling the other side why. */
+    /** Breaks the link and sends the reason to the other side. */
     void breakAs(LinkLoss loss, String why) {
         if (!down) {
             try {
@@ -306,7 +308,7 @@ final class Link implements Phase {
                         .setGoodbye(Wire.Goodbye.newBuilder().setWhy(ValueCodec.text(why)))
                         .build());
             } finally {
-                // Also if there is no memory for the farewell.
+                // Close even if there was no memory for the goodbye frame.
                 connection.close();
                 goDown(loss, why);
             }

@@ -1,6 +1,6 @@
 package io.zab.transport.netty;
 
-/** Bytes from the network are not what this protocol allows. The message says which value was found; the connection that brought them ends. */
+/** Thrown when received bytes violate the wire protocol. The connection is then closed. */
 final class MalformedFrameException extends Exception {
     private static final long serialVersionUID = 1;
 

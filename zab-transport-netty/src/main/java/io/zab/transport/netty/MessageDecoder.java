@@ -28,15 +28,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Turns frames into messages, and believes nothing: whatever a peer sends, the answer is a message or a {@link MalformedFrameException}. Stateless. */
+/** Decodes and validates frames. Any input yields a message or a {@link MalformedFrameException}. Stateless. */
 final class MessageDecoder {
     private MessageDecoder() {}
 
     /**
-     * The message of {@code frame}.
+     * Decodes the message of a frame.
      *
-     * @param from who sent it
-     * @param raw its raw bytes, which from here on belong to the message; empty if there are none
+     * @param from the sender
+     * @param raw the frame's raw bytes, possibly empty; the message takes ownership of them
      */
     static Message decode(PeerId from, Wire.Frame frame, byte[] raw) throws MalformedFrameException {
         checkRaw(frame, raw);
@@ -65,7 +65,7 @@ final class MessageDecoder {
                 throw new MalformedFrameException(
                         "A frame holds no message that this version knows; a newer one may have sent it");
             default ->
-                throw new MalformedFrameException("A frame " + frame.getBodyCase() + " where a message has to be");
+                throw new MalformedFrameException("Expected a protocol message, but received " + frame.getBodyCase());
         };
     }
 
@@ -76,13 +76,13 @@ final class MessageDecoder {
         };
         if (raw.length > 0 && !mayHaveRaw) {
             throw new MalformedFrameException(
-                    raw.length + " raw bytes behind " + frame.getBodyCase() + ", which has none");
+                    raw.length + " raw bytes follow " + frame.getBodyCase() + ", which has none");
         }
         if (frame.hasRawCrc32C()) {
             int computed = Encoded.checksum(ByteBuffer.wrap(raw));
             if (computed != frame.getRawCrc32C()) {
                 throw new MalformedFrameException(String.format(
-                        "The raw bytes of %s have checksum %08x, and %08x was sent with them",
+                        "The raw bytes of %s have checksum %08x, but the frame says %08x",
                         frame.getBodyCase(), computed, frame.getRawCrc32C()));
             }
         } else if (frame.getBodyCase() == Wire.Frame.BodyCase.FORWARD
@@ -115,7 +115,7 @@ final class MessageDecoder {
             case FOLLOWING -> PeerState.FOLLOWING;
             case LEADING_PROSPECTIVE -> PeerState.LEADING_PROSPECTIVE;
             case LEADING_ESTABLISHED -> PeerState.LEADING_ESTABLISHED;
-            case UNKNOWN, UNRECOGNIZED -> throw new MalformedFrameException("A peer in an unknown state");
+            case UNKNOWN, UNRECOGNIZED -> throw new MalformedFrameException("A Notify has an unknown peer state");
         };
     }
 
@@ -174,7 +174,7 @@ final class MessageDecoder {
             case PROTOCOL_VIOLATION -> Message.Rejection.PROTOCOL_VIOLATION;
             case RETRY -> Message.Rejection.RETRY;
             case ROLLED_BACK -> Message.Rejection.ROLLED_BACK;
-            case UNKNOWN, UNRECOGNIZED -> throw new MalformedFrameException("A rejection for an unknown reason");
+            case UNKNOWN, UNRECOGNIZED -> throw new MalformedFrameException("A Reject has an unknown reason");
         };
     }
 
@@ -185,11 +185,11 @@ final class MessageDecoder {
             case DIFF_AFTER -> new SyncPlan.Diff(zxid(in.getDiffAfter()));
             case TRUNC_TO -> new SyncPlan.Trunc(zxid(in.getTruncTo()));
             case SNAP -> new SyncPlan.Snap();
-            case PLAN_NOT_SET -> throw new MalformedFrameException("A synchronisation without a known plan");
+            case PLAN_NOT_SET -> throw new MalformedFrameException("A Sync has no known plan");
         };
         if (in.hasSnapshot() != plan instanceof SyncPlan.Snap) {
             throw new MalformedFrameException(
-                    "A snapshot comes with a Snap and with nothing else, but the plan was " + plan);
+                    "A Sync must have a snapshot header exactly if its plan is Snap; the plan was " + plan);
         }
         return new Message.Sync(
                 session(in.getSession()),

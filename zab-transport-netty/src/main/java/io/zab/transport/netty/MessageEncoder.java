@@ -13,13 +13,13 @@ import io.zab.message.PeerState;
 import io.zab.message.SyncPlan;
 import io.zab.transport.netty.wire.Wire;
 
-/** Turns messages into frames; {@link MessageDecoder} is the way back. Stateless. */
+/** Encodes messages as frames; the inverse of {@link MessageDecoder}. Stateless. */
 final class MessageEncoder {
     private MessageEncoder() {}
 
-    /** The frame of {@code message}; its raw bytes are referred to, not copied. */
+    /** Encodes a message. The result refers to the message's raw bytes without copying them. */
     static Encoded encode(Message message) {
-        // The order is that of frequency. A message of a new kind falls through to the end: the codec test finds it.
+        // Ordered by frequency. MessageCodecTest fails if a message type is missing here.
         if (message instanceof Message.Records m) {
             return records(m);
         } else if (message instanceof Message.Ack m) {
@@ -171,7 +171,7 @@ final class MessageEncoder {
         } else if (m.plan() instanceof SyncPlan.Snap) {
             out.setSnap(true);
         } else {
-            throw new IllegalArgumentException("A plan that cannot be carried out is not sent: " + m.plan());
+            throw new IllegalArgumentException("Cannot encode an impossible sync plan: " + m.plan());
         }
         if (m.snapshot() != null) {
             out.setSnapshot(ValueCodec.header(m.snapshot()));

@@ -14,33 +14,36 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks for the addresses of names, on threads of its own: the operating system may take half a minute to say that it does not know. A name that is
- * being asked for is not asked for again, so that there are never more threads than names. Safe for all threads.
+ * Resolves host names on separate threads, because a failing lookup can block for half a minute. Concurrent lookups of
+ * one name are merged, so there is at most one lookup thread per name. Thread-safe.
  */
 final class NameLookup {
-    /** Answers one question, and may block. */
+    /** A blocking resolver. */
     interface Names {
         InetAddress[] addressesOf(String host) throws UnknownHostException;
     }
 
-    /** What the operating system does not answer meanwhile is not waited for. */
+    /** How long {@link #close} waits for lookups in progress. */
     private static final long CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Names names;
-    private final Map<String, CompletableFuture<InetAddress[]>> asked = new HashMap<>();
+    private final Map<String, CompletableFuture<InetAddress[]>> inFlight = new HashMap<>();
     private @Nullable ExecutorService threads;
 
     NameLookup(Names names) {
         this.names = names;
     }
 
-    /** The addresses of {@code host}, at least one; fails with {@link UnknownHostException}. Literal addresses are known at once. */
+    /**
+     * Resolves {@code host} to at least one address, or fails with {@link UnknownHostException}. A literal address
+     * resolves immediately.
+     */
     synchronized CompletableFuture<InetAddress[]> lookup(String host) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         if (literal != null) {
             return CompletableFuture.completedFuture(new InetAddress[] {literal});
         }
-        CompletableFuture<InetAddress[]> pending = asked.get(host);
+        CompletableFuture<InetAddress[]> pending = inFlight.get(host);
         if (pending != null) {
             return pending;
         }
@@ -49,12 +52,12 @@ final class NameLookup {
                     0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), NameLookup::thread);
         }
         CompletableFuture<InetAddress[]> answer = new CompletableFuture<>();
-        asked.put(host, answer);
+        inFlight.put(host, answer);
         try {
             threads.execute(() -> ask(host, answer));
         } catch (Throwable t) {
-            // There is no thread to be had now; the next attempt asks again.
-            asked.remove(host);
+            // No thread could be started. The next connection attempt retries the lookup.
+            inFlight.remove(host);
             answer.completeExceptionally(t);
         }
         return answer;
@@ -69,7 +72,7 @@ final class NameLookup {
             failure = t;
         }
         synchronized (this) {
-            asked.remove(host, answer);
+            inFlight.remove(host, answer);
         }
         if (failure == null && addresses.length == 0) {
             failure = new UnknownHostException(host);
@@ -87,13 +90,13 @@ final class NameLookup {
         return thread;
     }
 
-    /** Ends the threads. One that the operating system keeps waiting for an answer ends when it has it; nothing else waits for that. */
+    /** Stops the threads. A thread that is blocked in the system resolver exits when its lookup returns. */
     void close() {
         ExecutorService ended;
         synchronized (this) {
             ended = threads;
             threads = null;
-            asked.clear();
+            inFlight.clear();
         }
         if (ended != null) {
             ended.shutdownNow();

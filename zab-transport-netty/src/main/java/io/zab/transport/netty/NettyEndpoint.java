@@ -44,22 +44,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One peer's end of the network. Everything of it happens on one event loop, so that nothing in this package needs a lock; {@link #send} only puts a
- * message into a link's inbox.
+ * One peer's side of a {@link NettyTransport}. All its work runs on one event loop, so its state needs no locks;
+ * {@link #send} only queues a message for a link.
  */
 final class NettyEndpoint implements Endpoint {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
-    /** So long {@link #close()} waits for a listener, and {@link #start} for the event loop. */
+    /** How long {@link #close()} waits for a listener, and {@link #start} for the event loop. */
     static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** Connections whose handshake is not done. For one more, whoever has been silent for longest is closed: a peer says hello at once. */
-    private static final int ANSWERING_MAX = 64;
+    /**
+     * The limit for pending inbound handshakes. At the limit, the oldest connection without a hello is closed, since a
+     * real peer sends its hello at once.
+     */
+    private static final int INBOUND_HANDSHAKES_MAX = 64;
 
-    /** What of a link may wait in the socket, and in Netty's buffer before it: an urgent message stands behind no more than that. */
+    /** The limit for unsent bytes in the socket and in Netty's buffer. It bounds the delay of an urgent message. */
     private static final int SOCKET_BYTES = 128 << 10;
 
-    /** The least that a message may have in raw bytes, whatever the payload limit: batches and blocks of many requests. */
+    /** The base limit for a message's raw bytes, so that large batches fit even with a small payload limit. */
     private static final int RAW_BYTES_MAX = 16 << 20;
 
     private final NettyTransport transport;
@@ -70,17 +73,17 @@ final class NettyEndpoint implements Endpoint {
     private final LinkErrorReporter linkErrors;
     private final SortedMap<PeerId, PeerConnector> connectors = new TreeMap<>();
 
-    // Read by the threads that send, written by the loop.
+    // Written by the event loop, read by sending threads.
     private final Map<PeerId, Link> links = new ConcurrentHashMap<>();
 
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch silent = new CountDownLatch(1);
 
-    // Of the event loop.
+    // Confined to the event loop.
     private final Set<Channel> channels = new HashSet<>();
     private @Nullable Channel server;
     private boolean warnedOfLoopback;
-    private final Set<InboundHandshake> answering = new LinkedHashSet<>();
+    private final Set<InboundHandshake> inboundHandshakes = new LinkedHashSet<>();
     private long linkNumbers;
     private long helloNumbers;
     private boolean closed;
@@ -108,7 +111,7 @@ final class NettyEndpoint implements Endpoint {
 
     // ---- Start
 
-    /** Listens, then dials everybody. */
+    /** Starts listening, then connects to all other peers. */
     void start(InetSocketAddress bind) {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loop)
@@ -120,14 +123,14 @@ final class NettyEndpoint implements Endpoint {
                         accept(channel);
                     }
                 });
-        // On its own thread: Netty leaves something of its own behind on whichever it is, and the caller's may outlive
-        // the application.
+        // Bind on the event loop. Netty leaves thread-local state on the binding thread, and the caller's thread may
+        // outlive the application.
         Promise<Channel> bound = loop.newPromise();
         execute(() -> {
             ChannelFuture binding = bootstrap.bind(bind);
             if (binding.isDone() && !binding.isSuccess()) {
-                // Without a socket it belongs to no event loop, and to listen to it would start a thread of Netty's
-                // own.
+                // A channel without a socket has no event loop, so adding a listener would start Netty's global
+                // executor thread.
                 bound.setFailure(binding.cause());
                 return;
             }
@@ -147,8 +150,8 @@ final class NettyEndpoint implements Endpoint {
                 }
             });
             throw new StartException("Peer " + self + " cannot listen on port " + bind.getPort() + " of "
-                    + bind.getAddress() + ": the threads of its transport are held up; "
-                    + transport.loops().whereTheyAre());
+                    + bind.getAddress() + ": the threads of its transport are blocked; "
+                    + transport.loops().stackTraces());
         }
         if (bound.cause() != null) {
             throw cannotListen(bind, bound.cause());
@@ -156,11 +159,11 @@ final class NettyEndpoint implements Endpoint {
         execute(() -> {
             server = bound.getNow();
             if (closed) {
-                // The transport was closed while this was on its way.
+                // The transport was closed while this task was queued.
                 var unused = server.close();
                 return;
             }
-            LOG.info("Peer {}: listens on {}", self, server.localAddress());
+            LOG.info("Peer {}: listening on {}", self, server.localAddress());
             connectors.values().forEach(PeerConnector::dial);
         });
     }
@@ -170,34 +173,37 @@ final class NettyEndpoint implements Endpoint {
         String message = String.valueOf(cause.getMessage());
         if (message.contains("in use")) {
             return new StartException(
-                    at + ": port " + bind.getPort() + " is in use. Stop the process that has it, or give peer " + self
+                    at + ": port " + bind.getPort() + " is in use. Stop the process that uses it, or give peer " + self
                             + " another port in peers(...)",
                     cause);
         }
         return new StartException(
                 at + ": " + message
-                        + ". If this host is known to the others by an address that is not its own, say where to "
-                        + "listen with NettyTransport.builder().bindHost(\"0.0.0.0\")",
+                        + ". If the other peers reach this host at an address that is not local, set the listen address"
+                        + " with NettyTransport.builder().bindHost(\"0.0.0.0\")",
                 cause);
     }
 
     private void accept(Channel channel) {
-        if (answering.size() >= ANSWERING_MAX) {
-            answering.stream().filter(InboundHandshake::isSilent).findFirst().ifPresent(InboundHandshake::makeRoom);
+        if (inboundHandshakes.size() >= INBOUND_HANDSHAKES_MAX) {
+            inboundHandshakes.stream()
+                    .filter(InboundHandshake::isSilent)
+                    .findFirst()
+                    .ifPresent(InboundHandshake::evict);
         }
-        if (closed || answering.size() >= ANSWERING_MAX) {
+        if (closed || inboundHandshakes.size() >= INBOUND_HANDSHAKES_MAX) {
             complain(
                     LinkErrorReporter.Kind.REFUSED,
                     null,
-                    "a connection from " + channel.remoteAddress() + " is closed: " + answering.size()
+                    "closed the connection from " + channel.remoteAddress() + ": " + inboundHandshakes.size()
                             + " others have not completed their handshake");
             var unused = channel.close();
             return;
         }
         InboundHandshake phase = new InboundHandshake(this);
-        // First what may throw, since the caller may have gone away: counted is only what will be counted off again.
+        // prepare() throws if the client has disconnected. Call it first, or the handshake would stay in the set.
         Connection connection = prepare(channel, phase);
-        answering.add(phase);
+        inboundHandshakes.add(phase);
         phase.start(connection);
     }
 
@@ -207,7 +213,7 @@ final class NettyEndpoint implements Endpoint {
         channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(512, 8 << 10, 256 << 10));
         channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(SOCKET_BYTES / 2, SOCKET_BYTES));
         if (transport.loops().epoll()) {
-            // Else the kernel takes megabytes over a slow path, and whatever is urgent stands behind them.
+            // Otherwise the kernel buffers megabytes on a slow path, and urgent messages queue behind them.
             channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) SOCKET_BYTES);
         }
         Connection connection = new Connection(channel, phase);
@@ -217,7 +223,7 @@ final class NettyEndpoint implements Endpoint {
         return connection;
     }
 
-    // ---- What diallings, answerings and neighbours need
+    // ---- For handshakes and connectors
 
     PeerId self() {
         return self;
@@ -269,7 +275,7 @@ final class NettyEndpoint implements Endpoint {
                 .connect(address);
     }
 
-    /** Debian and others map a host's own name to an address that only this host has. */
+    /** Warns if this peer listens on loopback but has remote peers. Debian maps a host's own name to loopback. */
     private void warnOfLoopback(InetAddress other) {
         if (warnedOfLoopback || server == null || other.isLoopbackAddress()) {
             return;
@@ -278,8 +284,8 @@ final class NettyEndpoint implements Endpoint {
                 && own.getAddress().isLoopbackAddress()) {
             warnedOfLoopback = true;
             LOG.warn(
-                    "Peer {}: listens on {} only, where no other host can reach it, and dials {}. Say where to listen with"
-                            + " NettyTransport.builder().bindHost(\"0.0.0.0\")",
+                    "Peer {}: listening only on {}, which other hosts cannot reach, but connecting to {}. Set the"
+                            + " listen address with NettyTransport.builder().bindHost(\"0.0.0.0\")",
                     self,
                     own,
                     other);
@@ -290,12 +296,12 @@ final class NettyEndpoint implements Endpoint {
         return loop.schedule(task, delay, unit);
     }
 
-    /** Runs {@code task} on the event loop, unless that has ended. */
+    /** Runs {@code task} on the event loop, unless the loop has stopped. */
     void execute(Runnable task) {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.trace("Peer {}: the event loop has ended, nothing is left to do", self, e);
+            LOG.trace("Peer {}: dropping a task because the event loop has stopped", self, e);
         }
     }
 
@@ -306,12 +312,12 @@ final class NettyEndpoint implements Endpoint {
     }
 
     void answeringEnded(InboundHandshake ended) {
-        answering.remove(ended);
+        inboundHandshakes.remove(ended);
     }
 
-    /** Read on either side, as all refusals are. */
+    /** Describes a version mismatch. Both sides log the text. */
     String versions(int min, int max) {
-        return "peer " + self + " speaks versions " + HelloCodec.VERSION_MIN + " to " + HelloCodec.VERSION_MAX
+        return "peer " + self + " supports versions " + HelloCodec.VERSION_MIN + " to " + HelloCodec.VERSION_MAX
                 + " of the wire protocol, the other side " + min + " to " + max + ". Upgrade the older one";
     }
 
@@ -340,7 +346,8 @@ final class NettyEndpoint implements Endpoint {
         if (!mine.heartbeat().equals(theirs.heartbeat())
                 || !mine.followerTimeout().equals(theirs.followerTimeout())) {
             LOG.warn(
-                    "Peer {}: heartbeat and follower timeout are {} and {} ms here, {} and {} ms at peer {}. Give every peer the same",
+                    "Peer {}: heartbeat and follower timeout are {} and {} ms here, but {} and {} ms at peer {}."
+                            + " Use the same values on every peer",
                     self,
                     mine.heartbeat().toMillis(),
                     mine.followerTimeout().toMillis(),
@@ -374,7 +381,7 @@ final class NettyEndpoint implements Endpoint {
         });
     }
 
-    // ---- End
+    // ---- Closing
 
     @Override
     public void close() {
@@ -388,9 +395,9 @@ final class NettyEndpoint implements Endpoint {
             }
             if (!Waiting.uninterruptibly(until, left -> silent.await(left, TimeUnit.NANOSECONDS))) {
                 LOG.warn(
-                        "Peer {}: a call to a listener has not returned, close() does not wait for it any longer; {}",
+                        "Peer {}: close() gave up waiting for a listener call to return; {}",
                         self,
-                        transport.loops().whereTheyAre());
+                        transport.loops().stackTraces());
             }
         }
         if (first) {
@@ -410,7 +417,7 @@ final class NettyEndpoint implements Endpoint {
             try {
                 connector.close();
             } catch (RuntimeException | Error e) {
-                // A listener's mistake must not keep the rest open.
+                // An exception from the listener must not leave the other links open.
                 LOG.error("Peer {}: closing the link to peer {} failed", self, connector.peer, e);
             }
         }
@@ -420,7 +427,7 @@ final class NettyEndpoint implements Endpoint {
         if (transport.loops().epoll() || loop.isShuttingDown()) {
             execute(silent::countDown);
         } else {
-            // NIO lets go of a socket in its next select, and the port must be free when close() returns.
+            // NIO releases a socket only in its next select, and the port must be free when close() returns.
             var unused = schedule(silent::countDown, 1, TimeUnit.MILLISECONDS);
         }
     }

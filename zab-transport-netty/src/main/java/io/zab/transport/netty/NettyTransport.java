@@ -23,15 +23,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between processes: one TCP connection to each other peer.
+ * A TCP transport on Netty, with one connection to each other peer. Thread-safe.
  *
  * <pre>{@code
  * ZabNode.builder().transport(NettyTransport.plaintext()) ...
  * }</pre>
  *
- * Links are neither encrypted nor authenticated: whoever reaches the port can read everything and speak as a peer. Let only the peers reach it. Several
- * nodes of one JVM may share a transport, and then its threads ({@code zab-network-1} and so on, daemons), which run while one of them is open. Uses
- * epoll on Linux, NIO elsewhere. Safe for all threads.
+ * <p>Links are neither encrypted nor authenticated. Any client that reaches the port can read all data and impersonate
+ * a peer, so restrict the port to the peers.
+ *
+ * <p>Several nodes in one JVM may share a transport and its daemon threads ({@code zab-network-1} and so on). The
+ * threads run while any of these nodes is open. The transport uses epoll on Linux and NIO elsewhere.
  */
 public final class NettyTransport implements Transport {
     private final @Nullable String bindHost;
@@ -55,12 +57,12 @@ public final class NettyTransport implements Transport {
         this.names = new NameLookup(builder.names);
     }
 
-    /** Without encryption, with every setting at its default. */
+    /** Returns an unencrypted transport with default settings. */
     public static NettyTransport plaintext() {
         return builder().build();
     }
 
-    /** For settings of one's own. */
+    /** Returns a builder for a transport with custom settings. */
     public static Builder builder() {
         return new Builder();
     }
@@ -68,7 +70,7 @@ public final class NettyTransport implements Transport {
     /**
      * {@inheritDoc}
      *
-     * <p>Listens on this peer's own address, unless the builder named another.
+     * <p>Listens on this peer's own address unless {@link Builder#bindHost} or {@link Builder#bindPort} overrides it.
      */
     @Override
     public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
@@ -95,22 +97,26 @@ public final class NettyTransport implements Transport {
             return loops.retain();
         } catch (RuntimeException e) {
             throw new StartException(
-                    "Peer " + self + " cannot start the threads of its network: " + e
-                            + ". Look at how many files this process may have open (ulimit -n)",
+                    "Peer " + self + " cannot start its network threads: " + e
+                            + ". Check the limit on open files (ulimit -n)",
                     e);
         }
     }
 
-    /** An application may bring other versions. Without this each connection would fail anew, on a thread of the network, for a reason that nobody is told. */
+    /**
+     * Fails early if the application brings older versions of Netty or protobuf. Otherwise every connection would fail
+     * on a network thread without a useful error.
+     */
     private static void requireLibraries() {
         try {
             var unused = Wire.Frame.getDefaultInstance();
             Class.forName("io.netty.channel.IoHandlerFactory", false, NettyTransport.class.getClassLoader());
         } catch (LinkageError | ClassNotFoundException e) {
             throw new StartException(
-                    "The class path has a Netty or protobuf-java that is older than those of zab-transport-netty: "
+                    "The class path has a Netty or protobuf-java that is older than zab-transport-netty requires: "
                             + (e.getCause() == null ? e : e.getCause())
-                            + ". See in mvn dependency:tree who brings it, and manage the versions that zab-transport-netty asks for",
+                            + ". Find its source with mvn dependency:tree, and set the required version in"
+                            + " dependencyManagement",
                     e);
         }
     }
@@ -125,13 +131,13 @@ public final class NettyTransport implements Transport {
             throw new StartException(
                     "Peer " + own.peer() + " cannot listen on " + host + ":" + port
                             + ": the host name was not found within "
-                            + ownNameMillis + " ms. Look at the DNS of this host, or say where to listen with "
+                            + ownNameMillis + " ms. Check this host's DNS, or set the listen address with "
                             + "NettyTransport.builder().bindHost(\"0.0.0.0\")",
                     e);
         } catch (ExecutionException e) {
             throw new StartException(
                     "Peer " + own.peer() + " cannot listen on " + host + ":" + port
-                            + ": the host name could not be looked up. Correct peers(...), or say where to listen with "
+                            + ": the host name could not be looked up. Correct peers(...), or set the listen address with "
                             + "NettyTransport.builder().bindHost(\"0.0.0.0\")",
                     e);
         } catch (InterruptedException e) {
@@ -140,11 +146,11 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    /** Closes what is still open. */
+    /** Closes all endpoints that are still open and waits for the transport's threads to exit. */
     @Override
     public void close() {
         endpoints.forEach(NettyEndpoint::close);
-        // An endpoint that was closed by its own listener could not wait for the thread it was on.
+        // An endpoint closed by its own listener could not wait for the thread that it ran on.
         loops.awaitEnd(System.nanoTime() + NettyEndpoint.CLOSE_NANOS);
     }
 
@@ -154,7 +160,7 @@ public final class NettyTransport implements Transport {
         return loops;
     }
 
-    /** For connections that are dialled here. */
+    /** Returns the socket factory for outgoing connections. */
     ChannelFactory<SocketChannel> sockets() {
         return sockets;
     }
@@ -179,7 +185,7 @@ public final class NettyTransport implements Transport {
         loops.release(untilNanos);
     }
 
-    /** Settings of a {@link NettyTransport}. Not thread-safe. */
+    /** A builder of a {@link NettyTransport}. Not thread-safe. */
     public static final class Builder {
         private @Nullable String bindHost;
         private int bindPort;
@@ -194,15 +200,24 @@ public final class NettyTransport implements Transport {
         private Builder() {}
 
         /**
-         * Where to listen, if that is not the host by which the others know this peer: {@code 0.0.0.0} for all addresses of this machine, or the
-         * inner address behind a NAT.
+         * Sets the host to listen on. The default is this peer's host in the list of peers.
+         *
+         * @param host for example {@code 0.0.0.0} for all local addresses, or the internal address behind a NAT
+         * @return this builder
          */
         public Builder bindHost(String host) {
             bindHost = host;
             return this;
         }
 
-        /** Where to listen, if that is not the port by which the others know this peer. For a transport with one node. */
+        /**
+         * Sets the port to listen on. The default is this peer's port in the list of peers. Use this only for a
+         * transport with a single node.
+         *
+         * @param port the port, 1 to 65535
+         * @return this builder
+         * @throws IllegalArgumentException if the port is out of range
+         */
         public Builder bindPort(int port) {
             if (port < 1 || port > 65_535) {
                 throw new IllegalArgumentException("bindPort " + port + " is outside 1..65535");
@@ -211,7 +226,14 @@ public final class NettyTransport implements Transport {
             return this;
         }
 
-        /** How much may wait to be sent to one peer before the link to it is broken; 32 MiB unless set, at least 16 MiB: a leader sends half of that at once to one that is behind. */
+        /**
+         * Sets the limit of the send queue to each peer. Exceeding it breaks the link. The default is 32 MiB. The
+         * effective limit is at least four times the node's payload limit.
+         *
+         * @param bytes the limit; at least 16 MiB, because a leader sends up to 8 MiB at once to a lagging follower
+         * @return this builder
+         * @throws IllegalArgumentException if {@code bytes} is less than 16 MiB
+         */
         public Builder queueBytesMax(long bytes) {
             if (bytes < 16 << 20) {
                 throw new IllegalArgumentException("queueBytesMax " + bytes + " is less than 16 MiB");
@@ -220,7 +242,13 @@ public final class NettyTransport implements Transport {
             return this;
         }
 
-        /** How many event loops the nodes share; 2 unless set, or 1 on a machine with one processor. */
+        /**
+         * Sets the number of event loop threads that the nodes share. The default is 2, or 1 on a single processor.
+         *
+         * @param count the number of threads, at least 1
+         * @return this builder
+         * @throws IllegalArgumentException if {@code count} is less than 1
+         */
         public Builder threads(int count) {
             if (count < 1) {
                 throw new IllegalArgumentException("threads " + count + " is less than 1");
@@ -229,13 +257,16 @@ public final class NettyTransport implements Transport {
             return this;
         }
 
-        /** Name lookup, connecting and handshake may each take this long. */
+        /** Sets the timeout that applies separately to name lookup, connecting and the handshake. */
         Builder handshakeMillis(long millis) {
             handshakeMillis = millis;
             return this;
         }
 
-        /** Longer: a resolver asks the second name server after five seconds, and whoever starts has no other attempt. */
+        /**
+         * Sets the timeout for resolving this peer's own name. It is longer, because a resolver tries its second name
+         * server only after five seconds and startup does not retry.
+         */
         Builder ownNameMillis(long millis) {
             ownNameMillis = millis;
             return this;
@@ -256,7 +287,7 @@ public final class NettyTransport implements Transport {
             return this;
         }
 
-        /** The transport. It uses nothing before its first endpoint is opened. */
+        /** Builds the transport. It allocates no threads or sockets until its first endpoint is opened. */
         public NettyTransport build() {
             return new NettyTransport(this);
         }

@@ -9,15 +9,15 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits to be written to one link, in two lanes: whatever is urgent goes next, also between two pieces of a long message. Messages are taken in
- * one queue by the caller and put here in their order, so that nothing sent after an urgent message is ever written before it. Confined to the
- * event loop.
+ * The outgoing messages of one link, in an urgent and an ordinary lane. Urgent messages are written first, even between
+ * two pieces of a long message. The caller adds messages in send order, so a later message never overtakes an urgent
+ * one. Confined to the event loop.
  */
 final class OutboundLanes {
-    /** Raw bytes go out in pieces of at most this, so that an urgent message never waits for more. */
+    /** The maximum piece of raw bytes, which bounds how long an urgent message waits. */
     static final int PIECE_BYTES = 64 << 10;
 
-    /** What a message weighs beside its raw bytes; an estimate for the bound of the queue. */
+    /** The estimated size of a message without its raw bytes, for the queue limit. */
     static final int MESSAGE_BYTES = 128;
 
     private static final Wire.Piece PIECE = Wire.Piece.getDefaultInstance();
@@ -25,10 +25,10 @@ final class OutboundLanes {
     private final ArrayDeque<Message> urgent = new ArrayDeque<>();
     private final ArrayDeque<Message> ordinary = new ArrayDeque<>();
 
-    // The ordinary message of which a part is written; null if none is.
+    // The unwritten raw bytes of a partly written message, or null.
     private @Nullable ByteBuffer rest;
 
-    /** What {@code message} weighs in a queue. */
+    /** Returns the size that {@code message} adds to the queue. */
     static long weigh(Message message) {
         if (message instanceof Message.Records records) {
             return MESSAGE_BYTES
@@ -54,7 +54,7 @@ final class OutboundLanes {
     /**
      * Writes the next frame, if there is one.
      *
-     * @return the weight of a message that has thereby left the queue, else 0
+     * @return the {@linkplain #weigh size} of the message that this removed from the queue, or 0
      */
     long writeNext(ByteBuf out) {
         Message next = urgent.poll();

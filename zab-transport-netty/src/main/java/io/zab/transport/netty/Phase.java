@@ -2,23 +2,26 @@ package io.zab.transport.netty;
 
 import io.zab.transport.netty.wire.Wire;
 
-/** What a {@link Connection} is used for: first {@link OutboundHandshake} or {@link InboundHandshake}, then, if that went well, a {@link Link}. All calls on the event loop. */
+/**
+ * The current handler of a {@link Connection}: first an {@link OutboundHandshake} or {@link InboundHandshake}, then a
+ * {@link Link}. All calls run on the event loop.
+ */
 interface Phase {
-    /** The other side speaks the versions {@code min} to {@code max}. Comes once, first. */
+    /** Called once, first, with the range of protocol versions that the other side supports. */
     void preface(int min, int max) throws MalformedFrameException;
 
-    /** A whole message. */
+    /** Called for each complete message. */
     void frame(Wire.Frame frame, byte[] raw) throws MalformedFrameException;
 
-    /** Bytes of a message that is not whole yet. */
+    /** Called when bytes of an incomplete message arrive. */
     void progress();
 
-    /** The socket takes bytes again. */
+    /** Called when the channel becomes writable again. */
     void writable();
 
-    /** The connection is gone by no doing of this side. Comes at most once, last. */
+    /** Called at most once, last, if the connection ends without this side closing it. */
     void lost(String why);
 
-    /** The other side sent what it must not; the connection is still open. */
+    /** Called when the other side violates the protocol. The connection is still open. */
     void malformed(MalformedFrameException why);
 }

@@ -24,9 +24,9 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The values that messages are made of, to and from their wire form. What comes from the wire is checked: every value is in its range. */
+/** Converts the values in messages to and from their wire form. Decoding checks that each value is in range. */
 final class ValueCodec {
-    /** Longer texts for people are cut. */
+    /** Free text is truncated to this length. */
     private static final int TEXT_CHARS_MAX = 1000;
 
     private ValueCodec() {}
@@ -46,7 +46,7 @@ final class ValueCodec {
 
     static long notNegative(String what, long value) throws MalformedFrameException {
         if (value < 0) {
-            throw new MalformedFrameException("A " + what + " is never negative, but was " + value);
+            throw new MalformedFrameException("The " + what + " must not be negative, but was " + value);
         }
         return value;
     }
@@ -76,7 +76,7 @@ final class ValueCodec {
         TreeSet<PeerId> peers = new TreeSet<>();
         for (int value : values) {
             if (!peers.add(peer(value))) {
-                throw new MalformedFrameException("Peer " + value + " is named twice");
+                throw new MalformedFrameException("Peer " + value + " is listed twice");
             }
         }
         return peers;
@@ -206,8 +206,8 @@ final class ValueCodec {
     private static ConfigurationEntry entry(Wire.ConfigurationEntry entry) throws MalformedFrameException {
         Wire.Configuration in = entry.getConfiguration();
         if (in.getVotersCount() != in.getStoragesCount() || in.getVotersCount() == 0) {
-            throw new MalformedFrameException(
-                    "A configuration of " + in.getVotersCount() + " voters has " + in.getStoragesCount() + " storages");
+            throw new MalformedFrameException("A configuration of " + in.getVotersCount() + " voters has "
+                    + in.getStoragesCount() + " storage ids");
         }
         SortedMap<PeerId, StorageId> voters = new TreeMap<>();
         for (int i = 0; i < in.getVotersCount(); i++) {
@@ -238,7 +238,7 @@ final class ValueCodec {
 
     // ---- Texts
 
-    /** A text from the other side as it may stand in a log: nothing in it moves the cursor or ends a line. */
+    /** Makes remote text safe to log by truncating it and replacing control characters and line breaks. */
     static String text(String foreign) {
         StringBuilder text = new StringBuilder();
         int end = Math.min(foreign.length(), TEXT_CHARS_MAX);

@@ -1,17 +1,19 @@
 /**
- * The network between processes, over Netty.
+ * The TCP transport, built on Netty. Applications need only {@link io.zab.transport.netty.NettyTransport}.
  *
  * <pre>
- *   NettyTransport ──▶ NettyEndpoint ──▶ Neighbour (one per other peer) ──▶ Dialling ─┐
- *        threads,         port,             exactly one link               Answering ─┴▶ Link
- *        settings         handshakes                                                     │
- *                                                                 OutboundLanes, FrameReader, MessageEncoder, MessageDecoder
+ *   NettyTransport ──▶ NettyEndpoint ──▶ PeerConnector ──▶ OutboundHandshake ─┐
+ *   (threads,          (listening        (one per          InboundHandshake ──┴▶ Link
+ *    settings)          port)             other peer)                             │
+ *                                      OutboundLanes, FrameReader, MessageEncoder, MessageDecoder
  * </pre>
  *
- * Start at {@link io.zab.transport.netty.PeerConnector}, where stands how two sides that both dial come to one connection; then
- * {@link io.zab.transport.netty.Link}, which carries the messages. {@code wire.proto} has the messages, and the frames they travel in. An
- * application needs {@link io.zab.transport.netty.NettyTransport} only. Everything of an endpoint happens on one event loop, and nothing there
- * waits; what other threads may call says so.
+ * <p>Start at {@link io.zab.transport.netty.PeerConnector}, which reduces simultaneous connection attempts to one
+ * connection. Then read {@link io.zab.transport.netty.Link}, which carries the messages. {@code wire.proto} defines the
+ * messages and their framing.
+ *
+ * <p>Each endpoint runs on one event loop and never blocks it. Methods that other threads may call are documented as
+ * such.
  */
 @NullMarked
 package io.zab.transport.netty;

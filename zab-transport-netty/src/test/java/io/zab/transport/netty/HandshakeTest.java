@@ -27,22 +27,22 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Peer 2 against strangers: other versions, other protocols, too many of them. */
+/** Tests how peer 2 handles other versions, other protocols and floods of connections. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(NoLeaks.class)
 class HandshakeTest {
     private static final Duration HEARTBEAT = Duration.ofMillis(100);
-    private static final String CUT_OFF = "cut-off";
+    private static final String EXPECTS_TIMEOUT = "handshake-timeout";
 
     private final SortedMap<PeerId, PeerAddress> addresses = FreePorts.addresses(3);
     private final PeerAddress address = addresses.get(PeerId.of(2));
     private final NettyTransport transport;
     private final TestPeer two;
 
-    /** Who is not cut off for its silence has more time than any machine stands still. */
+    /** Tests that do not expect a handshake timeout get one longer than any pause of a busy machine. */
     HandshakeTest(TestInfo test) {
         transport = NettyTransport.builder()
-                .handshakeMillis(test.getTags().contains(CUT_OFF) ? 2_000 : 20_000)
+                .handshakeMillis(test.getTags().contains(EXPECTS_TIMEOUT) ? 2_000 : 20_000)
                 .build();
         two = new TestPeer(transport, hello(2), addresses);
     }
@@ -53,47 +53,48 @@ class HandshakeTest {
         transport.close();
     }
 
-    // ---- Strangers
+    // ---- Unidentified clients
 
     @Test
-    void anUnknownVersionIsRefusedByASentenceOnBothSides() throws Exception {
+    void refusesAnUnknownVersionWithAReasonOnBothSides() throws Exception {
         try (RawPeer future = new RawPeer(address)) {
             future.preface(7, 9).readPreface();
             Wire.Refusal refusal = future.read().getRefusal();
 
             assertThat(refusal.getKind()).isEqualTo(Wire.Refusal.Kind.VERSION);
-            assertThat(refusal.getWhy()).contains("peer 2 speaks versions 1 to 1", "the other side 7 to 9", "Upgrade");
-            assertThat(toldOfStranger()).contains("7 to 9", "Upgrade");
+            assertThat(refusal.getWhy())
+                    .contains("peer 2 supports versions 1 to 1", "the other side 7 to 9", "Upgrade");
+            assertThat(reportOfUnknownClient()).contains("7 to 9", "Upgrade");
             assertThat(future.bytesUntilClosed()).isZero();
         }
     }
 
     @Test
-    void whoeverDoesNotSpeakTheProtocolIsToldNothing() throws Exception {
+    void sendsNothingToAClientOfAnotherProtocol() throws Exception {
         try (RawPeer browser = new RawPeer(address)) {
             browser.send("GET / HTTP/1.1\r\n\r\n".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
 
             assertThat(browser.bytesUntilClosed()).isZero();
-            assertThat(toldOfStranger()).contains("begins with 47455420");
+            assertThat(reportOfUnknownClient()).contains("begins with 47455420");
         }
     }
 
     @Test
-    @Tag(CUT_OFF)
-    void aStrangerThatSaysNothingIsCutOff() throws Exception {
+    @Tag(EXPECTS_TIMEOUT)
+    void disconnectsASilentClient() throws Exception {
         try (RawPeer silent = new RawPeer(address)) {
             assertThat(silent.bytesUntilClosed()).isZero();
-            assertThat(toldOfStranger()).contains("did not complete the handshake within 2000 ms");
+            assertThat(reportOfUnknownClient()).contains("did not complete the handshake within 2000 ms");
         }
     }
 
     @Test
-    void aStrangerMayNotSendLargeFrames() throws Exception {
+    void rejectsALargeFrameBeforeTheHandshake() throws Exception {
         try (RawPeer stranger = new RawPeer(address)) {
             stranger.preface(1, 1)
                     .send(java.nio.ByteBuffer.allocate(8).putInt(65_537).array());
 
-            assertThat(toldOfStranger()).contains("claims 65537 bytes");
+            assertThat(reportOfUnknownClient()).contains("claims 65537 bytes");
             assertThat(stranger.bytesUntilClosed()).isLessThanOrEqualTo(HelloCodec.PREFACE_BYTES);
         }
     }
@@ -106,26 +107,26 @@ class HandshakeTest {
                             .frame()
                             .build());
 
-            assertThat(toldOfStranger()).contains("ACK is out of place");
+            assertThat(reportOfUnknownClient()).contains("ACK is unexpected");
             assertThat(two.all(LinkEvent.Received.class)).isEmpty();
         }
     }
 
     @Test
-    void readyBeforeTheAnswerAndASecondHelloEndTheConnection() throws Exception {
+    void earlyReadyOrSecondHelloEndsTheConnection() throws Exception {
         try (RawPeer eager = new RawPeer(address)) {
             eager.preface(1, 1).ready();
-            assertThat(toldOfStranger()).contains("READY is out of place");
+            assertThat(reportOfUnknownClient()).contains("READY is unexpected");
         }
         try (RawPeer repeating = new RawPeer(address)) {
             repeating.hello(hello(1), 1).send(HelloCodec.encode(hello(1), 2));
-            assertThat(told(1)).contains("HELLO is out of place");
+            assertThat(reported(1)).contains("HELLO is unexpected");
         }
         assertThat(two.all(LinkEvent.Up.class)).isEmpty();
     }
 
     @Test
-    void manySilentStrangersKeepNoPeerOut() throws Exception {
+    void manySilentClientsDoNotLockOutAPeer() throws Exception {
         List<RawPeer> strangers = new ArrayList<>();
         for (int i = 0; i < 70; i++) {
             strangers.add(new RawPeer(address));
@@ -135,8 +136,8 @@ class HandshakeTest {
             two.link(1);
         }
 
-        // Whoever had been silent for longest made room.
-        assertThat(toldOfStranger()).contains("says nothing, and too many others");
+        // The oldest silent connection was evicted.
+        assertThat(reportOfUnknownClient()).contains("has sent no hello, and too many handshakes");
         assertThat(strangers.get(0).bytesUntilClosed()).isZero();
         for (RawPeer stranger : strangers) {
             stranger.close();
@@ -144,7 +145,7 @@ class HandshakeTest {
     }
 
     @Test
-    void aFloodOfBadHellosIsToldSeldom() throws Exception {
+    void rateLimitsReportsOfBadHellos() throws Exception {
         Hello foreign = new Hello(
                 "other",
                 SampleMessages.peers(1, 2, 3),
@@ -163,19 +164,19 @@ class HandshakeTest {
         }
         long intervals = (System.nanoTime() - begin) / Duration.ofMillis(20).toNanos();
 
-        long told = two.all(LinkEvent.Unreachable.class).stream()
+        long reported = two.all(LinkEvent.Unreachable.class).stream()
                 .filter(event -> String.valueOf(event.why()).contains("other"))
                 .count();
-        assertThat(told).isBetween(1L, intervals + 2);
+        assertThat(reported).isBetween(1L, intervals + 2);
     }
 
     // ---- Helpers
 
-    private String toldOfStranger() {
-        return told(0);
+    private String reportOfUnknownClient() {
+        return reported(0);
     }
 
-    private String told(int peer) {
+    private String reported(int peer) {
         return String.valueOf(two.next(
                         LinkEvent.Unreachable.class,
                         event -> event.peer() == peer

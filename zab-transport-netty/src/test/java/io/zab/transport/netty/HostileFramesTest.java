@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever bytes come: a message, or a {@link MalformedFrameException}; and never much memory for few bytes. */
+/** Any input must yield a message or a {@link MalformedFrameException}, and a small input must use little memory. */
 class HostileFramesTest {
     @ParameterizedTest
     @ValueSource(ints = {0, -1, Integer.MIN_VALUE, Integer.MAX_VALUE, Wiring.FRAME_MAX + 1})
@@ -27,7 +27,7 @@ class HostileFramesTest {
     }
 
     @Test
-    void whatIsAllocatedGrowsWithWhatHasCome() throws MalformedFrameException {
+    void allocationGrowsWithTheBytesReceived() throws MalformedFrameException {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         byte[] bytes =
                 ByteBuffer.allocate(1000).put(header(Wiring.FRAME_MAX, 0)).array();
@@ -48,7 +48,7 @@ class HostileFramesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, -1, 101, Integer.MAX_VALUE})
-    void aPieceThatIsNoPartOfItsMessageIsRefused(int here) {
+    void aPieceWithAnInvalidLengthIsRefused(int here) {
         assertRefused(records().setRawTotal(100).setRawHere(here), "piece");
     }
 
@@ -59,7 +59,7 @@ class HostileFramesTest {
                 join(Wiring.bytes(records().setRawTotal(100).setRawHere(50).build()), new byte[50]);
 
         assertRefused(piece.setRawHere(5), "belongs to no message");
-        assertRefused(records().setRawHere(5), "none in all");
+        assertRefused(records().setRawHere(5), "raw total is 0");
         assertRefused(join(first, Wiring.bytes(records().build())), "between the pieces");
         assertRefused(
                 join(first, Wiring.bytes(records().setRawTotal(5).setRawHere(5).build())), "begins before");
@@ -69,7 +69,7 @@ class HostileFramesTest {
     }
 
     @Test
-    void rawBytesWithoutChecksumOrWithAnotherAreRefused() {
+    void rawBytesWithAMissingOrWrongChecksumAreRefused() {
         byte[] raw = new byte[10];
         Wire.Frame.Builder chunk = Wire.Frame.newBuilder()
                 .setSnapshotChunk(Wire.SnapshotChunk.getDefaultInstance())
@@ -137,7 +137,7 @@ class HostileFramesTest {
     @Test
     void aFrameWithoutAKnownMessageIsRefused() {
         assertRefused(frame().setRawCrc32C(0), "no message that this version knows");
-        assertRefused(frame().setHello(Wire.Hello.getDefaultInstance()), "where a message has to be");
+        assertRefused(frame().setHello(Wire.Hello.getDefaultInstance()), "Expected a protocol message");
         assertRefused(unknownField(900, UnknownFieldSet.Field.newBuilder().addVarint(1)), "no message");
     }
 
@@ -161,7 +161,7 @@ class HostileFramesTest {
 
     @Test
     void groupsNestedTenThousandDeepAreRefused() {
-        // Field 900, "start of group", ten thousand times: a parser that follows them exhausts its stack.
+        // Ten thousand "start group" tags of field 900 would overflow the stack of a parser without a depth limit.
         byte[] groups = new byte[20_000];
         for (int i = 0; i < groups.length; i += 2) {
             groups[i] = (byte) ((900 << 3 | 3) & 0x7F | 0x80);
@@ -179,7 +179,7 @@ class HostileFramesTest {
     }
 
     @Test
-    void manyTinyUnknownFieldsTakeNoMemoryAndNoTime() {
+    void aFrameOfManyTinyUnknownFieldsIsRefused() {
         byte[] fields = new byte[Wiring.FRAME_MAX - 100];
         for (int i = 0; i + 2 < fields.length; i += 3) {
             fields[i] = (byte) ((900 << 3) & 0x7F | 0x80);
@@ -191,14 +191,14 @@ class HostileFramesTest {
     }
 
     @Test
-    void textsOfOthersCannotDirtyALog() {
+    void sanitisesAndTruncatesRemoteText() {
         assertThat(ValueCodec.text("a\nb\u001b[31m\u202ec\u2028d")).isEqualTo("a?b?[31m?c?d");
         assertThat(ValueCodec.text("x".repeat(5000))).hasSize(1000);
     }
 
-    /** Mutates real frames, so that most of it is right and the parser gets far. */
+    /** Mutates valid frames, so that the input reaches deep into the parser. */
     @Test
-    void mutatedMessagesAreReadOrRefusedAndNothingElse() {
+    void mutatedMessagesAreDecodedOrRefusedAsMalformed() {
         Random random = new Random(17);
         List<Message> samples = Samples.all();
         int refused = 0;
@@ -261,7 +261,7 @@ class HostileFramesTest {
         return ByteBuffer.allocate(8).putInt(length).putInt(checksum).array();
     }
 
-    /** A frame around any bytes, with the right checksum. */
+    /** Wraps arbitrary bytes in a frame with a valid checksum. */
     private static byte[] frame(byte[] body) {
         CRC32C crc = new CRC32C();
         crc.update(body);

@@ -13,9 +13,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * An embedder who takes the core and this transport gets few and small jars. What is counted is the runtime class path
- * as Maven resolves it for this module, written by the build before the tests run, and not what somebody believes the
- * exclusions leave.
+ * Limits the number and size of the jars that the core and this transport bring in. Counts the runtime class path as
+ * Maven resolves it, which the build writes to a file before the tests run.
  */
 class JarBudgetTest {
     private static final Path RESOLVED = Path.of("target", "runtime-classpath.txt");
@@ -30,13 +29,13 @@ class JarBudgetTest {
         System.out.printf("jar budget: %d of %d jars, %,d of %,d bytes%n", jars.size(), JARS_MAX, bytes, BYTES_MAX);
         jars.forEach(jar -> System.out.printf("  %,9d  %s%n", size(jar), jar.getFileName()));
 
-        assertThat(jars).as("jars beside our own").hasSizeLessThanOrEqualTo(JARS_MAX);
+        assertThat(jars).as("third-party jars").hasSizeLessThanOrEqualTo(JARS_MAX);
         assertThat(bytes).as("bytes of %s", jars).isLessThanOrEqualTo(BYTES_MAX);
     }
 
-    /** Guards the test above: an exclusion too many would make it pass with room to spare. */
+    /** The budget test would also pass if a required jar were excluded by mistake. */
     @Test
-    void whatTheTransportNeedsIsThere() throws IOException {
+    void requiredJarsAreOnTheClassPath() throws IOException {
         assertThat(jarsOfOthers())
                 .extracting(jar -> jar.getFileName().toString())
                 .anyMatch(name -> name.startsWith("slf4j-api"))
@@ -46,7 +45,7 @@ class JarBudgetTest {
                 .anyMatch(name -> name.startsWith("netty-transport-native-epoll") && name.contains("linux-aarch_64"));
     }
 
-    /** Our own come as a jar or, from the reactor, as a directory of classes; both lie below a module of ours. */
+    /** Returns the third-party jars. zab-core may appear as a jar or, in the reactor, as a class directory. */
     private static List<Path> jarsOfOthers() throws IOException {
         assertThat(RESOLVED)
                 .as("written by maven-dependency-plugin: mvn generate-test-resources")

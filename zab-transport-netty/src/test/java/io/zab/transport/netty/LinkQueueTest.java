@@ -37,7 +37,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a link takes from those who send, over a channel within this process: so that it is known when what is written. */
+/** Tests a link's send queue over a local channel, so that the test controls when writes happen. */
 @Timeout(60)
 class LinkQueueTest {
     private static final PeerId ONE = PeerId.of(1);
@@ -65,7 +65,7 @@ class LinkQueueTest {
                 .group(loop)
                 .channel(LocalChannel.class)
                 .handler(new ChannelInboundHandlerAdapter())
-                .disableResolver() // whose thread would outlive this test
+                .disableResolver() // its thread would outlive this test
                 .connect(address)
                 .sync()
                 .channel();
@@ -89,19 +89,19 @@ class LinkQueueTest {
                 NettyTransport.plaintext(), loop, PeerId.of(2), () -> mine, addresses, new NoListener());
         PeerConnector connector = endpoint.neighbour(ONE);
         assertThat(connector).isNotNull();
-        // The bound is four payloads.
+        // The queue limit is four payloads.
         return new Link(connector, 1, mine, hello(1), 1, new Connection(connected, new InboundHandshake(endpoint)), 1);
     }
 
     @Test
-    void nothingFollowsAMessageForWhichThereWasNoRoom() throws Exception {
+    void sendsNothingAfterAMessageOverflowsTheQueue() throws Exception {
         Link link = link(ByteBufAllocator.DEFAULT);
-        // On the loop, so that what send() asks of it comes later, as when the loop is at work.
+        // Run on the loop, so that the tasks that send() schedules run later, as on a busy loop.
         loop.submit(() -> {
                     link.send(SampleMessages.records(1, 3 * PAYLOAD_BYTES_MAX));
                     link.send(SampleMessages.records(2, 3 * PAYLOAD_BYTES_MAX));
                     link.writable();
-                    // There is room again; but over a link nothing is lost in the middle.
+                    // The queue has space again, but sending this would leave a gap.
                     link.send(SampleMessages.ordinary(3));
                     link.writable();
                 })
@@ -115,7 +115,7 @@ class LinkQueueTest {
     }
 
     @Test
-    void nothingFollowsAMessageForWhichThereWasNoMemory() throws Exception {
+    void sendsNothingAfterAWriteRunsOutOfMemory() throws Exception {
         Link link = link(new NoMemoryToGrow());
         loop.submit(() -> {
                     // Together they do not fit into one buffer.
@@ -138,14 +138,14 @@ class LinkQueueTest {
     }
 
     @Test
-    void aLinkBreaksAlsoIfThereIsNoMemoryForTheFarewell() throws Exception {
+    void breaksTheLinkEvenWithoutMemoryForTheGoodbye() throws Exception {
         Link link = link(new NoMemory());
         boolean open = loop.submit(() -> {
                     link.send(SampleMessages.ordinary(1));
                     try {
                         link.writable();
                     } catch (OutOfMemoryError e) {
-                        // There was none for the farewell, either.
+                        // Allocating the goodbye frame failed too.
                     }
                     return channel.isOpen();
                 })
@@ -154,9 +154,9 @@ class LinkQueueTest {
         assertThat(open).isFalse();
     }
 
-    /** Else each answer would stand in a buffer of its own. */
+    /** Otherwise each pong would hold a buffer of its own. */
     @Test
-    void whoeverAsksForSignsOfLifeWithoutReadingAnyIsGivenOneForAll() throws Exception {
+    void mergesPongsWhileTheChannelIsNotWritable() throws Exception {
         Link link = link(ByteBufAllocator.DEFAULT);
         Wire.Frame ping =
                 Wire.Frame.newBuilder().setPing(Wire.Ping.getDefaultInstance()).build();
@@ -200,7 +200,7 @@ class LinkQueueTest {
         }
     }
 
-    /** Has as much memory as is asked for, and no more when that does not suffice. */
+    /** Allocates buffers normally, but fails when one has to grow. */
     private static final class NoMemoryToGrow extends AbstractByteBufAllocator {
         NoMemoryToGrow() {
             super(true);

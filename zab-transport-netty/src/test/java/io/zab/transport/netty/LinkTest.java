@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** A link that is up, with a peer at the other end that is slow, silent, gone or talks nonsense. */
+/** Tests an established link whose remote peer is slow, silent or dead, or sends malformed frames. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(NoLeaks.class)
 class LinkTest {
@@ -37,7 +37,7 @@ class LinkTest {
     }
 
     @Test
-    void whatCannotBeReadBreaksTheLinkAndBothSidesLearnWhy() throws Exception {
+    void malformedFrameBreaksTheLinkWithAReasonOnBothSides() throws Exception {
         try (RawPeer one = new RawPeer(address)) {
             one.link(hello(1), 1);
             two.link(1);
@@ -48,8 +48,8 @@ class LinkTest {
 
             LinkEvent.Down down = two.next(LinkEvent.Down.class);
             assertThat(down.loss()).isEqualTo(LinkLoss.BROKEN_HERE);
-            assertThat(down.detail()).contains("zxid is never negative");
-            assertThat(one.read().getGoodbye().getWhy()).contains("zxid is never negative");
+            assertThat(down.detail()).contains("zxid must not be negative");
+            assertThat(one.read().getGoodbye().getWhy()).contains("zxid must not be negative");
         }
     }
 
@@ -73,13 +73,13 @@ class LinkTest {
 
             one.reset();
 
-            // The kernel told; had the watch for silence found out, it would be BROKEN_HERE.
+            // RESET shows that the kernel reported it. The idle check would report BROKEN_HERE.
             assertThat(two.next(LinkEvent.Down.class).loss()).isEqualTo(LinkLoss.RESET);
         }
     }
 
     @Test
-    void aLinkOverWhichNothingComesIsBrokenAndAskedForASignOfLifeFirst() throws Exception {
+    void pingsAnIdleLinkAndThenBreaksIt() throws Exception {
         try (RawPeer one = new RawPeer(address)) {
             one.link(hello(1), 1);
             two.link(1);
@@ -88,12 +88,12 @@ class LinkTest {
 
             LinkEvent.Down down = two.next(LinkEvent.Down.class);
             assertThat(down.loss()).isEqualTo(LinkLoss.BROKEN_HERE);
-            assertThat(down.detail()).contains("nothing has come over it");
+            assertThat(down.detail()).contains("nothing received for");
         }
     }
 
     @Test
-    void anAnswerToAPingKeepsALinkButIsNoSignOfTheProcessBehindIt() throws Exception {
+    void pongKeepsTheLinkButIsNotReportedAsLiveness() throws Exception {
         try (RawPeer one = new RawPeer(address)) {
             one.link(hello(1), 1);
             long link = two.link(1);
@@ -109,13 +109,12 @@ class LinkTest {
     }
 
     @Test
-    void piecesOfALargeMessageAreSignsOfLife() throws Exception {
+    void piecesOfALargeMessageAreReportedAsLiveness() throws Exception {
         byte[] bytes = Wiring.bytes(java.util.List.of(SampleMessages.chunk(1, 300_000)));
         try (RawPeer one = new RawPeer(address)) {
             one.link(hello(1), 1);
             two.link(1);
-            // Over some heartbeats: a sign of life is told a few times in each, the first a quarter of one after the
-            // link was made.
+            // Send slowly. Liveness is first reported a quarter of a heartbeat interval after the link is up.
             int half = bytes.length / 2;
             long begin = System.nanoTime();
             int sent = 0;
@@ -139,7 +138,7 @@ class LinkTest {
             one.link(hello(1), 1);
             two.link(1);
 
-            // 64 MiB of one and the same chunk: past the bound the link goes, and the rest with it.
+            // Send the same chunk for 64 MiB. At the limit the link breaks and the rest is dropped.
             var chunk = SampleMessages.chunk(1, 64 << 10);
             long link = two.link(1);
             for (int i = 0; i < 1024; i++) {
@@ -148,17 +147,17 @@ class LinkTest {
 
             LinkEvent.Down down = two.next(LinkEvent.Down.class);
             assertThat(down.loss()).isEqualTo(LinkLoss.BROKEN_HERE);
-            assertThat(down.detail()).contains("wait to be sent");
+            assertThat(down.detail()).contains("are queued for sending");
         }
     }
 
     @Test
-    void whoStillSendsWhenTheTransportHasEndedIsNotToldSoByAnException() throws Exception {
+    void sendDoesNotThrowAfterTheTransportIsClosed() throws Exception {
         try (RawPeer one = new RawPeer(address)) {
             one.link(hello(1), 1);
             two.link(1);
             PeerConnector connector = ((NettyEndpoint) two.endpoint()).neighbour(PeerId.of(1));
-            // As a thread has it that is in the middle of send() when the application closes the transport.
+            // Hold the link like a thread that is inside send() when the transport closes.
             Link link = connector == null ? null : connector.link();
             assertThat(link).isNotNull();
 
@@ -184,7 +183,7 @@ class LinkTest {
                 before += frame.getRawHere();
                 frame = one.read();
             }
-            // What the kernels of both sides hold may stand before it, and that is bounded.
+            // Only the bytes in both kernels' buffers may precede the heartbeat.
             assertThat(before).isLessThan(6 << 20);
             while (!frame.hasAck()) {
                 before += frame.getRawHere();

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every message there is comes out as it went in, and half of one never comes out at all. */
+/** Tests that every message round-trips and that no partial or corrupt message is delivered. */
 class MessageCodecTest {
     static List<Message> samples() {
         return Samples.all();
@@ -43,7 +43,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void aMessageComesOutEqual(Message message) throws MalformedFrameException {
+    void messageRoundTrips(Message message) throws MalformedFrameException {
         byte[] bytes = Wiring.bytes(List.of(message));
 
         assertThat(Wiring.messages(bytes, bytes.length, bytes.length)).containsExactly(message);
@@ -51,7 +51,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void itDoesNotMatterInWhatPiecesTheBytesCome(Message message) throws MalformedFrameException {
+    void decodesBytesThatArriveInAnyChunkSize(Message message) throws MalformedFrameException {
         byte[] bytes = Wiring.bytes(List.of(message, message));
 
         for (int step : new int[] {1, 2, 3, 7, 8, 9, 1000, 65_537}) {
@@ -63,7 +63,7 @@ class MessageCodecTest {
         return samples().stream().filter(Message.Urgent.class::isInstance).toList();
     }
 
-    /** The writer lets every urgent one overtake; a reader that did not know one of them took it for a mistake, and broke the link. */
+    /** The writer lets any urgent message overtake, so the reader must accept each of them between pieces. */
     @ParameterizedTest
     @MethodSource("urgent")
     void anUrgentMessageMayComeBetweenThePiecesOfALongOne(Message message) throws MalformedFrameException {
@@ -75,7 +75,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void aMessageThatIsCutOffAtAnyByteNeverComesOut(Message message) throws MalformedFrameException {
+    void neverDeliversATruncatedMessage(Message message) throws MalformedFrameException {
         byte[] bytes = Wiring.bytes(List.of(message));
 
         for (int length = 0; length < bytes.length; length += bytes.length > 5000 && length > 200 ? 997 : 1) {
@@ -85,7 +85,7 @@ class MessageCodecTest {
 
     @ParameterizedTest
     @MethodSource("samples")
-    void aMessageWithAnyByteChangedNeverComesOut(Message message) {
+    void neverDeliversAMessageWithACorruptByte(Message message) {
         byte[] bytes = Wiring.bytes(List.of(message));
 
         for (int at = 0; at < bytes.length; at += bytes.length > 5000 && at > 200 ? 997 : 1) {
@@ -102,7 +102,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void allMessagesTogetherKeepTheirOrderButForTheUrgent() throws MalformedFrameException {
+    void writesUrgentMessagesFirstAndOtherwiseKeepsTheOrder() throws MalformedFrameException {
         List<Message> expected = new ArrayList<>();
         Samples.all().stream().filter(Message.Urgent.class::isInstance).forEach(expected::add);
         Samples.all().stream()
@@ -114,7 +114,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void aPlanThatCannotBeCarriedOutIsNotSent() {
+    void refusesToEncodeAnImpossibleSyncPlan() {
         Message message = new Message.Sync(1, 1, new SyncPlan.Impossible("it cannot be"), null);
 
         assertThatThrownBy(() -> MessageEncoder.encode(message))

@@ -13,13 +13,13 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** This module is one implementation of the network: it knows the SPI, the messages and the values, and shows no Netty. */
+/** Checks that this module uses only the core's SPI, messages and value types, and does not expose Netty. */
 class NettyArchitectureTest {
     private static final String OURS = "io.zab.transport.netty";
     private static final JavaClasses PRODUCTION = new ClassFileImporter().importPath(Path.of("target", "classes"));
 
     @Test
-    void ofTheCoreItKnowsTheSpiTheMessagesAndTheValues() {
+    void usesOnlyTheSpiMessagesAndValuesOfTheCore() {
         classes()
                 .that(resideInAPackage(OURS + ".."))
                 .should()
@@ -37,9 +37,9 @@ class NettyArchitectureTest {
                 .check(PRODUCTION);
     }
 
-    /** A user compiles against this class alone; Netty and protobuf stay exchangeable. */
+    /** Users compile against this class only, so Netty and protobuf can be replaced. */
     @Test
-    void ofAllItsClassesUsersSeeOnlyTheTransportItself() {
+    void onlyNettyTransportIsPublic() {
         assertThat(PRODUCTION.stream()
                         .filter(type -> type.getPackageName().equals(OURS) && !type.isNestedClass())
                         .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
@@ -48,7 +48,7 @@ class NettyArchitectureTest {
     }
 
     @Test
-    void itsSignaturesShowNoNettyAndNoProtobuf() {
+    void publicSignaturesExposeNeitherNettyNorProtobuf() {
         assertThat(PRODUCTION.get(OURS + ".NettyTransport").getMembers().stream()
                         .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
                         .flatMap(member -> member.getAllInvolvedRawTypes().stream())

@@ -4,7 +4,7 @@ import io.zab.testkit.transport.TransportConformance;
 import io.zab.transport.Transport;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Netty with what this system has to offer, on Linux epoll, keeps what every network has to keep. */
+/** Runs the conformance suite with the platform's default I/O, which is epoll on Linux. */
 @ExtendWith(NoLeaks.class)
 class NettyConformanceTest extends TransportConformance {
     @Override

@@ -4,7 +4,7 @@ import io.zab.testkit.transport.TransportConformance;
 import io.zab.transport.Transport;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Netty with NIO, as on systems without epoll, and with one transport that all peers share. */
+/** Runs the conformance suite with NIO and one transport shared by all peers. */
 @ExtendWith(NoLeaks.class)
 class NettyNioConformanceTest extends TransportConformance {
     private final NettyTransport shared =

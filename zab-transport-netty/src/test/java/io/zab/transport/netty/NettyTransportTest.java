@@ -36,14 +36,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Addresses: names that do not resolve, ports that are taken, hosts that are not one's own. */
+/** Tests address problems: unresolvable names, ports in use and addresses that are not local. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(NoLeaks.class)
 class NettyTransportTest {
     private final SortedMap<PeerId, PeerAddress> addresses = FreePorts.addresses(3);
 
     @Test
-    void aPortInUseIsNamedAndNothingIsLeftBehind() throws Exception {
+    void reportsAPortInUseAndLeaksNoThreads() throws Exception {
         PeerAddress own = addresses.get(PeerId.of(2));
         try (ServerSocket taken = new ServerSocket()) {
             taken.bind(new InetSocketAddress(own.host(), own.port()));
@@ -58,7 +58,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void anAddressThatIsNotOneOfThisHostSaysWhatToDo() {
+    void suggestsBindHostForAnAddressThatIsNotLocal() {
         SortedMap<PeerId, PeerAddress> foreign = new TreeMap<>(addresses);
         foreign.put(PeerId.of(2), new PeerAddress(PeerId.of(2), "192.0.2.1", 7400));
 
@@ -70,7 +70,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void whereToListenAndWhereToBeFoundAreTwoSettings() {
+    void listenAddressMayDifferFromTheAdvertisedAddress() {
         // Peer 2 is known by a name that only the others can resolve.
         SortedMap<PeerId, PeerAddress> named = new TreeMap<>(addresses);
         int port = addresses.get(PeerId.of(2)).port();
@@ -94,7 +94,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void aNameThatIsUnknownIsToldAndLookedUpAgainAtEachAttempt() {
+    void reportsAnUnknownNameAndResolvesItAgainOnEachAttempt() {
         Map<String, InetAddress[]> known = new ConcurrentHashMap<>();
         NettyTransport transport = NettyTransport.builder()
                 .names(host -> {
@@ -119,7 +119,7 @@ class NettyTransportTest {
         }
     }
 
-    /** Peer 1 listens, and reaches nobody: only peer 2 can bring the link. */
+    /** Starts peer 1 with a wrong address for peer 2, so that only peer 2 can establish the link. */
     private void isLinkedByItsNextAttempt(TestPeer two) {
         SortedMap<PeerId, PeerAddress> alone = new TreeMap<>(addresses);
         alone.put(
@@ -131,9 +131,8 @@ class NettyTransportTest {
         }
     }
 
-    /** Once it was the last attempt. */
     @Test
-    void whoFindsNoSocketForAMomentTriesAgain() {
+    void reconnectsAfterFailingToCreateASocket() {
         AtomicBoolean none = new AtomicBoolean(true);
         NettyTransport transport = NettyTransport.builder()
                 .epoll(false)
@@ -153,9 +152,9 @@ class NettyTransportTest {
         }
     }
 
-    /** No memory for a thread, for instance. */
+    /** For example, when there is no memory for a lookup thread. */
     @Test
-    void aLookupThatBreaksIsMadeAgain() {
+    void retriesALookupThatThrowsAnError() {
         AtomicBoolean broken = new AtomicBoolean(true);
         NettyTransport transport = NettyTransport.builder()
                 .names(host -> {
@@ -179,7 +178,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void whoseOwnNameIsNotFoundInTimeIsToldSo() {
+    void failsToStartIfItsOwnNameLookupTimesOut() {
         CountDownLatch never = new CountDownLatch(1);
         NettyTransport transport = NettyTransport.builder()
                 .ownNameMillis(100)
@@ -195,27 +194,27 @@ class NettyTransportTest {
         try {
             assertThatThrownBy(() -> new TestPeer(transport, hello(2), named))
                     .isInstanceOf(StartException.class)
-                    .hasMessageContaining("two:7400: the host name was not found within 100 ms. Look at the DNS");
+                    .hasMessageContaining("two:7400: the host name was not found within 100 ms. Check this host's DNS");
         } finally {
             never.countDown();
         }
     }
 
-    /** Of a container, for instance: it would hold on to the class loader of an application that has gone. */
+    /** On a container's thread, such state would keep an undeployed application's class loader alive. */
     @Test
-    void theThreadThatStartsItIsLeftAsItWas() throws Exception {
+    void leavesNoThreadLocalStateOnTheStartingThread() throws Exception {
         FutureTask<Boolean> start = new FutureTask<>(() -> {
             new TestPeer(NettyTransport.plaintext(), hello(2), addresses).close();
             return InternalThreadLocalMap.getIfSet() == null;
         });
-        new Thread(start, "of the container").start();
+        new Thread(start, "container").start();
         assertThat(start.get(30, TimeUnit.SECONDS)).isTrue();
     }
 
-    /** As if they were older than these classes are. */
+    /** Hides classes to simulate older versions of the libraries. */
     @ParameterizedTest
     @ValueSource(strings = {"com.google.protobuf.", "io.netty.channel.IoHandlerFactory"})
-    void librariesThatDoNotFitAreToldAtTheStart(String missing) throws Exception {
+    void reportsIncompatibleLibrariesAtStartup(String missing) throws Exception {
         ClassLoader application = getClass().getClassLoader();
         ClassLoader loader = new ClassLoader(application) {
             @Override
@@ -250,7 +249,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void aSlowLookupHoldsUpNobody() {
+    void aSlowLookupDoesNotBlockOtherLinks() {
         CountDownLatch never = new CountDownLatch(1);
         NettyTransport transport = NettyTransport.builder()
                 .handshakeMillis(200)
@@ -277,7 +276,7 @@ class NettyTransportTest {
     }
 
     @Test
-    void anAddressWhereAnotherPeerAnswersIsToldAndNeverLinked() {
+    void reportsAndRefusesAnAddressThatBelongsToAnotherPeer() {
         SortedMap<PeerId, PeerAddress> swapped = new TreeMap<>(addresses);
         swapped.put(
                 PeerId.of(1),

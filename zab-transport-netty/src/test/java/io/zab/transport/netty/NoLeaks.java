@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
-/** Fails a test class after which Netty finds a buffer that nobody released. The pom sets the detector to look at every buffer. */
+/** Fails a test class if Netty detects a leaked buffer. The pom makes the detector track every buffer. */
 final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
     private final ListAppender<ILoggingEvent> found = new ListAppender<>();
 
@@ -25,7 +25,7 @@ final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
 
     @Override
     public void afterAll(ExtensionContext context) {
-        // A lost buffer is found when it is collected, and told with the next that is made.
+        // Netty detects a leak once the buffer is collected, and logs it at the next allocation.
         for (int i = 0; i < 5; i++) {
             System.gc();
             ByteBufAllocator.DEFAULT.buffer(1).release();

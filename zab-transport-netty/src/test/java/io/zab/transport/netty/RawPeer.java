@@ -10,7 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 
-/** A peer, or something that is none, at the level of bytes: says what it is told to say, and answers nothing by itself. */
+/** A scripted socket client that sends exactly the bytes that a test gives it and never responds on its own. */
 final class RawPeer implements AutoCloseable {
     private final Socket socket = new Socket();
     private final DataInputStream in;
@@ -55,13 +55,13 @@ final class RawPeer implements AutoCloseable {
                 .build());
     }
 
-    /** Makes a link as the side that dials. */
+    /** Performs the handshake as the connecting side. */
     RawPeer link(Hello hello, long number) throws IOException {
         hello(hello, number);
         readPreface();
         Wire.Frame answer = read();
         if (!answer.hasHello()) {
-            throw new AssertionError("No hello, but " + answer);
+            throw new AssertionError("Expected a hello, but received " + answer);
         }
         return ready();
     }
@@ -73,7 +73,7 @@ final class RawPeer implements AutoCloseable {
         in.readInt();
     }
 
-    /** The next frame; its raw bytes are skipped. */
+    /** Reads the next frame and skips its raw bytes. */
     Wire.Frame read() throws IOException {
         byte[] bytes = new byte[in.readInt()];
         in.readInt();
@@ -83,7 +83,7 @@ final class RawPeer implements AutoCloseable {
         return frame;
     }
 
-    /** What comes until the other side closes; a reset counts as closing. */
+    /** Counts the bytes received until the other side closes or resets the connection. */
     int bytesUntilClosed() throws IOException {
         int count = 0;
         try {
@@ -96,7 +96,7 @@ final class RawPeer implements AutoCloseable {
         return count;
     }
 
-    /** Vanishes as a killed process does that had not read everything. */
+    /** Resets the connection, like a killed process with unread data. */
     void reset() throws IOException {
         socket.setSoLinger(true, 0);
         socket.close();

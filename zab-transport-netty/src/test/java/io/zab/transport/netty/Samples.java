@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** At least one message of each kind, with every optional part present in one and absent in another. All as peer 2 would send them. */
+/** At least one message of each kind, as sent by peer 2. Each optional part is both present and absent. */
 final class Samples {
     static final PeerId SENDER = PeerId.of(2);
     private static final long EPOCH = Zxid.MAX_EPOCH;

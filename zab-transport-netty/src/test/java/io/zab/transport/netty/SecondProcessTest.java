@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Peer 2 is linked to a process of peer 1, and another connection comes that says it is peer 1, too. */
+/** Tests a second connection that claims to be peer 1 while peer 2 is already linked to peer 1. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(NoLeaks.class)
 @Tag("long")
@@ -38,8 +38,8 @@ class SecondProcessTest {
         transport.close();
     }
 
-    /** Peer 2 with a follower timeout that no pause of a busy machine outlasts. */
-    private static Hello patient() {
+    /** Returns a hello of peer 2 with a follower timeout longer than any pause of a busy machine. */
+    private static Hello longTimeoutHello() {
         return hello(2, Duration.ofMillis(5), Duration.ofSeconds(20));
     }
 
@@ -53,7 +53,7 @@ class SecondProcessTest {
             long oldLink = two.link(1);
 
             next.hello(second, 1);
-            // Asked whether it lives, and says nothing.
+            // The old process is pinged and does not respond.
             assertThat(old.read().hasPing()).isTrue();
             next.readPreface();
             assertThat(next.read().hasHello()).isTrue();
@@ -74,7 +74,7 @@ class SecondProcessTest {
 
     @Test
     void aProcessThatAnswersAfterAPauseOfSomeHeartbeatsKeepsItsLink() throws Exception {
-        two.hello(patient());
+        two.hello(longTimeoutHello());
         try (RawPeer old = new RawPeer(address);
                 RawPeer next = new RawPeer(address)) {
             old.link(hello(1), 1);
@@ -83,7 +83,8 @@ class SecondProcessTest {
             next.hello(hello(1), 1);
             assertThat(old.read().hasPing()).isTrue();
             long asked = System.nanoTime();
-            while (System.nanoTime() - asked < 5 * patient().heartbeat().toNanos()) {
+            while (System.nanoTime() - asked
+                    < 5 * longTimeoutHello().heartbeat().toNanos()) {
                 Thread.onSpinWait();
             }
             old.send(Wire.Frame.newBuilder()
@@ -103,8 +104,8 @@ class SecondProcessTest {
     }
 
     @Test
-    void whoeverComesWhileTooManyWaitForAnAnswerIsClosed() throws Exception {
-        two.hello(patient());
+    void closesANewConnectionWhileTooManyHandshakesArePending() throws Exception {
+        two.hello(longTimeoutHello());
         List<RawPeer> waiting = new ArrayList<>();
         try (RawPeer old = new RawPeer(address)) {
             old.link(hello(1), 1);
@@ -129,8 +130,8 @@ class SecondProcessTest {
     }
 
     @Test
-    void aNewProcessGoesOnAtOnceWhenTheOldLinkBreaksWhileItWaits() throws Exception {
-        two.hello(patient());
+    void acceptsAWaitingProcessAsSoonAsTheOldLinkBreaks() throws Exception {
+        two.hello(longTimeoutHello());
         Hello second = hello(1);
         try (RawPeer old = new RawPeer(address);
                 RawPeer next = new RawPeer(address)) {
@@ -152,7 +153,7 @@ class SecondProcessTest {
     }
 
     @Test
-    void aNewcomerThatDoesNotWaitForTheAnswerKeepsNobodyOut() throws Exception {
+    void anAbandonedHandshakeDoesNotBlockTheNextProcess() throws Exception {
         try (RawPeer old = new RawPeer(address);
                 RawPeer impatient = new RawPeer(address);
                 RawPeer next = new RawPeer(address)) {
@@ -189,7 +190,7 @@ class SecondProcessTest {
     }
 
     @Test
-    void aHelloThatComesLateReplacesNothing() throws Exception {
+    void aStaleHelloDoesNotReplaceTheLink() throws Exception {
         Hello hello = hello(1);
         try (RawPeer late = new RawPeer(address);
                 RawPeer linked = new RawPeer(address)) {

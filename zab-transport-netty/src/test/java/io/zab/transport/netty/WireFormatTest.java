@@ -25,17 +25,17 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /**
- * The bytes of every message, fixed: peers of different versions speak to each other, so a change of the wire format must be meant. After one that is, run with
- * {@code -Dframes.regenerate} and read the diff: what stands there already may only go on being read.
+ * Pins the bytes of every message, because peers of different versions must interoperate. After an intended change, run
+ * with {@code -Dframes.regenerate} and review the diff. Existing encodings must remain readable.
  */
 class WireFormatTest {
     private static final Path GOLDEN = Path.of("src/test/resources/frames.txt");
-    /** Of a longer one the beginning and a digest are kept. */
+    /** For a longer frame, only its beginning and a digest are stored. */
     private static final int WHOLE_BYTES_MAX = 2048;
 
     private static final int LINE_BYTES = 48;
 
-    /** By name: its kind, and which of that kind, so that a new sample at the end of its kind moves no other. */
+    /** Names each sample by its type and its index within that type, so that appending one renames no other. */
     private static Map<String, Message> samples() {
         Map<String, Message> samples = new LinkedHashMap<>();
         Map<String, Integer> counts = new TreeMap<>();
@@ -65,7 +65,7 @@ class WireFormatTest {
     }
 
     @Test
-    void everyFrameHasTheBytesThatItAlwaysHad() throws Exception {
+    void frameBytesMatchTheGoldenFile() throws Exception {
         StringBuilder frames = new StringBuilder();
         append(frames, "Hello 1", hello(true));
         append(frames, "Hello 2", hello(false));
@@ -77,15 +77,15 @@ class WireFormatTest {
             Files.writeString(GOLDEN, frames);
         }
         assertThat(frames)
-                .as(
-                        "the bytes of a frame have changed, or a sample has; if that is meant: mvn -q -pl zab-transport-netty -am test"
-                                + " -Dtest=WireFormatTest -Dframes.regenerate -Dsurefire.failIfNoSpecifiedTests=false,"
-                                + " and read the diff")
+                .as("the bytes of a frame or a sample have changed; if that is intended, run"
+                        + " mvn -q -pl zab-transport-netty -am test"
+                        + " -Dtest=WireFormatTest -Dframes.regenerate -Dsurefire.failIfNoSpecifiedTests=false,"
+                        + " and read the diff")
                 .hasToString(Files.readString(GOLDEN));
     }
 
     @Test
-    void whatWasWrittenOnceIsRead() throws Exception {
+    void decodesTheFramesInTheGoldenFile() throws Exception {
         Map<String, Message> samples = samples();
         int read = 0;
         for (Map.Entry<String, byte[]> frame : golden().entrySet()) {
@@ -101,7 +101,7 @@ class WireFormatTest {
         assertThat(read).isGreaterThan(30);
     }
 
-    // ---- the file: a name, then lines of bytes
+    // ---- Golden file format: a name, then lines of hex
 
     private static void append(StringBuilder out, String name, byte[] bytes) throws NoSuchAlgorithmException {
         boolean whole = bytes.length <= WHOLE_BYTES_MAX;
@@ -119,7 +119,7 @@ class WireFormatTest {
         }
     }
 
-    /** The frames that the file has whole. */
+    /** Returns the frames that the file stores in full. */
     private static Map<String, byte[]> golden() throws IOException {
         Map<String, StringBuilder> hex = new LinkedHashMap<>();
         String name = "";

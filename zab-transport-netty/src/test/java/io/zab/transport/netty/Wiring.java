@@ -7,14 +7,14 @@ import io.zab.transport.netty.wire.Wire;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Writes and reads the way a link does, without a socket. */
+/** Encodes and decodes like a link, without a socket. */
 final class Wiring {
     static final int FRAME_MAX = 1 << 20;
     static final int RAW_MAX = 4 << 20;
 
     private Wiring() {}
 
-    /** The bytes of messages, in the order in which they would be written if all had been sent at one moment. */
+    /** Returns the bytes written when all the messages are sent at once. */
     static byte[] bytes(List<? extends Message> messages) {
         OutboundLanes lanes = new OutboundLanes();
         messages.forEach(lanes::add);
@@ -27,7 +27,7 @@ final class Wiring {
         return bytes;
     }
 
-    /** The bytes of a long message, and of one that is sent once the first piece of that has been written. */
+    /** Returns the bytes written when {@code meanwhile} is sent after the first piece of a long message. */
     static byte[] bytes(Message first, Message meanwhile) {
         OutboundLanes lanes = new OutboundLanes();
         lanes.add(first);
@@ -42,7 +42,7 @@ final class Wiring {
         return bytes;
     }
 
-    /** The bytes of one frame. */
+    /** Returns the bytes of one frame. */
     static byte[] bytes(Wire.Frame frame) {
         ByteBuf out = Unpooled.buffer();
         OutboundLanes.writeFrame(frame, out);
@@ -51,7 +51,7 @@ final class Wiring {
         return bytes;
     }
 
-    /** What a reader makes of bytes that arrive in pieces of {@code step}. */
+    /** Decodes the first {@code length} bytes, delivered in chunks of {@code step} bytes. */
     static List<Message> messages(byte[] bytes, int length, int step) throws MalformedFrameException {
         List<Message> messages = new ArrayList<>();
         FrameReader reader = new FrameReader(FRAME_MAX, RAW_MAX, new FrameReader.Sink() {
