@@ -38,24 +38,24 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The apply thread alone: what it is handed, and what comes of it. */
+/** Tests the apply thread in isolation. */
 @Timeout(30)
 class ApplyThreadTest {
     private static final PeerId SELF = PeerId.of(1);
     private static final BootId BOOT = new BootId(new UUID(1, 1));
-    private static final Zxid BORN = Zxid.of(1, 1);
+    private static final Zxid REGISTERED = Zxid.of(1, 1);
 
-    /** What it was asked, as text. */
+    /** The state machine calls and reads, as text. */
     private final List<String> calls = new CopyOnWriteArrayList<>();
 
-    /** What else happens while a transaction is applied. */
-    private Consumer<Transaction> meanwhile = transaction -> {};
+    /** Runs while a transaction is being applied. */
+    private Consumer<Transaction> duringApply = transaction -> {};
 
     private final StateMachine stateMachine = new StateMachine() {
         @Override
         public byte[] apply(Transaction transaction) {
             calls.add("apply " + transaction.zxid());
-            meanwhile.accept(transaction);
+            duringApply.accept(transaction);
             return new byte[] {7};
         }
 
@@ -105,8 +105,8 @@ class ApplyThreadTest {
                 Role.LOOKING, null, 0, false, 0, none, none, none, none, false, true, false, null, 0, 0, List.of(), "");
     }
 
-    /** The epoch record and this process's birth. */
-    private static List<Batch> born() {
+    /** The epoch record and this process's registration record. */
+    private static List<Batch> registration() {
         ByteBuffer boot = ByteBuffer.allocate(16).putLong(1).putLong(1).flip();
         RequestBlock birth = new RequestBlock.Builder(64)
                 .add(RecordKind.BIRTH, 0, 1, 0, 0, boot)
@@ -115,14 +115,14 @@ class ApplyThreadTest {
                 new BatchBuilder(Zxid.NONE, Zxid.of(1, 0), 0, 0)
                         .add(RecordKind.EPOCH, ByteBuffer.allocate(0))
                         .build(),
-                new BatchBuilder(Zxid.of(1, 0), BORN, 0, 0).add(birth).build());
+                new BatchBuilder(Zxid.of(1, 0), REGISTERED, 0, 0).add(birth).build());
     }
 
-    /** Own transactions with these sequences, in one batch behind {@code previous}. */
+    /** One batch after {@code previous} with this node's transactions of the given sequence numbers. */
     private static Batch own(Zxid previous, long... sequences) {
         RequestBlock.Builder block = new RequestBlock.Builder(64);
         for (long sequence : sequences) {
-            block.add(RecordKind.TRANSACTION, 0, 1, BORN.value(), sequence, ByteBuffer.allocate(1));
+            block.add(RecordKind.TRANSACTION, 0, 1, REGISTERED.value(), sequence, ByteBuffer.allocate(1));
         }
         return new BatchBuilder(previous, previous.plus(1), 0, 0)
                 .add(block.build())
@@ -130,7 +130,8 @@ class ApplyThreadTest {
     }
 
     private static SnapshotHeader header(Zxid zxid) {
-        return new SnapshotHeader(zxid, EpochEnds.of(zxid, 0), List.of(), List.of(new PeerEntry(SELF, BORN, BOOT, 9)));
+        return new SnapshotHeader(
+                zxid, EpochEnds.of(zxid, 0), List.of(), List.of(new PeerEntry(SELF, REGISTERED, BOOT, 9)));
     }
 
     private PendingProposal numbered(long sequence) {
@@ -149,13 +150,13 @@ class ApplyThreadTest {
         batches.forEach(batch -> hand(new ApplyWork.Apply(batch)));
     }
 
-    /** Runs it until {@code seen}. */
+    /** Runs the apply thread until the condition holds. */
     private void runUntil(BooleanSupplier seen) throws InterruptedException {
         Thread thread = new Thread(apply);
         thread.start();
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (!seen.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("not seen; calls were %s", calls).isLessThan(until);
+            assertThat(System.nanoTime()).as("timed out; calls were %s", calls).isLessThan(until);
             Thread.onSpinWait();
         }
         apply.close();
@@ -163,11 +164,11 @@ class ApplyThreadTest {
     }
 
     @Test
-    void ownRequestsCompleteWithTheirResultsAndGiveTheirRoomBack() throws Exception {
+    void ownRequestsCompleteWithResultsAndReleasePermits() throws Exception {
         PendingProposal first = numbered(1);
         PendingProposal second = numbered(2);
-        applyAll(born());
-        hand(new ApplyWork.Apply(own(BORN, 1, 2)));
+        applyAll(registration());
+        hand(new ApplyWork.Apply(own(REGISTERED, 1, 2)));
 
         runUntil(() -> first.future().isDone() && second.future().isDone() && permits.requests() == 0);
 
@@ -179,13 +180,13 @@ class ApplyThreadTest {
 
     @Test
     @Takes(RuntimeMark.APPLIED_AFTER_ITS_OUTCOME)
-    void oneThatWasGivenUpKeepsItsOutcomeAndItsRoomUntilItIsApplied() throws Exception {
+    void expiredRequestKeepsOutcomeAndPermitUntilApplied() throws Exception {
         PendingProposal late = numbered(1);
         late.fail(() -> new IOException("unknown"));
         callbacks.deliver(List.of(late));
         assertThat(permits.requests()).isOne();
-        applyAll(born());
-        hand(new ApplyWork.Apply(own(BORN, 1)));
+        applyAll(registration());
+        hand(new ApplyWork.Apply(own(REGISTERED, 1)));
 
         runUntil(() -> permits.requests() == 0);
 
@@ -195,11 +196,11 @@ class ApplyThreadTest {
 
     @Test
     @Takes(RuntimeMark.CLOSED_WITHIN_A_BATCH)
-    void closingDoesNotWaitForTheEndOfABatchAndWhoWasAppliedIsTold() {
+    void closeStopsMidBatchAndCompletesAppliedRequests() {
         PendingProposal first = numbered(1);
-        meanwhile = transaction -> apply.close();
-        applyAll(born());
-        hand(new ApplyWork.Apply(own(BORN, 1, 2)));
+        duringApply = transaction -> apply.close();
+        applyAll(registration());
+        hand(new ApplyWork.Apply(own(REGISTERED, 1, 2)));
 
         apply.run();
 
@@ -208,17 +209,17 @@ class ApplyThreadTest {
         assertThat(failures).isEmpty();
     }
 
-    /** So many clients, each with one request at a time, need room for so many and no more. */
+    /** N clients with one request each in flight must need no more than N permits. */
     @Test
-    void whoeverIsToldFindsRoomForTheNextThoughTheBatchHasNotEnded() throws Exception {
+    void permitsAreReleasedBeforeFuturesCompleteMidBatch() throws Exception {
         int count = 2 * Completions.TOGETHER_MAX;
         long[] sequences = LongStream.rangeClosed(1, count).toArray();
         List<PendingProposal> requests =
                 LongStream.of(sequences).mapToObj(this::numbered).toList();
         List<Integer> taken = new CopyOnWriteArrayList<>();
         var unused = requests.get(0).future().thenRun(() -> taken.add(permits.requests()));
-        applyAll(born());
-        hand(new ApplyWork.Apply(own(BORN, sequences)));
+        applyAll(registration());
+        hand(new ApplyWork.Apply(own(REGISTERED, sequences)));
 
         runUntil(() -> requests.get(count - 1).future().isDone());
 
@@ -226,13 +227,13 @@ class ApplyThreadTest {
     }
 
     @Test
-    void anOutcomeDoesNotWaitForTheTransactionsBehindIt() throws Exception {
+    void outcomeDoesNotWaitForLaterTransactions() throws Exception {
         PendingProposal first = numbered(1);
         numbered(2);
         numbered(3);
-        applyAll(born());
-        hand(new ApplyWork.Apply(own(BORN, 1, 2, 3)));
-        meanwhile = transaction -> {
+        applyAll(registration());
+        hand(new ApplyWork.Apply(own(REGISTERED, 1, 2, 3)));
+        duringApply = transaction -> {
             if (transaction.zxid().counter() == 3) {
                 spinUntil(System.nanoTime() + Completions.TOGETHER_NANOS);
             } else if (transaction.zxid().counter() == 4) {
@@ -246,7 +247,7 @@ class ApplyThreadTest {
     }
 
     @Test
-    void anAnswerDoesNotWaitForTheReadsBehindIt() throws Exception {
+    void readResultDoesNotWaitForLaterReads() throws Exception {
         PendingRead<Integer> first = read(1);
         PendingRead<Integer> slow = read(() -> spinUntil(System.nanoTime() + Completions.TOGETHER_NANOS));
         PendingRead<Integer> last = read(() -> first.future().join());
@@ -267,12 +268,12 @@ class ApplyThreadTest {
     }
 
     @Test
-    void aReadRunsBetweenTwoBatchesAsSoonAsItsPointIsApplied() throws Exception {
+    void readRunsBetweenBatchesOnceItsZxidIsApplied() throws Exception {
         PendingRead<Integer> read = read(1);
-        applyAll(born());
+        applyAll(registration());
         hand(
                 new ApplyWork.Read(read, Zxid.of(1, 2)),
-                new ApplyWork.Apply(own(BORN, 1)),
+                new ApplyWork.Apply(own(REGISTERED, 1)),
                 new ApplyWork.Apply(own(Zxid.of(1, 2), 2)));
 
         runUntil(() -> calls.contains("apply 1:3") && read.future().isDone());
@@ -284,7 +285,7 @@ class ApplyThreadTest {
     }
 
     @Test
-    void aReadThatHasFailedIsPassedOverAndGivesItsRoomBackOnlyThen() throws Exception {
+    void failedReadIsSkippedAndReleasesPermitWhenDequeued() throws Exception {
         PendingRead<Integer> late = read(1);
         assertThat(late.fail(() -> new DeadlinePassedException("too late"))).isTrue();
         callbacks.deliver(List.of(late));
@@ -321,11 +322,11 @@ class ApplyThreadTest {
     }
 
     @Test
-    void oneThatWasSentTwiceIsAppliedOnce() throws Exception {
+    void duplicateRequestIsAppliedOnce() throws Exception {
         PendingProposal first = numbered(1);
         PendingProposal second = numbered(2);
-        applyAll(born());
-        hand(new ApplyWork.Apply(own(BORN, 1)), new ApplyWork.Apply(own(Zxid.of(1, 2), 1, 2)));
+        applyAll(registration());
+        hand(new ApplyWork.Apply(own(REGISTERED, 1)), new ApplyWork.Apply(own(Zxid.of(1, 2), 1, 2)));
 
         runUntil(() -> first.future().isDone() && second.future().isDone());
 
@@ -334,19 +335,19 @@ class ApplyThreadTest {
     }
 
     @Test
-    void aLeadersSnapshotReplacesTheStateAndEndsWhatItShowsAsApplied() throws Exception {
+    void leaderSnapshotReplacesStateAndReleasesCoveredRequests() throws Exception {
         PendingProposal lost = numbered(1);
         hand(new ApplyWork.Restore(header(Zxid.of(5, 5))));
 
         runUntil(() -> inflight.applied(1) == null && !protocol.poll().isEmpty());
 
         assertThat(calls).containsExactly("restore 5:5");
-        assertThat(lost.future()).as("the protocol says what became of it").isNotDone();
+        assertThat(lost.future()).as("the protocol decides its outcome").isNotDone();
         assertThat(permits.requests()).as("its outcome is not delivered yet").isOne();
     }
 
     @Test
-    void aSnapshotThatCannotBeReadIsTheDisksFailureAndNotTheStateMachines() throws Exception {
+    void snapshotReadErrorIsReportedAsStorageFailure() throws Exception {
         store.failAt = "read within 5:5";
         hand(new ApplyWork.Restore(header(Zxid.of(5, 5))));
 
@@ -356,7 +357,7 @@ class ApplyThreadTest {
     }
 
     @Test
-    void nobodyReadsAStateOfWhichOnlyAPartWasRestored() throws Exception {
+    void readsDoNotRunOnPartiallyRestoredState() throws Exception {
         store.failAt = "read within 5:5";
         PendingRead<Integer> read = read(1);
         hand(new ApplyWork.Restore(header(Zxid.of(5, 5))), new ApplyWork.Read(read, Zxid.NONE));
@@ -365,12 +366,12 @@ class ApplyThreadTest {
 
         assertThat(calls).isEmpty();
         assertThat(failures).containsExactly(Reason.STORAGE_FAILED);
-        assertThat(reads.rest()).as("the end of the node fails it").containsExactly(read);
+        assertThat(reads.rest()).as("left for node shutdown to fail").containsExactly(read);
     }
 
     @Test
     @Takes(RuntimeMark.SNAPSHOT_UNOPENED)
-    void aSnapshotThatALaterOneHasReplacedMeanwhileIsPassedOverAndNobodyReadsBefore() throws Exception {
+    void supersededSnapshotIsSkippedAndReadsWaitForTheNextRestore() throws Exception {
         store.failAt = "open 5:5";
         PendingRead<Integer> read = read(1);
         hand(new ApplyWork.Restore(header(Zxid.of(5, 5))), new ApplyWork.Read(read, Zxid.NONE));
@@ -383,7 +384,7 @@ class ApplyThreadTest {
     }
 
     @Test
-    void aSnapshotThatCannotBeReadAndThatNothingReplacesStopsTheNode() throws Exception {
+    void unopenableSnapshotWithoutReplacementStopsNode() throws Exception {
         store.failAt = "open 5:5";
         hand(new ApplyWork.Restore(header(Zxid.of(5, 5))), new ApplyWork.Apply(own(Zxid.of(5, 5), 10)));
 
@@ -394,7 +395,7 @@ class ApplyThreadTest {
     }
 
     @Test
-    void nothingIsAppliedToAStateThatCouldNotBeRestoredSinceTheStoreHasClosed() throws Exception {
+    void nothingIsAppliedAfterRestoreFailsOnClosedStore() throws Exception {
         users.awaitNone();
         hand(new ApplyWork.Restore(header(Zxid.of(5, 5))), new ApplyWork.Apply(own(Zxid.of(5, 5), 10)));
 

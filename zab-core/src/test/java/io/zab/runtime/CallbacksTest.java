@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What was decided is delivered, in order, whatever becomes of the executor and of what was delivered before. */
+/** Outcomes are delivered in order even if the executor or an earlier callback fails. */
 @Timeout(30)
 class CallbacksTest {
     private final NodeLog log = new NodeLog("callbacks", PeerId.of(1));
@@ -44,11 +44,11 @@ class CallbacksTest {
     }
 
     private static void never(Runnable task) {
-        throw new AssertionError("the spare one was asked for nothing");
+        throw new AssertionError("the fallback executor must not be used");
     }
 
     @Test
-    void anErrorInOneOutcomeLeavesThoseBehindItTheirs() throws Exception {
+    void errorInOneOutcomeDoesNotAffectOthers() throws Exception {
         Error noMemory = new OutOfMemoryError("thrown by a test");
         PendingProposal before = request();
         PendingProposal broken = request();
@@ -70,8 +70,8 @@ class CallbacksTest {
         assertThat(applied.future()).isCompleted();
     }
 
-    /** A future cannot keep it: it asks for the message, and so throws itself. */
-    private static final class Speechless extends RuntimeException {
+    /** A future cannot store this exception, because it calls {@code getMessage}, which throws. */
+    private static final class ThrowingMessage extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         @Override
@@ -82,30 +82,30 @@ class CallbacksTest {
 
     @Test
     @Takes(RuntimeMark.CALLBACK_THREW)
-    void anExceptionThatCannotBeToldLeavesThoseBehindItTheirOutcomes() {
+    void exceptionWithThrowingMessageDoesNotBlockLaterOutcomes() {
         PendingProposal first = request();
         PendingProposal next = request();
         first.decide(new Applied(Zxid.of(1, 1), new byte[0]));
         next.decide(new Applied(Zxid.of(1, 2), new byte[0]));
         CompletableFuture<Object> stage = first.future().thenApply(applied -> {
-            throw new Speechless();
+            throw new ThrowingMessage();
         });
         Callbacks callbacks = callbacks(Runnable::run, CallbacksTest::never);
 
         callbacks.deliver(List.of(first, next));
         callbacks.tell(listener -> {
-            throw new Speechless();
+            throw new ThrowingMessage();
         });
         callbacks.tell(listener -> seen.add("told"));
 
         assertThat(first.future()).isCompleted();
         assertThat(next.future()).isCompleted();
-        assertThat(stage).as("lost, as any future would have it").isNotCompleted();
+        assertThat(stage).as("CompletableFuture loses this stage").isNotCompleted();
         assertThat(seen).containsExactly("told");
     }
 
     @Test
-    void whatTheExecutorRefusesRunsOnAThreadOfTheNodeAndInOrder() throws Exception {
+    void rejectedTasksRunInOrderOnNodeThread() throws Exception {
         Callbacks callbacks = new Callbacks(CallbacksTest::refuse, new NodeListener() {}, permits, log);
         CountDownLatch last = new CountDownLatch(1);
         List<String> threads = new ArrayList<>();
@@ -126,7 +126,7 @@ class CallbacksTest {
 
     @Test
     @Takes(RuntimeMark.EXECUTOR_REFUSED)
-    void anExecutorThatFailsWithAnErrorIsLikeOneThatRefuses() {
+    void executorErrorIsTreatedAsRejection() {
         Deque<Runnable> spare = new ArrayDeque<>();
         Callbacks callbacks = callbacks(CallbacksTest::noThread, spare::add);
 
@@ -140,7 +140,7 @@ class CallbacksTest {
     }
 
     @Test
-    void whereNoThreadCanBeHadNothingIsLeftUndelivered() {
+    void tasksRunOnCallerWhenNoThreadCanBeCreated() {
         Callbacks callbacks = callbacks(CallbacksTest::noThread, CallbacksTest::noThread);
 
         callbacks.tell(listener -> {
@@ -154,10 +154,10 @@ class CallbacksTest {
         assertThat(seen).hasSize(201).startsWith("task 1", "task 2").endsWith("task 200", "next");
     }
 
-    /** As {@code shutdownNow()} does to what waits; or the executor's only thread is the one that closes the node. */
+    /** Models {@code shutdownNow()}, or an executor whose only thread is closing the node. */
     @Test
     @Takes(RuntimeMark.TURN_TAKEN_OVER)
-    void whatTheExecutorHasNotBegunIsDeliveredWhenTheNodeEnds() {
+    void tasksDroppedByExecutorAreDeliveredOnClose() {
         Deque<Runnable> dropped = new ArrayDeque<>();
         Callbacks callbacks = new Callbacks(dropped::add, new NodeListener() {}, permits, log);
         for (int i = 0; i < 200; i++) {
@@ -173,9 +173,9 @@ class CallbacksTest {
         assertThat(seen).hasSize(200);
     }
 
-    /** The application may end its executor right after that, and nobody waits for what is left. */
+    /** The application may shut down its executor right after closing the node. */
     @Test
-    void whatWaitsBehindACallbackThatEndsTheNodeNeedsNoExecutor() {
+    void tasksQueuedBehindClosingCallbackBypassExecutor() {
         Deque<Runnable> turns = new ArrayDeque<>();
         Deque<Runnable> spare = new ArrayDeque<>();
         Callbacks callbacks = callbacks(turns::add, spare::add);
@@ -193,7 +193,7 @@ class CallbacksTest {
     }
 
     @Test
-    void whatWaitsBehindACallbackThatOutlastsTheEndOfTheNodeNeedsNoExecutor() {
+    void tasksQueuedBehindCallbackThatOutlastsCloseBypassExecutor() {
         Deque<Runnable> turns = new ArrayDeque<>();
         Deque<Runnable> spare = new ArrayDeque<>();
         Callbacks callbacks = callbacks(turns::add, spare::add);
@@ -211,9 +211,9 @@ class CallbacksTest {
         assertThat(seen).hasSize(101).startsWith("quiet: false");
     }
 
-    /** As a pool does that has queued a task and then cannot start the thread for it. */
+    /** Models a pool that queues a task and then fails to start a thread for it. */
     @Test
-    void whatAnExecutorTakesAndRefusesAtTheSameTimeRunsOnce() {
+    void taskBothQueuedAndRejectedRunsOnce() {
         Deque<Runnable> taken = new ArrayDeque<>();
         Callbacks callbacks = callbacks(
                 task -> {

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/** A node ends when it is told to, from wherever, and leaves nothing behind. */
+/** A node can be closed from any thread and leaves nothing running. */
 @Timeout(60)
 class CloseTest {
     private static Set<String> threads() {
@@ -50,7 +50,7 @@ class CloseTest {
     }
 
     @Test
-    void aClosedNodeLeavesNoThread() {
+    void closedNodeLeavesNoThread() {
         Set<String> before = threads();
         TestCluster cluster = TestCluster.ready("threads");
         assertThat(threadsOf("threads"))
@@ -61,7 +61,7 @@ class CloseTest {
         cluster.close();
 
         assertThat(threadsOf("threads")).isEmpty();
-        // The in-memory network ends its one thread by itself, once nobody uses it.
+        // The in-memory network stops its thread once it has no users.
         cluster.await(
                 "no thread is left",
                 () -> before.containsAll(threads().stream()
@@ -70,7 +70,7 @@ class CloseTest {
     }
 
     @Test
-    void closingTwiceAndByManyIsClosingOnce() throws Exception {
+    void repeatedAndConcurrentCloseIsIdempotent() throws Exception {
         try (TestCluster cluster = TestCluster.ready("twice")) {
             ZabNode node = cluster.node(1);
             List<CompletableFuture<Void>> closers = new ArrayList<>();
@@ -92,7 +92,7 @@ class CloseTest {
     }
 
     @Test
-    void whoNoLongerRunsIsNotReadyAndSaysSo() {
+    void closedNodeReportsNotReady() {
         try (TestCluster cluster = new TestCluster("unready", 1)) {
             ZabNode node = cluster.start(1);
             cluster.awaitReady(1);
@@ -105,7 +105,7 @@ class CloseTest {
     }
 
     @Test
-    void aLoggerThatThrowsKeepsNobodyWaiting() throws Exception {
+    void closeCompletesFuturesEvenIfLoggerThrows() throws Exception {
         LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
         try (TestCluster cluster = new TestCluster("unlogged", 3)) {
             ZabNode node = cluster.start(1);
@@ -139,10 +139,10 @@ class CloseTest {
 
     @Test
     @Takes(RuntimeMark.CLOSED_BY_A_CALLBACK)
-    void aNodeMayBeClosedFromItsOwnCallback() throws Exception {
+    void nodeCanBeClosedFromItsCallback() throws Exception {
         try (TestCluster cluster = TestCluster.ready("callback")) {
             int id = cluster.follower();
-            // Nothing is applied before the stage is there: else it would run on this thread.
+            // Block the apply thread until the stage is attached. Otherwise the stage could run on this thread.
             CompletableFuture<String> staged = new CompletableFuture<>();
             var unused = cluster.node(id).readLocal(staged::join);
             CompletableFuture<Void> closed = cluster.node(id)
@@ -160,7 +160,7 @@ class CloseTest {
 
     @Test
     @Takes(RuntimeMark.CLOSED_BY_THE_STATE_MACHINE)
-    void aNodeMayBeClosedFromItsStateMachine() throws Exception {
+    void nodeCanBeClosedFromItsStateMachine() throws Exception {
         try (TestCluster cluster = new TestCluster("apply", 1)) {
             CountDownLatch closed = new CountDownLatch(1);
             cluster.start(
@@ -185,7 +185,7 @@ class CloseTest {
     @Test
     @Takes(RuntimeMark.THREAD_INTERRUPTED)
     @Tag("long")
-    void aStateMachineThatHangsDoesNotHoldUpClosingForEver() {
+    void hangingStateMachineDoesNotBlockCloseForever() {
         try (TestCluster cluster = new TestCluster("hang", 1)) {
             CountDownLatch hangs = new CountDownLatch(1);
             CountDownLatch never = new CountDownLatch(1);
@@ -216,10 +216,10 @@ class CloseTest {
         }
     }
 
-    /** Outcomes are handed over together; the one that hangs must not keep those before it. */
+    /** Outcomes are delivered in batches; a hanging transaction must not hold back earlier ones. */
     @Test
     @Tag("long")
-    void whoeverWasAppliedIsToldInTimeAlthoughTheNextTransactionHangs() throws Exception {
+    void appliedProposalCompletesWhileNextTransactionHangs() throws Exception {
         try (TestCluster cluster = new TestCluster("next-hangs", 1)) {
             CountDownLatch both = new CountDownLatch(1);
             CountDownLatch never = new CountDownLatch(1);
@@ -238,7 +238,7 @@ class CloseTest {
                     builder -> {});
             cluster.await("it serves", () -> node.status().ready());
             var first = node.propose(bytes("first"));
-            // Outcomes are held back only among transactions that are quick, and the first ones of a process are not.
+            // Outcomes are batched only between fast transactions, so warm up first.
             for (int i = 0; i < 100; i++) {
                 var unused = node.propose(bytes("quick"));
             }
@@ -257,7 +257,7 @@ class CloseTest {
 
     @Test
     @Tag("long")
-    void soIsWhoeverHasReadBeforeAReadThatHangs() throws Exception {
+    void finishedReadCompletesWhileNextReadHangs() throws Exception {
         try (TestCluster cluster = new TestCluster("next-read-hangs", 1)) {
             CountDownLatch all = new CountDownLatch(1);
             CountDownLatch never = new CountDownLatch(1);
@@ -294,7 +294,7 @@ class CloseTest {
     }
 
     @Test
-    void aNodeIsBuiltAgainOverTheSameStorage() throws Exception {
+    void nodeRestartsOnSameStorage() throws Exception {
         try (TestCluster cluster = TestCluster.ready("again")) {
             for (int round = 1; round <= 3; round++) {
                 cluster.node(1).propose(bytes("round " + round)).get(20, TimeUnit.SECONDS);
@@ -310,7 +310,7 @@ class CloseTest {
     }
 
     @Test
-    void callbacksComeInOrderOnTheGivenExecutorAndNeverTwoAtATime() throws Exception {
+    void callbacksRunSeriallyInOrderOnGivenExecutor() throws Exception {
         ExecutorService executor = Executors.newFixedThreadPool(4, task -> new Thread(task, "of-the-application"));
         try (TestCluster cluster = new TestCluster("executor", 1)) {
             ZabNode node = cluster.start(1, builder -> builder.callbackExecutor(executor));
@@ -321,7 +321,7 @@ class CloseTest {
             for (int i = 0; i < 2_000; i++) {
                 int number = i;
                 all.add(node.propose(bytes("x")).thenAccept(applied -> {
-                    // Not synchronised: one at a time, and each sees what the former did.
+                    // Deliberately unsynchronised: each callback must see the effects of the previous one.
                     order.add(number);
                     names.add(Thread.currentThread().getName());
                 }));
@@ -330,7 +330,7 @@ class CloseTest {
                 each.get(20, TimeUnit.SECONDS);
             }
             assertThat(order).hasSize(2_000).isSorted();
-            // A stage that was added after its future had completed runs on the caller's thread, where it was added.
+            // A stage can also run on this thread, if it is added after completion or this thread waits in get().
             assertThat(names)
                     .allMatch(name -> name.equals("of-the-application")
                             || name.equals(Thread.currentThread().getName()));
@@ -341,7 +341,7 @@ class CloseTest {
     }
 
     @Test
-    void anExecutorThatWasShutDownBeforeTheNodeLeavesNoFutureHanging() throws Exception {
+    void futuresCompleteIfExecutorIsShutDownBeforeNode() throws Exception {
         ExecutorService executor = Executors.newSingleThreadExecutor();
         try (TestCluster cluster = new TestCluster("shutdown", 3)) {
             ZabNode node = cluster.start(1, builder -> builder.callbackExecutor(executor));
@@ -356,7 +356,7 @@ class CloseTest {
     }
 
     @Test
-    void aListenerThatThrowsHarmsNobody() throws Exception {
+    void throwingListenerDoesNotAffectNode() throws Exception {
         try (TestCluster cluster = new TestCluster("listener", 1)) {
             ZabNode node = cluster.start(
                     1,

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class ClusterTest {
     @Test
-    void everyPeerProposesAndAllSeeOneOrder() throws Exception {
+    void proposalsFromAllNodesAreAppliedInOneOrder() throws Exception {
         try (TestCluster cluster = TestCluster.ready("order")) {
             List<CompletableFuture<Applied>> futures = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
@@ -43,7 +43,7 @@ class ClusterTest {
     }
 
     @Test
-    void whatOnePeerSubmitsIsAppliedInSubmissionOrderWithManyOutstanding() throws Exception {
+    void pipelinedProposalsAreAppliedInSubmissionOrder() throws Exception {
         try (TestCluster cluster = TestCluster.ready("fifo")) {
             int follower = cluster.follower();
             List<String> sent = new ArrayList<>();
@@ -61,7 +61,7 @@ class ClusterTest {
     }
 
     @Test
-    void statusTellsHowTheClusterCameToServe() throws Exception {
+    void statusReportsElectionAndFailoverSteps() throws Exception {
         try (TestCluster cluster = TestCluster.ready("status")) {
             int leader = cluster.leader();
             Applied applied = cluster.node(leader).propose(bytes("x")).get(10, TimeUnit.SECONDS);

@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The directory of a node that runs is copied, and the copy is started beside it: two processes with one id, one storage id and one past. */
+/** Starts a second node on a copy of a running node's directory, so both share an id, storage id and history. */
 @Timeout(60)
 class CopiedDirectoryTest {
     @TempDir
     Path root;
 
     @Test
-    void theCopyIsRefusedInWordsWhileTheOriginalServesAndStopsOnceItTakesItsPlace() throws Exception {
+    void copyIsRejectedWhileOriginalRunsAndStopsWhenReplacingIt() throws Exception {
         try (TestCluster cluster = startAll("copied")) {
             int leader = cluster.leader();
             int id = cluster.followers().get(0);
@@ -31,7 +31,7 @@ class CopiedDirectoryTest {
             Journal journal = new Journal();
             try (ZabNode copy = startCopy(cluster, id, journal)) {
                 cluster.await(
-                        "the copy is refused in words",
+                        "the copy is rejected with a reason",
                         () -> String.valueOf(copy.status().missing())
                                 .contains("a second process with the id " + id
                                         + " is refused while the first one lives"));
@@ -39,7 +39,7 @@ class CopiedDirectoryTest {
                 cluster.awaitLines(2, 1, 2, 3);
                 assertThat(copy.status().ready()).isFalse();
 
-                // Now the others take it for the node that they know; but it lacks what that one has acknowledged.
+                // Now the others accept the copy as the original, but it lacks records that the original acknowledged.
                 cluster.close(id);
 
                 cluster.await("the copy stops", () -> copy.status().failure() != null);

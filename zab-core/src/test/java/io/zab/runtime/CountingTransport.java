@@ -16,25 +16,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what is sent over another transport, by kind, and keeps messages of one kind back for as long as it is told to. */
+/** Wraps a transport to count sent messages by type, and can hold back messages of one type. */
 final class CountingTransport implements Transport {
-    private final Transport beneath;
+    private final Transport delegate;
     private final Map<Class<?>, AtomicLong> sent = new ConcurrentHashMap<>();
     private final Map<PeerId, AtomicLong> recordBytes = new ConcurrentHashMap<>();
     private final List<Runnable> kept = new ArrayList<>();
     private @Nullable Class<? extends Message> keeping;
 
-    CountingTransport(Transport beneath) {
-        this.beneath = beneath;
+    CountingTransport(Transport delegate) {
+        this.delegate = delegate;
     }
 
-    /** How many were sent; what is kept back counts. */
+    /** The number of messages sent, including those held back. */
     long sent(Class<? extends Message> kind) {
         AtomicLong count = sent.get(kind);
         return count == null ? 0 : count.get();
     }
 
-    /** Of all the batches that were sent to a peer. */
+    /** The total size of the batches sent to a peer. */
     long recordBytes(int to) {
         AtomicLong bytes = recordBytes.get(PeerId.of(to));
         return bytes == null ? 0 : bytes.get();
@@ -44,7 +44,7 @@ final class CountingTransport implements Transport {
         keeping = kind;
     }
 
-    /** Sends what was kept back, and keeps nothing back any more. */
+    /** Sends the held messages and stops holding. */
     synchronized void release() {
         keeping = null;
         kept.forEach(Runnable::run);
@@ -67,7 +67,7 @@ final class CountingTransport implements Transport {
 
     @Override
     public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
-        Endpoint endpoint = beneath.open(hello, addresses, listener);
+        Endpoint endpoint = delegate.open(hello, addresses, listener);
         return new Endpoint() {
             @Override
             public void send(PeerId to, long link, Message message) {
@@ -88,6 +88,6 @@ final class CountingTransport implements Transport {
 
     @Override
     public void close() {
-        beneath.close();
+        delegate.close();
     }
 }

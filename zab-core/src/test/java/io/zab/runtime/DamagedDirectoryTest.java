@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Directories in which bytes have rotted: their nodes come back by themselves, and count again. */
+/** A node with a corrupt directory rejoins automatically and becomes a voting member again. */
 @Timeout(90)
 class DamagedDirectoryTest {
     private static final int SNAPSHOT_EVERY = 20;
@@ -46,7 +46,7 @@ class DamagedDirectoryTest {
         cluster.awaitAllReady();
     }
 
-    /** Long lines, so that log is removed. */
+    /** Writes large payloads, so that old segments get deleted. */
     private static void write(TestCluster cluster, int id, int count) throws Exception {
         byte[] line = bytes("line".repeat(1000));
         for (int i = 0; i < count; i++) {
@@ -54,7 +54,7 @@ class DamagedDirectoryTest {
         }
     }
 
-    private void rot(int id, String file, long... offsets) throws IOException {
+    private void flipBits(int id, String file, long... offsets) throws IOException {
         try (RandomAccessFile bytes =
                 new RandomAccessFile(directory(id).resolve(file).toFile(), "rw")) {
             for (long offset : offsets) {
@@ -66,7 +66,7 @@ class DamagedDirectoryTest {
         }
     }
 
-    /** The oldest file of a folder, or the newest. */
+    /** The oldest or newest file in a folder. */
     private String fileOf(int id, String folder, boolean newest) throws IOException {
         try (Stream<Path> files = Files.list(directory(id).resolve(folder))) {
             Comparator<Path> order =
@@ -76,22 +76,22 @@ class DamagedDirectoryTest {
         }
     }
 
-    /** Whether the newest file is a whole snapshot, and too little has come since for another one to be begun. */
+    /** Whether the newest snapshot file is complete and no further snapshot is due. */
     private boolean isLastSnapshot(int id, Zxid last) throws IOException {
         String newest = fileOf(id, "snapshots", true);
         return newest.endsWith(".snap")
                 && last.value() - Long.parseLong(newest.replaceAll(".*/|\\.snap", ""), 16) < SNAPSHOT_EVERY;
     }
 
-    private void awaitCounting(TestCluster cluster, int id) {
-        cluster.await("peer " + id + " counts again", () -> {
+    private void awaitVoting(TestCluster cluster, int id) {
+        cluster.await("peer " + id + " is a voting member again", () -> {
             NodeStatus status = cluster.node(id).status();
             return status.ready() && status.formed() && status.counts();
         });
     }
 
     @Test
-    void whicheverFileIsDamagedTheNodeComesBackByItselfAndCounts() throws Exception {
+    void nodeRejoinsAsVoterWhicheverFileIsCorrupt() throws Exception {
         try (TestCluster cluster = new TestCluster("damaged", 3)) {
             startAll(cluster);
             write(cluster, 1, 70);
@@ -102,20 +102,20 @@ class DamagedDirectoryTest {
                 cluster.close(id);
                 write(cluster, other, 1); // the others do not wait for it
                 switch (kind) {
-                    case "log" -> rot(id, fileOf(id, "log", false), 100);
-                    case "meta" -> rot(id, "meta", 20, 276, 4116, 4372);
-                    case "snapshots" -> rot(id, fileOf(id, "snapshots", true), 200);
-                    default -> rot(id, "identity", 40);
+                    case "log" -> flipBits(id, fileOf(id, "log", false), 100);
+                    case "meta" -> flipBits(id, "meta", 20, 276, 4116, 4372);
+                    case "snapshots" -> flipBits(id, fileOf(id, "snapshots", true), 200);
+                    default -> flipBits(id, "identity", 40);
                 }
                 start(cluster, id);
                 assertThat(cluster.node(id).status().quarantine()).as(kind).isEqualTo("quarantine/" + (times + 2) / 3);
-                awaitCounting(cluster, id);
+                awaitVoting(cluster, id);
                 assertThat(directory(id).resolve("quarantine/" + (times + 2) / 3))
                         .as(kind)
                         .isNotEmptyDirectory();
-                write(cluster, id, 30); // snapshots again
+                write(cluster, id, 30); // triggers new snapshots
             }
-            // Peer 1 was last: with 2 it is a quorum.
+            // Peer 1 was the last to be corrupted. With peer 2 it must now form a quorum.
             cluster.close(3);
             write(cluster, 1, 1);
             int lines = 70 + 4 * 31 + 1;
@@ -125,13 +125,13 @@ class DamagedDirectoryTest {
     }
 
     @Test
-    void ifAllAreDamagedNoNewClusterIsFormedAndAGoodDirectoryHelps() throws Exception {
+    void allCorruptDirectoriesBlockBootstrapUntilRestored() throws Exception {
         try (TestCluster cluster = new TestCluster("all-damaged", 3)) {
             startAll(cluster);
             write(cluster, 1, 5);
             cluster.ids().forEach(cluster::close);
             for (int id : cluster.ids()) {
-                rot(id, "identity", 40);
+                flipBits(id, "identity", 40);
             }
             cluster.ids().forEach(id -> start(cluster, id));
             cluster.await(
@@ -142,18 +142,18 @@ class DamagedDirectoryTest {
                                 && missing.contains("the data directories of peers [1, 2, 3] were corrupt");
                     }));
             cluster.ids().forEach(cluster::close);
-            // What the sentence says. The files were sound but for one byte.
+            // Follow the message's advice: restore the quarantined files, and repair their one corrupt byte.
             for (int id : List.of(1, 2)) {
-                putBack(id);
-                rot(id, "identity", 40);
+                restoreFromQuarantine(id);
+                flipBits(id, "identity", 40);
             }
             cluster.ids().forEach(id -> start(cluster, id));
-            cluster.ids().forEach(id -> awaitCounting(cluster, id));
+            cluster.ids().forEach(id -> awaitVoting(cluster, id));
             cluster.awaitLines(5, 1, 2, 3);
         }
     }
 
-    private void putBack(int id) throws IOException {
+    private void restoreFromQuarantine(int id) throws IOException {
         Path good = Files.move(directory(id).resolve("quarantine/1"), root.resolve("kept-" + id));
         try (Stream<Path> all = Files.walk(directory(id))) {
             for (Path path : all.sorted(Comparator.reverseOrder()).toList()) {
@@ -163,9 +163,9 @@ class DamagedDirectoryTest {
         Files.move(good, directory(id));
     }
 
-    /** The peer whose disk is damaged stops, not the one that it would have sent the damage to. */
+    /** The node with the corrupt disk stops, not the node that would have received the corrupt data. */
     @Test
-    void aSnapshotThatRotsUnderALeaderStopsTheLeaderAndNotTheOneWhoNeedsIt() throws Exception {
+    void corruptSnapshotStopsLeaderAndNotReceiver() throws Exception {
         try (TestCluster cluster = new TestCluster("leaders-snapshot", 3)) {
             startAll(cluster);
             int leader = cluster.leader();
@@ -173,7 +173,7 @@ class DamagedDirectoryTest {
             int other = cluster.followers().get(1);
             cluster.close(behind);
             write(cluster, leader, 70);
-            cluster.await("no log from the beginning, and no snapshot to come", () -> {
+            cluster.await("the first segment is deleted and no snapshot is due", () -> {
                 try {
                     return !fileOf(leader, "log", false).contains("0000000000000000-")
                             && isLastSnapshot(
@@ -182,7 +182,7 @@ class DamagedDirectoryTest {
                     throw new AssertionError(e);
                 }
             });
-            rot(leader, fileOf(leader, "snapshots", true), 200);
+            flipBits(leader, fileOf(leader, "snapshots", true), 200);
             start(cluster, behind);
             ZabNode damaged = cluster.node(leader);
             cluster.await(
@@ -194,10 +194,10 @@ class DamagedDirectoryTest {
             assertThat(damaged.status().roleChanges())
                     .last()
                     .satisfies(change -> assertThat(change.reason()).isEqualTo(Reason.STORAGE_FAILED));
-            awaitCounting(cluster, behind);
+            awaitVoting(cluster, behind);
             write(cluster, other, 1);
             start(cluster, leader);
-            awaitCounting(cluster, leader);
+            awaitVoting(cluster, leader);
             assertThat(cluster.node(leader).status().quarantine()).isEqualTo("quarantine/1");
             assertThat(cluster.node(behind).status().failure()).isNull();
         }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A disk that fills up: nobody's write is what finds that out. */
+/** A node detects low disk space before a write fails. */
 @Timeout(60)
 class DiskSpaceTest {
     private static final long RESERVE = 1_000;
@@ -67,12 +67,12 @@ class DiskSpaceTest {
     private static void await(String what, Callable<Boolean> condition) throws Exception {
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         while (!condition.call()) {
-            assertThat(System.nanoTime()).as("not seen: %s", what).isLessThan(until);
+            assertThat(System.nanoTime()).as("timed out waiting for: %s", what).isLessThan(until);
             Thread.onSpinWait();
         }
     }
 
-    private static boolean takes(ZabNode node) throws Exception {
+    private static boolean acceptsProposal(ZabNode node) throws Exception {
         try {
             node.propose(bytes("x")).get(20, TimeUnit.SECONDS);
             return true;
@@ -83,13 +83,13 @@ class DiskSpaceTest {
     }
 
     @Test
-    void belowTheReserveProposalsAreRefusedAndReadsAreNotUntilThereIsRoom() throws Exception {
+    void lowDiskRejectsProposalsButServesReadsUntilSpaceIsFreed() throws Exception {
         start(1);
         ZabNode node = nodes.get(0);
-        assertThat(takes(node)).isTrue();
+        assertThat(acceptsProposal(node)).isTrue();
 
         usable.get(0).set(RESERVE - 1);
-        await("refused", () -> !takes(node));
+        await("refused", () -> !acceptsProposal(node));
 
         assertThat(failure(node.propose(bytes("x"))))
                 .hasMessageContaining("room for 999 bytes more, and has fallen below the reserve of 1000 bytes")
@@ -100,13 +100,13 @@ class DiskSpaceTest {
         assertThat(node.status().diskLow()).isTrue();
 
         usable.get(0).set(2 * RESERVE);
-        await("taken", () -> takes(node));
+        await("taken", () -> acceptsProposal(node));
         assertThat(node.status().diskUsableBytes()).isEqualTo(2 * RESERVE);
         assertThat(node.status().diskLow()).isFalse();
     }
 
     @Test
-    void aLeaderMakesWayAndGoesOnToWriteWhatOthersPropose() throws Exception {
+    void lowDiskLeaderTransfersLeadershipAndKeepsReplicating() throws Exception {
         start(3);
         int low = 0;
         while (nodes.get(low).status().role() != Role.LEADING) {
@@ -120,14 +120,16 @@ class DiskSpaceTest {
         await(
                 "another leads",
                 () -> full.status().role() == Role.FOLLOWING && full.status().ready());
-        assertThat(takes(full)).isFalse();
+        assertThat(acceptsProposal(full)).isFalse();
         CompletableFuture<?> written = other.propose(bytes("written"));
         Zxid zxid = other.propose(bytes("last")).get(20, TimeUnit.SECONDS).zxid();
         written.get(20, TimeUnit.SECONDS);
-        await("written there, too", () -> !full.status().durableZxid().isBefore(zxid));
+        await(
+                "the low-disk node stored it too",
+                () -> !full.status().durableZxid().isBefore(zxid));
     }
 
-    // ---- alone
+    // ---- DiskSpace in isolation
 
     private final Mailbox<Input> protocol = new Mailbox<>();
 
@@ -140,10 +142,10 @@ class DiskSpaceTest {
         return new DiskSpace(new FakeStore(), RESERVE, board, protocol, new NodeLog("low", self));
     }
 
-    /** The others may have no more room than this one: leadership must not go round and round. */
+    /** The other nodes may be just as full, and leadership must not circulate endlessly. */
     @Test
     @Takes({RuntimeMark.DISK_LOW, RuntimeMark.DISK_HAS_ROOM_AGAIN, RuntimeMark.LOW_LEADER_MAKES_WAY})
-    void aLeaderAsksOnceToBeRelievedUntilThereIsRoomAgain() {
+    void leaderRequestsTransferOncePerLowDiskPeriod() {
         DiskSpace space = alone(Role.LEADING);
         for (int look = 0; look < 5; look++) {
             space.judge(RESERVE - 1);
@@ -156,7 +158,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void aFollowerHasNothingToHandOver() {
+    void lowDiskFollowerRequestsNoTransfer() {
         DiskSpace space = alone(Role.FOLLOWING);
         space.judge(0);
         assertThat(space.room().low()).isTrue();
@@ -164,7 +166,7 @@ class DiskSpaceTest {
     }
 
     @Test
-    void atTheLineItDoesNotGoBackAndForth() {
+    void lowDiskStateHasHysteresis() {
         DiskSpace space = alone(Role.FOLLOWING);
         space.judge(RESERVE);
         assertThat(space.room().low()).isFalse();

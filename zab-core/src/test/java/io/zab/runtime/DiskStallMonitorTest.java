@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class DiskStallMonitorTest {
     private final DiskStallMonitor disk = new DiskStallMonitor(Duration.ofSeconds(1), Duration.ofSeconds(1));
 
-    /** A follower that serves; of a log that ends at {@code last} this much is durable. */
+    /** The status of a ready follower with the given last and durable counters. */
     private static PeerStatus follower(long last, long durable) {
         Zxid end = Zxid.of(1, last);
         Zxid written = Zxid.of(1, durable);
@@ -43,7 +43,7 @@ class DiskStallMonitorTest {
     }
 
     @Test
-    void whoseDiskBringsNothingToItsEndIsNotReadyUntilItDoes() {
+    void stalledDiskMakesNodeUnreadyUntilItProgresses() {
         assertThat(after(0, follower(7, 5)).ready()).isTrue();
         for (int second = 1; second < 5; second++) {
             assertThat(after(second, follower(8, 5)).ready()).isTrue();
@@ -57,21 +57,21 @@ class DiskStallMonitorTest {
     }
 
     @Test
-    void aDiskThatHasNothingToDoIsNotSilent() {
+    void idleDiskIsNotStalled() {
         assertThat(after(0, follower(5, 5)).ready()).isTrue();
         assertThat(after(100, follower(5, 5)).ready()).isTrue();
         assertThat(after(101, follower(6, 5)).ready()).isTrue();
     }
 
-    /** When it goes on, what the disk has done meanwhile may not be known yet. */
+    /** After a pause, the node may not yet have seen the writes that completed meanwhile. */
     @Test
-    void aPauseOfTheProcessIsNoSilenceOfItsDisk() {
+    void processPauseIsNotADiskStall() {
         assertThat(after(0, follower(7, 5)).ready()).isTrue();
         assertThat(after(100, follower(7, 5)).ready()).isTrue();
     }
 
     @Test
-    void aSlowDiskIsNotSilent() {
+    void slowDiskIsNotStalled() {
         for (long second = 0; second < 100; second++) {
             assertThat(after(second, follower(1000, second / 4)).ready()).isTrue();
         }

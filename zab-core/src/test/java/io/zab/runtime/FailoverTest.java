@@ -22,10 +22,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What was acknowledged survives the end of a leader, once, on all. */
+/** Acknowledged transactions survive a leader failure and are applied exactly once on every node. */
 @Timeout(120)
 class FailoverTest {
-    /** Proposes lines through every node, some at a time, and remembers what became of each. */
+    /** Proposes through every node with bounded concurrency, and records each outcome. */
     private static final class Load {
         private final TestCluster cluster;
         private final AtomicInteger next = new AtomicInteger();
@@ -44,7 +44,7 @@ class FailoverTest {
         }
 
         private void run(int id) {
-            // Of its own: one that waits for a leader must not hold up the others.
+            // One semaphore per node, so that a node waiting for a leader does not block the others.
             Semaphore room = new Semaphore(20);
             while (!done) {
                 room.acquireUninterruptibly();
@@ -91,7 +91,7 @@ class FailoverTest {
     }
 
     @Test
-    void acknowledgedOnceAppliedOnceUnderLeadersThatCloseAndLinksThatBreak() throws Exception {
+    void acknowledgedProposalsAreAppliedOnceAcrossFailovers() throws Exception {
         try (TestCluster cluster = TestCluster.ready("exactly-once")) {
             Load load = new Load(cluster);
             load.awaitMore(300);
@@ -127,7 +127,7 @@ class FailoverTest {
             Set<Journal.Line> lines = new HashSet<>(cluster.journal(1).lines());
             Set<String> texts = new HashSet<>(cluster.journal(1).texts());
             assertThat(texts)
-                    .as("nothing twice")
+                    .as("no duplicates")
                     .hasSize(cluster.journal(1).lines().size());
             load.outcomes.forEach((line, outcome) -> {
                 if (outcome instanceof Applied applied) {
@@ -136,7 +136,7 @@ class FailoverTest {
                             .isTrue();
                 } else if (outcome instanceof NotAppliedException) {
                     assertThat(texts.contains(line))
-                            .as("said to be not applied: %s", line)
+                            .as("reported as not applied: %s", line)
                             .isFalse();
                 }
             });
@@ -144,7 +144,7 @@ class FailoverTest {
     }
 
     @Test
-    void aLeaderWithoutItsQuorumStepsDownAndTheOthersGoOnWithAReasonEach() throws Exception {
+    void isolatedLeaderStepsDownAndRoleChangesReportReasons() throws Exception {
         try (TestCluster cluster = TestCluster.ready("reasons")) {
             int leader = cluster.leader();
             long epoch = cluster.node(leader).status().epoch();
@@ -174,13 +174,15 @@ class FailoverTest {
             cluster.awaitAllReady();
             assertThat(cluster.node(leader).status().epoch()).isGreaterThan(epoch);
             cluster.awaitLines(2, 1, 2, 3);
-            cluster.await("told", () -> cluster.recorder(leader).ready.size() == 3);
+            cluster.await(
+                    "the listener is notified",
+                    () -> cluster.recorder(leader).ready.size() == 3);
             assertThat(cluster.recorder(leader).ready).containsExactly(true, false, true);
         }
     }
 
     @Test
-    void aRequestThatWaitsThroughAnElectionIsAppliedByTheNextLeader() throws Exception {
+    void requestPendingDuringElectionIsAppliedUnderNextLeader() throws Exception {
         try (TestCluster cluster = TestCluster.ready("through")) {
             int leader = cluster.leader();
             List<Integer> followers = cluster.followers();

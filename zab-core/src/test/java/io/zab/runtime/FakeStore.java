@@ -20,17 +20,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers what it was asked; fails when told to. A snapshot of it holds its own zxid as text. */
+/** A store that records its calls and fails on demand. Each snapshot contains its own zxid as text. */
 final class FakeStore implements Store {
     final List<String> calls = new CopyOnWriteArrayList<>();
 
-    /** How many of them there were each time that it was to prove what is durable. Not among them, since it may come at any time. */
+    /** The size of {@link #calls} at each call of {@code prove}, which is kept apart because its timing varies. */
     final BlockingQueue<Integer> proven = new LinkedBlockingQueue<>();
 
     @Nullable
     String failAt;
 
-    /** The first write to a snapshot fails, and no later one; or its end. */
+    /** Makes a snapshot stream fail once, at {@code "first write"} or at {@code "close"}. */
     @Nullable
     String snapshotFailsAt;
 

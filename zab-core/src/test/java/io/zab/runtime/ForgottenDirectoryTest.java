@@ -14,16 +14,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Directories that are deleted, replaced or exchanged while their node is stopped. */
+/** Tests directories that are deleted or replaced while their node is stopped. */
 @Timeout(60)
 class ForgottenDirectoryTest {
-    private static boolean countsAgain(TestCluster cluster, int id) {
+    private static boolean isVotingMember(TestCluster cluster, int id) {
         NodeStatus status = cluster.node(id).status();
         return status.ready() && status.formed() && status.counts();
     }
 
     @Test
-    void aDirectoryDeletedWhileStoppedCountsAgainByItselfWhileWritesGoOn() throws Exception {
+    void nodeWithDeletedDirectoryBecomesVoterAgainUnderLoad() throws Exception {
         try (TestCluster cluster = TestCluster.ready("deleted")) {
             int leader = cluster.leader();
             int wiped = cluster.followers().get(0);
@@ -40,13 +40,13 @@ class ForgottenDirectoryTest {
             writer.start();
             cluster.close(wiped);
             cluster.start(wiped, builder -> builder.storage(Storage.inMemory()));
-            cluster.await("the new directory counts", () -> countsAgain(cluster, wiped));
+            cluster.await("the new directory is a voting member", () -> isVotingMember(cluster, wiped));
             stop.set(true);
             writer.join();
             for (CompletableFuture<Applied> one : written) {
                 one.get(1, TimeUnit.SECONDS);
             }
-            // The two of them are a quorum now.
+            // The leader and the wiped node must now form a quorum.
             cluster.close(other);
             cluster.node(leader).propose(bytes("last")).get(10, TimeUnit.SECONDS);
             cluster.awaitLines(written.size() + 1, leader, wiped);
@@ -56,13 +56,13 @@ class ForgottenDirectoryTest {
     }
 
     @Test
-    void oneAfterTheOtherAllMayLoseTheirDirectories() throws Exception {
+    void allNodesCanLoseTheirDirectoriesOneAtATime() throws Exception {
         try (TestCluster cluster = TestCluster.ready("in-turn")) {
             cluster.node(1).propose(bytes("kept")).get(10, TimeUnit.SECONDS);
             for (int id : cluster.ids()) {
                 cluster.close(id);
                 cluster.start(id, builder -> builder.storage(Storage.inMemory()));
-                cluster.await("peer " + id + " counts again", () -> countsAgain(cluster, id));
+                cluster.await("peer " + id + " is a voting member again", () -> isVotingMember(cluster, id));
             }
             cluster.node(1).propose(bytes("more")).get(10, TimeUnit.SECONDS);
             cluster.awaitLines(2, 1, 2, 3);
@@ -71,7 +71,7 @@ class ForgottenDirectoryTest {
     }
 
     @Test
-    void twoAtOnceAreToldWhatIsMissingAndServeAgainWithAFormerDirectory() throws Exception {
+    void twoLostDirectoriesBlockClusterUntilOneIsRestored() throws Exception {
         Storage kept = Storage.inMemory();
         try (TestCluster cluster = new TestCluster("two-at-once", 3)) {
             cluster.start(1);
@@ -83,28 +83,29 @@ class ForgottenDirectoryTest {
             cluster.close(3);
             cluster.start(2, builder -> builder.storage(Storage.inMemory()));
             cluster.start(3, builder -> builder.storage(Storage.inMemory()));
-            cluster.await("a sentence", () -> {
+            cluster.await("an explanation", () -> {
                 String missing = cluster.node(1).status().missing();
                 return missing != null && missing.contains("The data directories of peers [2, 3] are not the ones");
             });
             assertThat(cluster.node(1).status().missing()).contains("Never delete another directory");
-            cluster.await("a sentence at the empty ones", () -> {
+            cluster.await("an explanation on an empty node", () -> {
                 String missing = cluster.node(2).status().missing();
-                // The leader may have taught them all it had before it saw that it has no quorum.
+                // The leader may have synchronised the empty nodes before it noticed that it has no quorum.
                 return missing != null
                         && (missing.contains("Peers [1] have data")
                                 || missing.contains("of peers [2, 3] are not the ones"));
             });
             cluster.close(2);
             cluster.start(2, builder -> builder.storage(kept));
-            cluster.await("all count", () -> cluster.ids().stream().allMatch(id -> countsAgain(cluster, id)));
+            cluster.await(
+                    "all are voting members", () -> cluster.ids().stream().allMatch(id -> isVotingMember(cluster, id)));
             cluster.awaitLines(1, 1, 2, 3);
         }
     }
 
-    /** The name alone would let it in (rule B2). */
+    /** The cluster name alone would admit it (rule B2). */
     @Test
-    void aDirectoryOfAnEarlierClusterOfTheSameNameIsRefusedInWords() throws Exception {
+    void directoryOfEarlierClusterWithSameNameIsRejected() throws Exception {
         Storage old = Storage.inMemory();
         try (TestCluster cluster = new TestCluster("formed-anew", 3)) {
             cluster.start(1);

@@ -32,7 +32,7 @@ class InflightProposalsTest {
     }
 
     @Test
-    void aNumberedRequestIsFoundByItsSequenceUntilItIsDone() {
+    void requestIsFoundBySequenceUntilReleased() {
         PendingProposal first = submitted();
         PendingProposal second = submitted();
         inflight.assignSequence(first, 1);
@@ -47,7 +47,7 @@ class InflightProposalsTest {
     }
 
     @Test
-    void sequencesWrapRoundTheRing() {
+    void sequencesWrapAroundTheRing() {
         for (long sequence = 1; sequence <= 20; sequence++) {
             PendingProposal request = submitted();
             inflight.assignSequence(request, sequence);
@@ -56,7 +56,7 @@ class InflightProposalsTest {
     }
 
     @Test
-    void oneWithoutASequenceIsDoneWhenItIsSettled() {
+    void requestWithoutSequenceIsDoneWhenSettled() {
         PendingProposal first = submitted();
         PendingProposal second = submitted();
         PendingProposal third = submitted();
@@ -69,7 +69,7 @@ class InflightProposalsTest {
     }
 
     @Test
-    void oneWithASequenceKeepsItsPlaceWhenItIsSettledSinceAVoidHasToFollow() {
+    void settledRequestKeepsItsSlotUntilItsSequenceIsConsumed() {
         PendingProposal request = submitted();
         inflight.assignSequence(request, 1);
 
@@ -80,7 +80,7 @@ class InflightProposalsTest {
     }
 
     @Test
-    void thePermitIsGivenBackOnceWhenBothTheOutcomeIsDeliveredAndTheProtocolIsDone() {
+    void permitIsReleasedOnceAfterDeliveryAndDone() {
         PendingProposal expired = request();
         assertThat(expired.delivering()).isFalse();
         assertThat(expired.done()).isTrue();
@@ -92,7 +92,7 @@ class InflightProposalsTest {
     }
 
     @Test
-    void theFirstOutcomeCounts() {
+    void firstOutcomeWins() {
         PendingProposal request = request();
 
         assertThat(request.decide(APPLIED)).isTrue();
@@ -103,7 +103,7 @@ class InflightProposalsTest {
     }
 
     @Test
-    void aCancelledFutureChangesNothingElse() {
+    void cancellingFutureDoesNotAffectTracking() {
         PendingProposal request = submitted();
         request.future().cancel(true);
         inflight.assignSequence(request, 1);

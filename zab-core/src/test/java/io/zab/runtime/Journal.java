@@ -10,9 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A state machine for tests: a list of lines. The result of a transaction is the number of its line, as text. May be read by any thread. */
+/** A thread-safe test state machine that keeps a list of lines. A transaction's result is its line number as text. */
 class Journal implements StateMachine {
-    /** One line: where it stands and what was proposed. */
+    /** An applied transaction's zxid and payload. */
     record Line(Zxid zxid, String text) {}
 
     private final List<Line> lines = new ArrayList<>();

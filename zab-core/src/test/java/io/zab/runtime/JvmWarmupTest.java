@@ -12,10 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class JvmWarmupTest {
-    /** Whatever the node's own timeouts are: time is not awaited there. */
+    /** The warm-up uses virtual time, so the node's timeouts do not slow it down. */
     @ParameterizedTest
     @ValueSource(longs = {10, 100, 60_000})
-    void hasTwoLeaders(long heartbeatMillis) {
+    void electsLeaderAndTransfersLeadership(long heartbeatMillis) {
         Duration heartbeat = Duration.ofMillis(heartbeatMillis);
         Duration longer = heartbeat.multipliedBy(10);
         PeerSettings.Timings timings = new PeerSettings.Timings(

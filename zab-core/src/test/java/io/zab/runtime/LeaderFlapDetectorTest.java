@@ -14,7 +14,7 @@ class LeaderFlapDetectorTest {
     }
 
     @Test
-    void theSixthLossWithinAMinuteIsToldWithAllReasons() {
+    void sixthLossWithinAMinuteIsReportedWithAllReasons() {
         for (int second = 0; second < 50; second += 10) {
             assertThat(atSecond(second, Reason.LEADER_TIMEOUT)).isNull();
         }
@@ -23,14 +23,14 @@ class LeaderFlapDetectorTest {
     }
 
     @Test
-    void sixInALongerTimeAreNot() {
+    void lossesSpreadOverMoreThanAMinuteAreNotReported() {
         for (int second = 0; second < 1300; second += 13) {
             assertThat(atSecond(second, Reason.LEADER_TIMEOUT)).isNull();
         }
     }
 
     @Test
-    void aHandOverIsNoLoss() {
+    void leadershipTransferIsNotALoss() {
         for (int second = 0; second < 50; second++) {
             assertThat(atSecond(second, Reason.HANDED_OVER)).isNull();
         }

@@ -38,10 +38,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Leadership changes on purpose, and nobody who writes is told of it. */
+/** A leadership transfer does not fail any client's write. */
 @Timeout(120)
 class LeaderTransferClusterTest {
-    /** Writes without pause, one request at a time, to whoever takes it: refused by one that closes, to the next. */
+    /** Writes continuously, one request at a time per writer, and moves to the next node when one rejects it. */
     private static final class Load {
         final TestCluster cluster;
         final Queue<Throwable> failed = new ConcurrentLinkedQueue<>();
@@ -100,7 +100,7 @@ class LeaderTransferClusterTest {
     }
 
     @Test
-    void leadershipGoesWhereItIsSentWithoutAFailedRequest() throws Exception {
+    void transferReachesTargetWithoutFailingRequests() throws Exception {
         try (TestCluster cluster = TestCluster.ready("transfer")) {
             cluster.awaitLeaderships(1);
             Load load = new Load(cluster, 4);
@@ -116,7 +116,7 @@ class LeaderTransferClusterTest {
             assertThat(load.failed).isEmpty();
             assertThat(load.refused).hasValue(0);
             cluster.awaitLeaderships(1 + 6);
-            assertNobodyWasElectedAfterTheFirst(cluster);
+            assertOnlyFirstLeaderWasElected(cluster);
             cluster.await("all applied", () -> cluster.journal(1).lines().size() >= load.acknowledged.get());
             assertThat(cluster.journal(1).texts()).doesNotHaveDuplicates();
         }
@@ -124,14 +124,14 @@ class LeaderTransferClusterTest {
 
     @Test
     @Tag("long")
-    void aRollingRestartUnderLoadLosesNothingAndElectsNobody() throws Exception {
+    void rollingRestartUnderLoadLosesNothingAndNeedsNoElection() throws Exception {
         try (TestCluster cluster = TestCluster.ready("rolling")) {
             cluster.awaitLeaderships(1);
             Load load = new Load(cluster, 4);
             int handedOver = 0;
             for (int round = 0; round < 9; round++) {
                 load.awaitMore(200);
-                // The leader again and again, and each of the others.
+                // Restart the leader in every third round, and the other nodes in between.
                 int leader = cluster.leader();
                 int leaving = round % 3 == 0 ? leader : round % 3 + 1;
                 handedOver += leaving == leader ? 1 : 0;
@@ -143,17 +143,17 @@ class LeaderTransferClusterTest {
             load.stop();
             assertThat(load.failed).isEmpty();
             cluster.awaitLeaderships(1 + handedOver);
-            assertNobodyWasElectedAfterTheFirst(cluster);
+            assertOnlyFirstLeaderWasElected(cluster);
             cluster.await("all applied", () -> cluster.journal(1).lines().size() >= load.acknowledged.get());
             assertThat(cluster.journal(1).texts()).doesNotHaveDuplicates();
         }
     }
 
-    /** It waits no longer than a second for that. If the machine stood still for so long, it is tried again; thrice is no accident. */
+    /** Closing waits at most a second for the transfer. Retry if the machine was that slow, up to three times. */
     @Test
-    void aLeaderThatClosesHandsOver() throws Exception {
+    void closingLeaderTransfersLeadership() throws Exception {
         for (int late = 0; !handsOverAsItCloses(); late++) {
-            assertThat(late).as("hand-overs that took a second").isLessThan(3);
+            assertThat(late).as("transfers that took a second").isLessThan(3);
         }
     }
 
@@ -165,7 +165,7 @@ class LeaderTransferClusterTest {
 
             cluster.close(leader);
 
-            assertThat(last).as("what was taken is finished").isCompleted();
+            assertThat(last).as("the accepted proposal completed").isCompleted();
             if (System.nanoTime() - begins >= TimeUnit.SECONDS.toNanos(1)) {
                 return false;
             }
@@ -174,7 +174,7 @@ class LeaderTransferClusterTest {
                     .contains(Reason.HANDED_OVER)
                     .endsWith(Reason.CLOSED);
             int next = cluster.leader();
-            cluster.await("it was told why", () -> {
+            cluster.await("the new leader reports the transfer", () -> {
                 List<RoleChange> roles = cluster.recorder(next).roles;
                 return roles.get(roles.size() - 1).reason() == Reason.HANDED_OVER;
             });
@@ -182,9 +182,12 @@ class LeaderTransferClusterTest {
         }
     }
 
-    /** A shutdown hook and a try-with-resources, for instance. If it takes a second there may be no hand-over; one that is cut short is quick. */
+    /**
+     * Models a shutdown hook racing with try-with-resources. Skipped if closing takes a second, because the transfer
+     * may then have timed out. A transfer that is cut short ends quickly.
+     */
     @Test
-    void whoClosesALeaderAsWellWaitsForItsHandOverAndDoesNotCutItShort() throws Exception {
+    void secondCloseDoesNotCutLeadershipTransferShort() throws Exception {
         try (TestCluster cluster = TestCluster.ready("both")) {
             ZabNode node = cluster.node(cluster.leader());
             cluster.network.delay(Duration.ofMillis(20));
@@ -203,13 +206,13 @@ class LeaderTransferClusterTest {
         }
     }
 
-    /** At once, as {@code LeaderTransferTest} shows in protocol time. */
+    /** {@code LeaderTransferTest} shows in virtual time that it closes immediately. */
     @Test
-    void aNodeWithoutAQuorumClosesAndSettlesWhatItTook() throws Exception {
-        // It leads for as long as the test lasts, so that it takes the request.
-        Timeouts patient = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(60), Duration.ofSeconds(60));
+    void nodeWithoutQuorumClosesAndFailsAcceptedRequests() throws Exception {
+        // Long timeouts keep the node leading, so that it accepts the request.
+        Timeouts longTimeouts = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(60), Duration.ofSeconds(60));
         try (TestCluster cluster = new TestCluster("alone", 3)) {
-            cluster.ids().forEach(id -> cluster.start(id, builder -> builder.timeouts(patient)));
+            cluster.ids().forEach(id -> cluster.start(id, builder -> builder.timeouts(longTimeouts)));
             cluster.awaitAllReady();
             int leader = cluster.leader();
             cluster.followers().forEach(id -> cluster.network.cut(leader, id));
@@ -226,7 +229,7 @@ class LeaderTransferClusterTest {
     }
 
     @Test
-    void aNodeAloneCloses() throws Exception {
+    void singleNodeClusterCloses() throws Exception {
         try (TestCluster cluster = new TestCluster("single", 1)) {
             ZabNode node = cluster.start(1);
             node.awaitReady(Duration.ofSeconds(20));
@@ -238,7 +241,7 @@ class LeaderTransferClusterTest {
     }
 
     @Test
-    void whatCannotBeHandedOverSaysWhyInASentence() throws Exception {
+    void failedTransferGivesReason() throws Exception {
         try (TestCluster cluster = TestCluster.ready("refused")) {
             int leader = cluster.leader();
             int follower = cluster.follower();
@@ -258,7 +261,7 @@ class LeaderTransferClusterTest {
     }
 
     @Test
-    void aNodeThatHasStoppedByItselfSaysWhyItHandsNothingOver() throws Exception {
+    void transferOnFailedNodeReportsTheFailure() throws Exception {
         try (TestCluster cluster = new TestCluster("stopped", 1)) {
             ZabNode node = cluster.start(
                     1,
@@ -276,9 +279,9 @@ class LeaderTransferClusterTest {
         }
     }
 
-    /** The protocol then knows only that it stops: what has stopped the node is said as well. */
+    /** The protocol only knows that it is stopping, so the runtime must add the cause. */
     @Test
-    void aNodeThatFailsWhileItsSuccessorIsAwaitedSaysWhatHasFailed() throws Exception {
+    void failureDuringTransferIsIncludedInTheException() throws Exception {
         try (TestCluster cluster = new TestCluster("failing", 3)) {
             cluster.ids()
                     .forEach(id -> cluster.start(
@@ -294,10 +297,10 @@ class LeaderTransferClusterTest {
     }
 
     /** Fails as soon as a successor is named. */
-    private record FailingTransport(Transport beneath) implements Transport {
+    private record FailingTransport(Transport delegate) implements Transport {
         @Override
         public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
-            Endpoint endpoint = beneath.open(hello, addresses, listener);
+            Endpoint endpoint = delegate.open(hello, addresses, listener);
             return new Endpoint() {
                 @Override
                 public void send(PeerId to, long link, Message message) {
@@ -321,40 +324,44 @@ class LeaderTransferClusterTest {
 
         @Override
         public void close() {
-            beneath.close();
+            delegate.close();
         }
     }
 
-    /** They take no permits: an application that asks in a loop must find a bound all the same. */
+    /** Transfer requests take no permits, so they need their own limit. */
     @Test
-    void noMoreThanSoManyWishesWaitForTheirAnswer() throws Exception {
-        Timeouts patient = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(60), Duration.ofSeconds(60));
-        List<CompletableFuture<Void>> wishes = new ArrayList<>();
+    void pendingTransferRequestsAreLimited() throws Exception {
+        Timeouts longTimeouts = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(60), Duration.ofSeconds(60));
+        List<CompletableFuture<Void>> transfers = new ArrayList<>();
         int leader;
-        try (TestCluster cluster = new TestCluster("wishes", 3)) {
-            cluster.ids().forEach(id -> cluster.start(id, builder -> builder.timeouts(patient)));
+        try (TestCluster cluster = new TestCluster("transfers", 3)) {
+            cluster.ids().forEach(id -> cluster.start(id, builder -> builder.timeouts(longTimeouts)));
             cluster.awaitAllReady();
             leader = cluster.leader();
             cluster.node(leader).propose(bytes("before")).get(20, TimeUnit.SECONDS);
-            // The successor will not have this one before the test has ended.
+            // The successor will not receive the next proposal before the test ends.
             cluster.network.delay(Duration.ofMinutes(5));
             ZabNode node = cluster.node(leader);
             Zxid before = node.status().lastZxid();
             CompletableFuture<Applied> unused = node.propose(bytes("not yet"));
             cluster.await("it is proposed", () -> node.status().lastZxid().isAfter(before));
             for (int i = 0; i < 64; i++) {
-                wishes.add(cluster.node(leader).transferLeadership());
+                transfers.add(cluster.node(leader).transferLeadership());
             }
 
             assertFails(
-                    cluster.node(leader).transferLeadership(), "64 such wishes are waiting for their answer already");
-            assertThat(wishes).noneMatch(CompletableFuture::isDone);
+                    cluster.node(leader).transferLeadership(),
+                    "64 such transfers are waiting for their answer already");
+            assertThat(transfers).noneMatch(CompletableFuture::isDone);
         }
-        assertThat(wishes).as("the end of the node is an answer to all").allMatch(CompletableFuture::isDone);
+        assertThat(transfers).as("closing completes all requests").allMatch(CompletableFuture::isDone);
     }
 
-    /** An election would follow a timer or a broken link. How long a hand-over takes, {@code LeaderTransferPauseTest} shows in protocol time. */
-    private static void assertNobodyWasElectedAfterTheFirst(TestCluster cluster) {
+    /**
+     * An election would indicate a timeout or a broken link. {@code LeaderTransferPauseTest} measures how long a
+     * transfer takes.
+     */
+    private static void assertOnlyFirstLeaderWasElected(TestCluster cluster) {
         List<Reason> reasons =
                 cluster.leaderships.stream().map(RoleChange::reason).toList();
         assertThat(reasons).first().isEqualTo(Reason.ELECTED);

@@ -16,12 +16,12 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Whoever does something because his node leads begins when it does, and stops when it does not. */
+/** The listener's events let an application start and stop leader-only work at the right moments. */
 @Timeout(60)
 class ListenerTest {
-    private static final class Told implements NodeListener {
+    private static final class RecordingListener implements NodeListener {
         final List<String> events = new CopyOnWriteArrayList<>();
-        final List<Role> whileLeadingIsTold = new CopyOnWriteArrayList<>();
+        final List<Role> statusRolesOnLeading = new CopyOnWriteArrayList<>();
         volatile ZabNode node;
 
         @Override
@@ -29,7 +29,7 @@ class ListenerTest {
             events.add(change.to().toString());
             ZabNode asked = node;
             if (asked != null && change.to() == Role.LEADING) {
-                whileLeadingIsTold.add(asked.status().role());
+                statusRolesOnLeading.add(asked.status().role());
             }
         }
 
@@ -50,12 +50,12 @@ class ListenerTest {
     }
 
     @Test
-    void whatEndsIsToldBeforeWhatBeginsAndTheStatusShowsIt() throws Exception {
-        try (TestCluster cluster = new TestCluster("told", 3)) {
-            Map<Integer, Told> told = new TreeMap<>();
+    void endEventsPrecedeStartEventsAndMatchStatus() throws Exception {
+        try (TestCluster cluster = new TestCluster("listeners", 3)) {
+            Map<Integer, RecordingListener> listeners = new TreeMap<>();
             for (int id : cluster.ids()) {
-                Told listener = new Told();
-                told.put(id, listener);
+                RecordingListener listener = new RecordingListener();
+                listeners.put(id, listener);
                 listener.node = cluster.start(id, builder -> builder.listener(listener));
             }
             cluster.awaitAllReady();
@@ -65,12 +65,12 @@ class ListenerTest {
 
             cluster.node(before).transferLeadership(PeerId.of(next)).get(20, TimeUnit.SECONDS);
             cluster.await(
-                    "both know",
-                    () -> last(told.get(next)).startsWith("leads ")
-                            && told.get(before).events.contains("leads no longer")
-                            && last(told.get(before)).equals("ready"));
+                    "both listeners are notified",
+                    () -> last(listeners.get(next)).startsWith("leads ")
+                            && listeners.get(before).events.contains("leads no longer")
+                            && last(listeners.get(before)).equals("ready"));
 
-            assertThat(told.get(before).events)
+            assertThat(listeners.get(before).events)
                     .containsSubsequence(
                             "LEADING",
                             "ready",
@@ -81,19 +81,19 @@ class ListenerTest {
                             "ready");
             long epoch = cluster.node(next).status().epoch();
             assertThat(epoch).isGreaterThan(first.epoch());
-            assertThat(told.get(next).events)
+            assertThat(listeners.get(next).events)
                     .containsSubsequence("FOLLOWING", "ready", "not ready", "LEADING", "ready", "leads " + epoch);
-            assertThat(told.get(next).whileLeadingIsTold).containsOnly(Role.LEADING);
+            assertThat(listeners.get(next).statusRolesOnLeading).containsOnly(Role.LEADING);
 
-            // Closed, it hands over, follows, and ends.
+            // When closed, it transfers leadership, follows, and then stops.
             cluster.close(next);
-            assertThat(told.get(next).events)
+            assertThat(listeners.get(next).events)
                     .containsSubsequence("leads " + epoch, "leads no longer", "not ready", "STOPPED")
                     .endsWith("STOPPED");
         }
     }
 
-    private static String last(Told told) {
-        return told.events.isEmpty() ? "" : told.events.get(told.events.size() - 1);
+    private static String last(RecordingListener listeners) {
+        return listeners.events.isEmpty() ? "" : listeners.events.get(listeners.events.size() - 1);
     }
 }

@@ -72,7 +72,7 @@ class LogThreadTest {
     }
 
     @Test
-    void oneSyncServesAllThatHasQueued() {
+    void oneSyncCoversAllQueuedOperations() {
         log.hand(List.of(perform(1), perform(2)));
         log.hand(List.of(perform(3)));
         log.close();
@@ -83,9 +83,9 @@ class LogThreadTest {
         assertThat(protocol.poll()).as("one report for all").hasSize(1);
     }
 
-    /** The last group of a log that nobody writes to any more would stay without proof for as long as the node runs. */
+    /** Otherwise the last group of an idle log would never be proven durable. */
     @Test
-    void whatIsDurableIsProvenSoonAlsoIfNothingFollows() throws InterruptedException {
+    void idleLogIsProvenDurablePeriodically() throws InterruptedException {
         Thread thread = new Thread(log, "log");
         thread.start();
         log.hand(List.of(perform(1)));
@@ -100,9 +100,9 @@ class LogThreadTest {
         assertThat(store.calls).containsExactly("perform 1:1", "sync", "close");
     }
 
-    /** To stop would destroy what may be the last copy. */
+    /** Stopping would destroy what may be the last copy of the data. */
     @Test
-    void aDirectoryThatIsDeletedUnderItIsToldAndDoesNotStopTheNode() throws InterruptedException {
+    void deletedDirectoryIsLoggedAndDoesNotStopNode() throws InterruptedException {
         store.deleted = true;
         Thread thread = new Thread(log, "log");
         thread.start();
@@ -122,7 +122,7 @@ class LogThreadTest {
     }
 
     @Test
-    void aProofThatCannotBeWrittenIsAFailedWrite() {
+    void failedProveStopsNode() {
         store.failAt = "prove";
 
         log.run();
@@ -131,7 +131,7 @@ class LogThreadTest {
     }
 
     @Test
-    void aReadSeesWhatWasGivenBeforeItAndNeedsNoSync() {
+    void readSeesEarlierOperationsBeforeSync() {
         log.hand(List.of(perform(1), new LogWork.Read(7, new ReadOp.OpenSnapshot()), perform(2)));
         log.close();
 
@@ -142,7 +142,7 @@ class LogThreadTest {
     }
 
     @Test
-    void readsAloneCostNoSync() {
+    void readsAloneCauseNoSync() {
         log.hand(List.of(new LogWork.Read(7, new ReadOp.OpenSnapshot())));
         log.close();
 
@@ -153,7 +153,7 @@ class LogThreadTest {
 
     @Test
     @Takes(RuntimeMark.LOG_FAILED)
-    void aFailedSyncIsNeverTriedAgainNorReported() {
+    void failedSyncIsNeverRetriedOrReportedDurable() {
         store.failAt = "sync";
         log.hand(List.of(perform(1)));
 
@@ -170,9 +170,9 @@ class LogThreadTest {
                 .contains("thrown by a test");
     }
 
-    // ---- a directory that is to be condemned (rule B9): the node has stopped for that, before whatever comes then
+    // ---- Writing the rollback marker (rule B9). The node has already stopped because of the rollback.
 
-    private void assertSaysWhatToDo() {
+    private void assertLogsAdvice() {
         assertThat(errors())
                 .singleElement()
                 .asString()
@@ -180,13 +180,13 @@ class LogThreadTest {
     }
 
     @Test
-    void ifItCannotBeCondemnedAnErrorSaysWhatToDo() {
+    void logsAdviceIfRollbackMarkerWriteFails() {
         store.failAt = "perform " + CONDEMN;
         log.hand(List.of(perform(1), condemn(2)));
 
         log.run();
 
-        assertSaysWhatToDo();
+        assertLogsAdvice();
         assertThat(lines.list)
                 .filteredOn(event -> event.getLevel() == Level.ERROR)
                 .first()
@@ -195,18 +195,18 @@ class LogThreadTest {
     }
 
     @Test
-    void alsoIfWhatCameBeforeItFails() {
+    void logsAdviceIfOperationBeforeRollbackMarkerFails() {
         store.failAt = "perform 1:1";
         log.hand(List.of(perform(1)));
         log.hand(List.of(condemn(2)));
 
         log.run();
 
-        assertSaysWhatToDo();
+        assertLogsAdvice();
     }
 
     @Test
-    void alsoIfTheLogHadFailedBefore() {
+    void logsAdviceIfLogFailedBeforeRollbackMarkerWasQueued() {
         store.failAt = "sync";
         log.hand(List.of(perform(1)));
         log.run();
@@ -214,11 +214,11 @@ class LogThreadTest {
 
         log.hand(List.of(condemn(2)));
 
-        assertSaysWhatToDo();
+        assertLogsAdvice();
     }
 
     @Test
-    void onceItIsCondemnedNothingIsToBeDone() {
+    void logsNoAdviceIfRollbackMarkerWasWritten() {
         store.failAt = "sync";
         log.hand(List.of(condemn(1)));
 
@@ -229,7 +229,7 @@ class LogThreadTest {
     }
 
     @Test
-    void behindAFailedOperationNothingIsCarriedOut() {
+    void operationsAfterAFailureAreNotExecuted() {
         store.failAt = "perform 1:2";
         log.hand(List.of(perform(1), perform(2), perform(3)));
 

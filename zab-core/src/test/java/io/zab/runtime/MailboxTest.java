@@ -14,7 +14,7 @@ class MailboxTest {
     private final Mailbox<Integer> mailbox = new Mailbox<>();
 
     @Test
-    void whatWasPutInIsTakenOutTogetherAndInOrder() {
+    void takeReturnsAllItemsInOrder() {
         mailbox.put(1);
         mailbox.put(2);
         mailbox.put(3);
@@ -24,7 +24,7 @@ class MailboxTest {
     }
 
     @Test
-    void takingEndsWithTheTimeIfNothingComes() {
+    void takeTimesOutWhenEmpty() {
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(20);
 
         assertThat(mailbox.take(until)).isEmpty();
@@ -33,34 +33,34 @@ class MailboxTest {
     }
 
     @Test
-    void aParkedTakerIsWoken() throws InterruptedException {
+    void putWakesParkedConsumer() throws InterruptedException {
         List<Integer> taken = new ArrayList<>();
-        Thread taker = new Thread(() -> taken.addAll(mailbox.take()));
-        taker.start();
-        awaitParked(taker);
+        Thread consumer = new Thread(() -> taken.addAll(mailbox.take()));
+        consumer.start();
+        awaitParked(consumer);
 
         mailbox.put(7);
 
-        taker.join();
+        consumer.join();
         assertThat(taken).containsExactly(7);
     }
 
     @Test
-    void anInterruptWakesNobody() throws InterruptedException {
+    void interruptDoesNotEndTake() throws InterruptedException {
         List<Integer> taken = new ArrayList<>();
-        Thread taker = new Thread(() -> taken.addAll(mailbox.take()));
-        taker.start();
-        awaitParked(taker);
+        Thread consumer = new Thread(() -> taken.addAll(mailbox.take()));
+        consumer.start();
+        awaitParked(consumer);
 
-        taker.interrupt();
+        consumer.interrupt();
         mailbox.put(7);
 
-        taker.join();
+        consumer.join();
         assertThat(taken).containsExactly(7);
     }
 
     @Test
-    void aClosedMailboxGivesOutWhatIsInAndTakesNothing() {
+    void closedMailboxDrainsButRejectsNewItems() {
         mailbox.put(1);
         mailbox.close();
         mailbox.close();
@@ -73,19 +73,19 @@ class MailboxTest {
     }
 
     @Test
-    void closingWakesAParkedTaker() throws InterruptedException {
-        Thread taker = new Thread(mailbox::take);
-        taker.start();
-        awaitParked(taker);
+    void closeWakesParkedConsumer() throws InterruptedException {
+        Thread consumer = new Thread(mailbox::take);
+        consumer.start();
+        awaitParked(consumer);
 
         mailbox.close();
 
-        taker.join();
+        consumer.join();
         assertThat(mailbox.ended()).isTrue();
     }
 
     @Test
-    void fourWritersLoseNothingAndKeepTheirOwnOrder() throws InterruptedException {
+    void concurrentProducersLoseNothingAndKeepTheirOrder() throws InterruptedException {
         int each = 50_000;
         CountDownLatch go = new CountDownLatch(1);
         List<Thread> writers = new ArrayList<>();
@@ -125,7 +125,7 @@ class MailboxTest {
         }
     }
 
-    /** Not needed for the promise, only for the case: nothing goes wrong if it is not parked yet. */
+    /** Makes the test exercise the parked case. Correctness does not depend on it. */
     private static void awaitParked(Thread thread) {
         while (thread.getState() != Thread.State.TIMED_WAITING && thread.isAlive()) {
             Thread.onSpinWait();

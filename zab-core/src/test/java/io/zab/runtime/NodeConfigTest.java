@@ -17,9 +17,11 @@ class NodeConfigTest {
                 .timings();
     }
 
-    /** It arrives as a whole or not at all: were the limit shorter, each attempt would begin with it again, and nobody ever lead. */
+    /**
+     * A payload arrives whole or not at all. With a shorter timeout, every attempt to establish a leader would fail.
+     */
     @Test
-    void aStepHasTimeForTheLargestPayload() {
+    void syncAndDiscoveryTimeoutsAllowForLargestPayload() {
         assertThat(timings(1 << 20).syncTimeout()).isEqualTo(Duration.ofSeconds(1));
         assertThat(timings(16 << 20).syncTimeout()).isGreaterThan(Duration.ofSeconds(4));
         assertThat(timings(16 << 20).discoveryTimeout()).isGreaterThan(Duration.ofSeconds(4));

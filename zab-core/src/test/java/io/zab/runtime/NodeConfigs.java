@@ -9,7 +9,7 @@ import io.zab.transport.InMemoryNetwork;
 import java.time.Duration;
 import java.util.TreeMap;
 
-/** What the builder makes, for tests that give a node a disk of their own. */
+/** Creates a {@link NodeConfig} directly, for tests that supply their own disk. */
 final class NodeConfigs {
     private NodeConfigs() {}
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** What an operator reads. */
+/** Tests the log lines that operators read. */
 @Timeout(60)
 class NodeLogTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.zab.ZabNode");
@@ -55,7 +55,7 @@ class NodeLogTest {
     }
 
     @Test
-    void aNodeThatIsNotReadySaysEachSecondWhatIsMissing() {
+    void unreadyNodeLogsReasonEverySecond() {
         try (TestCluster cluster = new TestCluster("waiting", 3)) {
             cluster.start(2);
 
@@ -72,7 +72,7 @@ class NodeLogTest {
     }
 
     @Test
-    void everyChangeOfRoleIsOneLineWithFixedKeys() throws Exception {
+    void eachRoleChangeLogsOneLineWithFixedKeys() throws Exception {
         try (TestCluster cluster = TestCluster.ready("roles")) {
             int leader = cluster.leader();
             cluster.node(leader).propose(bytes("x")).get(20, TimeUnit.SECONDS);
@@ -88,7 +88,7 @@ class NodeLogTest {
     }
 
     @Test
-    void whoBeginsToServeSaysInWhichEpochAndHowLongItHadNot() {
+    void readyLineIncludesEpochAndDowntime() {
         try (TestCluster cluster = TestCluster.ready("serves")) {
             int leader = cluster.leader();
             long epoch = cluster.node(leader).status().epoch();
@@ -106,7 +106,7 @@ class NodeLogTest {
     }
 
     @Test
-    void troubleThatRepeatsIsToldOnceInAWhile() {
+    void repeatedWarningsAreRateLimited() {
         NodeLog log = new NodeLog("limited", PeerId.of(1));
 
         for (int i = 0; i < 100; i++) {
@@ -118,7 +118,7 @@ class NodeLogTest {
     }
 
     @Test
-    void aSecondProcessWithTheSameIdIsRefusedAndTold() throws Exception {
+    void secondProcessWithSameIdIsRejectedWithReason() throws Exception {
         try (TestCluster cluster = TestCluster.ready("second");
                 ZabNode second = ZabNode.builder()
                         .cluster("second")
@@ -129,16 +129,17 @@ class NodeLogTest {
                         .stateMachine(new Journal())
                         .start()) {
             cluster.await(
-                    "told", () -> String.valueOf(second.status().missing()).contains("a second process with the id 1"));
+                    "the reason is reported",
+                    () -> String.valueOf(second.status().missing()).contains("a second process with the id 1"));
 
             assertThat(second.status().ready()).isFalse();
             cluster.node(1).propose(bytes("x")).get(20, TimeUnit.SECONDS);
         }
     }
 
-    /** Its own line says what has stopped it; but whoever looks at the cluster looks at the leader. */
+    /** The rejected node logs this too, but operators look at the leader first. */
     @Test
-    void aLeaderSaysWhomItRefusesForADirectoryThatWasPutBack(@TempDir Path root) throws Exception {
+    void leaderLogsRejectionOfRolledBackFollower(@TempDir Path root) throws Exception {
         try (TestCluster cluster = new TestCluster("put-back", 3)) {
             cluster.ids().forEach(id -> start(cluster, id, root));
             cluster.awaitAllReady();
@@ -150,11 +151,11 @@ class NodeLogTest {
             cluster.awaitAllReady();
             int leader = cluster.leader();
             cluster.node(leader).propose(bytes("acknowledged")).get(20, TimeUnit.SECONDS);
-            // What the leader has not been told of nobody misses.
+            // A rollback is only detected if it loses something that the leader saw acknowledged.
             Zxid last = cluster.node(leader).status().lastZxid();
-            cluster.await("the leader has its word for it", () -> {
-                Zxid told = seenBy(cluster, leader, follower).acknowledged();
-                return told != null && !told.isBefore(last);
+            cluster.await("the leader has received the acknowledgement", () -> {
+                Zxid acknowledged = seenBy(cluster, leader, follower).acknowledged();
+                return acknowledged != null && !acknowledged.isBefore(last);
             });
             cluster.close(follower);
             Files.move(directory, root.resolve("gone"));
@@ -176,7 +177,7 @@ class NodeLogTest {
             cluster.close(follower);
             start(cluster, follower, root);
 
-            cluster.await("it is taken, and counts", () -> {
+            cluster.await("it is accepted as a voting member", () -> {
                 NodeStatus.Peer taken = seenBy(cluster, leader, follower);
                 return taken.counts() && taken.acknowledged() != null && taken.trouble() == null;
             });
@@ -203,13 +204,13 @@ class NodeLogTest {
     }
 
     @Test
-    void aPeerOfAnotherClusterIsRefusedWithBothNames() {
+    void peerOfAnotherClusterIsRejectedNamingBothClusters() {
         try (TestCluster cluster = new TestCluster("here", 3)) {
             ZabNode here = cluster.start(1);
             cluster.start(2, builder -> builder.cluster("there"));
 
-            // Whoever is asked first refuses.
-            cluster.await("told", () -> {
+            // Either node may be the one that rejects.
+            cluster.await("the reason is reported", () -> {
                 String missing = String.valueOf(here.status().missing());
                 return missing.contains("belongs to cluster")
                         && missing.contains("\"here\"")

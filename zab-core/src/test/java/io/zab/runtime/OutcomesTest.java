@@ -28,10 +28,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Every future completes, and says what is known of its request. */
+/** Every future completes and reports what is known about its request. */
 @Timeout(60)
 class OutcomesTest {
-    /** Applies nothing until it is let go. */
+    /** Blocks in {@code apply} until released. */
     private static final class Held extends Journal {
         final CountDownLatch go = new CountDownLatch(1);
 
@@ -55,7 +55,7 @@ class OutcomesTest {
     }
 
     @Test
-    void withoutAQuorumADeadlineSaysThatNothingWasApplied() throws Exception {
+    void deadlineWithoutQuorumReportsNotApplied() throws Exception {
         try (TestCluster cluster = new TestCluster("lonely", 3)) {
             ZabNode node = cluster.start(1);
 
@@ -70,7 +70,7 @@ class OutcomesTest {
     }
 
     @Test
-    void readinessIsNotWaitedForLongerThanAskedAndWhatIsMissingIsSaid() {
+    void awaitReadyTimesOutWithReason() {
         try (TestCluster cluster = new TestCluster("lonely", 3)) {
             ZabNode node = cluster.start(1);
             cluster.await("trouble", () -> node.status().peers().stream().allMatch(peer -> peer.trouble() != null));
@@ -85,17 +85,17 @@ class OutcomesTest {
     }
 
     @Test
-    void aRequestThatWasHandedToALeaderMayStillBeAppliedAfterItsDeadlineAndOnlyOnce() throws Exception {
-        Timeouts patient = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(60), Duration.ofSeconds(60));
+    void requestSentToLeaderHasUnknownOutcomeAndIsAppliedAtMostOnce() throws Exception {
+        Timeouts longTimeouts = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(60), Duration.ofSeconds(60));
         try (TestCluster cluster = new TestCluster("unknown", 3)) {
-            cluster.ids().forEach(id -> cluster.start(id, builder -> builder.timeouts(patient)));
+            cluster.ids().forEach(id -> cluster.start(id, builder -> builder.timeouts(longTimeouts)));
             cluster.awaitAllReady();
             int leader = cluster.leader();
             List<Integer> followers = cluster.followers();
-            // The followers no longer hear the leader: what it proposes is not committed, which it has yet to notice.
+            // The followers stop hearing the leader, so nothing commits, but the leader has not noticed yet.
             followers.forEach(id -> cluster.network.cutOneWay(leader, id));
 
-            // However slow this machine is: of deadlines that get longer, one passes behind the hand-off to the leader.
+            // Double the deadline until one expires after the request reached the leader, however slow the machine.
             long millis = 20;
             Throwable outcome;
             do {
@@ -121,7 +121,7 @@ class OutcomesTest {
     }
 
     @Test
-    void pastTheBoundInCountAProposalFailsAtOnceAndLaterOnesGoThrough() throws Exception {
+    void proposalOverCountLimitFailsImmediatelyAndLaterOnesSucceed() throws Exception {
         try (TestCluster cluster = new TestCluster("bound", 1)) {
             Held held = new Held();
             ZabNode node = cluster.start(1, held, builder -> builder.outstandingMax(10, 1 << 20));
@@ -150,7 +150,7 @@ class OutcomesTest {
 
     @Test
     @Takes(RuntimeMark.REFUSED_FOR_ROOM)
-    void pastTheBoundInBytesAProposalFailsAtOnce() throws Exception {
+    void proposalOverByteLimitFailsImmediately() throws Exception {
         try (TestCluster cluster = new TestCluster("bytes", 1)) {
             Held held = new Held();
             ZabNode node = cluster.start(1, held, b -> b.payloadBytesMax(1000).outstandingMax(10, 1500));
@@ -166,7 +166,7 @@ class OutcomesTest {
 
     @Test
     @Takes(RuntimeMark.WAITED_FOR_ROOM)
-    void whoAskedToWaitForRoomWaitsForIt() throws Exception {
+    void waitForRoomBlocksUntilCapacityOrDeadline() throws Exception {
         try (TestCluster cluster = new TestCluster("room", 1)) {
             Held held = new Held();
             ZabNode node =
@@ -187,7 +187,7 @@ class OutcomesTest {
     }
 
     @Test
-    void anInterruptedWaitForRoomKeepsTheInterruptAndFailsTheFuture() throws Exception {
+    void interruptedWaitForRoomFailsFutureAndKeepsInterruptStatus() throws Exception {
         try (TestCluster cluster = new TestCluster("interrupt", 1)) {
             Held held = new Held();
             ZabNode node =
@@ -205,7 +205,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aPayloadOverTheLimitIsRefusedAndOneAtTheLimitIsNot() throws Exception {
+    void payloadAtLimitIsAcceptedAndLargerOneRejected() throws Exception {
         try (TestCluster cluster = new TestCluster("large", 3)) {
             cluster.ids().forEach(id -> cluster.start(id, b -> b.payloadBytesMax(3 << 20)));
             cluster.awaitAllReady();
@@ -221,7 +221,7 @@ class OutcomesTest {
     }
 
     @Test
-    void nullIsTheCallersMistakeAndNoTimeLeftIsAnOutcome() throws Exception {
+    void nullArgumentsThrowNullPointerException() throws Exception {
         try (TestCluster cluster = new TestCluster("null", 1)) {
             ZabNode node = cluster.start(1);
 
@@ -230,10 +230,10 @@ class OutcomesTest {
         }
     }
 
-    /** Whatever is subtracted from whatever clock to make a deadline: nothing overflows. */
+    /** No deadline value may cause an overflow. */
     @ParameterizedTest
     @ValueSource(longs = {Long.MIN_VALUE, Long.MIN_VALUE / 1000, -1, 0})
-    void aDeadlineThatHasPassedIsAnOutcomeHoweverLongAgo(long seconds) throws Exception {
+    void nonPositiveDeadlineFailsFuture(long seconds) throws Exception {
         Duration past = Duration.ofSeconds(seconds);
         try (TestCluster cluster = new TestCluster("past", 1)) {
             ZabNode node = cluster.start(1);
@@ -259,7 +259,7 @@ class OutcomesTest {
     }
 
     @Test
-    void aDeadlineMayBeAsFarAwayAsThereIsTime() throws Exception {
+    void maximumDeadlineDoesNotOverflow() throws Exception {
         Duration ever = Duration.ofSeconds(Long.MAX_VALUE, 999_999_999);
         try (TestCluster cluster = new TestCluster("ever", 1)) {
             Held held = new Held();
@@ -284,7 +284,7 @@ class OutcomesTest {
     }
 
     @Test
-    void cancellingAFutureStopsWaitingAndNothingElse() throws Exception {
+    void cancellingFutureDoesNotWithdrawProposal() throws Exception {
         try (TestCluster cluster = new TestCluster("cancel", 1)) {
             Held held = new Held();
             ZabNode node = cluster.start(1, held, b -> {});
@@ -302,7 +302,7 @@ class OutcomesTest {
     }
 
     @Test
-    void afterCloseEveryFutureHasCompletedAndNothingIsAccepted() throws Exception {
+    void closeCompletesAllFuturesAndRejectsNewProposals() throws Exception {
         try (TestCluster cluster = new TestCluster("closed", 3)) {
             ZabNode node = cluster.start(1);
             CompletableFuture<Applied> waiting = node.propose(bytes("x"));

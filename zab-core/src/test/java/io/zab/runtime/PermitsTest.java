@@ -13,7 +13,7 @@ class PermitsTest {
     private final Permits permits = new Permits(2, 100);
 
     @Test
-    void bothBoundsHold() {
+    void enforcesCountAndByteLimits() {
         assertThat(permits.tryTake(60, false)).isTrue();
         assertThat(permits.tryTake(41, false)).as("bytes").isFalse();
         assertThat(permits.tryTake(40, false)).isTrue();
@@ -23,11 +23,11 @@ class PermitsTest {
     }
 
     @Test
-    void localReadsAndAllOthersKeepEachOtherOutOfNothing() {
+    void localReadsHaveSeparateLimit() {
         for (int i = 0; i < 2; i++) {
             assertThat(permits.tryTake(0, true)).isTrue();
         }
-        assertThat(permits.tryTake(0, true)).as("they are bounded, too").isFalse();
+        assertThat(permits.tryTake(0, true)).as("local reads are limited too").isFalse();
 
         assertThat(permits.tryTake(100, false)).isTrue();
         assertThat(permits.tryTake(0, false)).isTrue();
@@ -37,7 +37,7 @@ class PermitsTest {
     }
 
     @Test
-    void whatIsGivenBackCanBeTakenAgain() {
+    void releasedPermitsCanBeTakenAgain() {
         permits.tryTake(60, false);
         permits.tryTake(40, false);
 
@@ -48,7 +48,7 @@ class PermitsTest {
     }
 
     @Test
-    void whoWaitsIsWokenWhenThereIsRoom() throws Exception {
+    void releaseWakesWaiter() throws Exception {
         permits.tryTake(100, false);
         CompletableFuture<Boolean> waiting = waiting(50, TimeUnit.SECONDS.toNanos(20));
 
@@ -57,9 +57,9 @@ class PermitsTest {
         assertThat(waiting.get(20, TimeUnit.SECONDS)).isTrue();
     }
 
-    /** One that asks for too much raises the counts for a moment: whoever waits and looks just then must not sleep on beside free room. */
+    /** An oversized request raises the counters briefly. A waiter that checks just then must still be woken. */
     @Test
-    void whoWaitsIsNotForgottenForOneThatTakesNothing() throws Exception {
+    void failedAttemptDoesNotCauseLostWakeup() throws Exception {
         AtomicBoolean stop = new AtomicBoolean();
         Permits one = new Permits(1, 100);
         CompletableFuture<Void> greedy = CompletableFuture.runAsync(() -> {
@@ -88,7 +88,7 @@ class PermitsTest {
     }
 
     @Test
-    void waitingEndsWithTheDeadline() throws Exception {
+    void waitEndsAtDeadline() throws Exception {
         permits.tryTake(100, false);
 
         assertThat(permits.take(1, false, System.nanoTime() + 1_000_000)).isFalse();
@@ -96,7 +96,7 @@ class PermitsTest {
     }
 
     @Test
-    void nobodyWaitsForAClosedNode() throws Exception {
+    void closeEndsWait() throws Exception {
         permits.tryTake(100, false);
         CompletableFuture<Boolean> waiting = waiting(50, TimeUnit.SECONDS.toNanos(60));
 

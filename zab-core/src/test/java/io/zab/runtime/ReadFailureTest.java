@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.junit.jupiter.api.Test;
 
-/** A state machine may take a disk that fails for the end of its snapshot; the node does not. */
+/** The node detects a read error even if the state machine treats it as the end of the snapshot. */
 class ReadFailureTest {
     private static final Zxid ZXID = Zxid.of(1, 2);
 
@@ -37,7 +37,7 @@ class ReadFailureTest {
         try (DataInputStream in = new DataInputStream(each.noting(new FailingDisk()))) {
             reading.from(in);
         } catch (IOException e) {
-            // As a state machine does that takes it for the end.
+            // Swallow it, as a careless state machine would.
         }
         assertThatThrownBy(() -> each.rethrow(ZXID))
                 .isInstanceOf(StoreFailure.class)
@@ -45,7 +45,7 @@ class ReadFailureTest {
     }
 
     @Test
-    void whateverIsReadIsNotedIfItFails() {
+    void recordsErrorFromEveryReadMethod() {
         assertNoted(DataInputStream::readLong);
         assertNoted(in -> in.readFully(new byte[3]));
         assertNoted(in -> in.skipBytes(3));
@@ -54,7 +54,7 @@ class ReadFailureTest {
     }
 
     @Test
-    void theEndIsNoFailure() throws IOException {
+    void endOfStreamIsNotAFailure() throws IOException {
         InputStream in = failure.noting(new ByteArrayInputStream(new byte[2]));
 
         in.skip(5);

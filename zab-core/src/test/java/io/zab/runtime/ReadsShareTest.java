@@ -15,33 +15,33 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Thousands of reads at the same time cost a handful of round trips and no record. */
+/** Thousands of concurrent reads share a few round trips and write nothing to the log. */
 @Timeout(120)
 class ReadsShareTest {
     private static final int READS = 10_000;
 
-    /** So long that nobody is taken for dead, however slow the machine: another leader would be asked again. */
-    private static final Timeouts PATIENT =
+    /** Long enough to rule out a leader change, which would repeat the read-index request. */
+    private static final Timeouts LONG_TIMEOUTS =
             new Timeouts(Duration.ofSeconds(1), Duration.ofSeconds(60), Duration.ofSeconds(60));
 
     private final Map<Integer, CountingTransport> transports = new TreeMap<>();
 
-    /** However fast they are asked: what comes while a question is under way shares the next one. */
+    /** All reads that arrive while a read-index request is in flight share the next one. */
     @Test
-    void tenThousandReadsDuringOneQuestionAreOneMore() throws Exception {
+    void readsArrivingDuringOneRoundTripShareTheNext() throws Exception {
         try (TestCluster cluster = new TestCluster("share", 3)) {
             for (int id : cluster.ids()) {
                 CountingTransport counting = new CountingTransport(cluster.network.transport(id));
                 transports.put(id, counting);
-                cluster.start(id, builder -> builder.transport(counting).timeouts(PATIENT));
+                cluster.start(id, builder -> builder.transport(counting).timeouts(LONG_TIMEOUTS));
             }
             cluster.awaitAllReady();
             int leader = cluster.leader();
             int reader = cluster.follower();
-            // Epoch record, seal, and the birth of each node, which may come after it is ready.
+            // The epoch record, the seal, and each node's registration record, which may follow readiness.
             Zxid last = Zxid.of(cluster.node(leader).status().epoch(), 4);
             cluster.await(
-                    "nothing more to come",
+                    "all startup records are written",
                     () -> cluster.node(leader).status().lastZxid().equals(last));
             List<CompletableFuture<Zxid>> reads = new ArrayList<>();
 

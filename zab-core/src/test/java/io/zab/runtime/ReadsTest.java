@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a read sees, on which thread it runs, and that each has an end. */
+/** Tests what reads see, which thread runs them, and that they always complete. */
 @Timeout(60)
 class ReadsTest {
     private static <T> T get(CompletableFuture<T> future) throws Exception {
@@ -33,7 +33,7 @@ class ReadsTest {
     }
 
     @Test
-    void aReadAnywhereSeesWhatWasAcknowledgedAnywhere() throws Exception {
+    void readOnAnyNodeSeesAllAcknowledgedWrites() throws Exception {
         try (TestCluster cluster = TestCluster.ready("linear")) {
             List<String> written = new ArrayList<>();
             for (int i = 0; i < 60; i++) {
@@ -48,10 +48,10 @@ class ReadsTest {
         }
     }
 
-    /** A token that somebody made up, or that another cluster gave out. */
+    /** The zxid may be invented or come from another cluster. */
     @Test
     @Takes(RuntimeMark.READ_EXPIRED_IN_THE_QUEUE)
-    void expiredReadsOfAPointThatNeverComesGiveTheirPermitsBack() throws Exception {
+    void expiredReadsOfUnreachableZxidReleasePermits() throws Exception {
         try (TestCluster cluster = new TestCluster("madeup", 1)) {
             ZabNode node = cluster.start(1, builder -> builder.outstandingMax(4, 1 << 20));
             node.awaitReady(Duration.ofSeconds(20));
@@ -70,7 +70,7 @@ class ReadsTest {
     }
 
     @Test
-    void functionsRunOnTheThreadThatAppliesAndResultsComeOnThatOfCallbacks() throws Exception {
+    void functionRunsOnApplyThreadAndStageOnCallbackThread() throws Exception {
         try (TestCluster cluster = TestCluster.ready("thread")) {
             ZabNode node = cluster.node(cluster.follower());
             String prefix = "zab-thread-" + node.status().id();
@@ -93,7 +93,7 @@ class ReadsTest {
     }
 
     @Test
-    void whatAFunctionThrowsFailsItsOwnFutureAndNullIsAResult() throws Exception {
+    void throwingFunctionFailsOnlyItsFutureAndNullIsAValidResult() throws Exception {
         try (TestCluster cluster = TestCluster.ready("throws")) {
             ZabNode node = cluster.node(1);
             AssertionError thrown = new AssertionError("thrown by a test");
@@ -112,7 +112,7 @@ class ReadsTest {
     }
 
     @Test
-    void nullIsTheCallersMistakeAndNoTimeLeftIsAnOutcome() throws Exception {
+    void nullArgumentsThrowAndZeroDeadlineFailsFuture() throws Exception {
         try (TestCluster cluster = new TestCluster("null", 1)) {
             ZabNode node = cluster.start(1);
 
@@ -128,7 +128,7 @@ class ReadsTest {
     }
 
     @Test
-    void withoutAQuorumOnlyALocalReadIsAnswered() throws Exception {
+    void onlyLocalReadsSucceedWithoutQuorum() throws Exception {
         try (TestCluster cluster = new TestCluster("lonely", 3)) {
             ZabNode node = cluster.start(1);
 
@@ -143,7 +143,7 @@ class ReadsTest {
     }
 
     @Test
-    void whoNamesAPlaceReadsFromThereOn() throws Exception {
+    void readAtLeastWaitsForZxid() throws Exception {
         try (TestCluster cluster = TestCluster.ready("place")) {
             int leader = cluster.leader();
             int follower = cluster.follower();
@@ -164,9 +164,9 @@ class ReadsTest {
         }
     }
 
-    /** As if it had been paused: the others have gone on without it, and it does not know. */
+    /** Like a paused leader, it does not know that the others have moved on. */
     @Test
-    void aLeaderThatHasBeenLeftAnswersNothingOldAndALaterReadTheNew() throws Exception {
+    void isolatedLeaderNeverServesStaleLinearizableRead() throws Exception {
         try (TestCluster cluster = TestCluster.ready("left")) {
             int old = cluster.leader();
             get(cluster.node(old).propose(bytes("before")));
@@ -182,12 +182,12 @@ class ReadsTest {
             assertThat(patient).isNotDone();
             cluster.network.heal();
 
-            // It was asked before "after" was acknowledged, and need not see it; since it is answered later, it does.
+            // The read began before "after" was acknowledged and need not see it, but does because it ran later.
             assertThat(get(patient)).containsExactly("before", "after");
         }
     }
 
-    /** Applies nothing until it is let go. */
+    /** Blocks in {@code apply} until released. */
     private static final class Held extends Journal {
         final CountDownLatch go = new CountDownLatch(1);
 
@@ -203,7 +203,7 @@ class ReadsTest {
     }
 
     @Test
-    void readsAreBoundedAlsoThoseThatHaveExpiredAndStillStandInAQueue() throws Exception {
+    void expiredReadsCountTowardsLimitWhileQueued() throws Exception {
         try (TestCluster cluster = new TestCluster("bound", 1)) {
             Held held = new Held();
             ZabNode node = cluster.start(1, held, builder -> builder.outstandingMax(10, 1 << 20));
@@ -229,9 +229,9 @@ class ReadsTest {
         }
     }
 
-    /** Requests without a quorum hold their room until their deadline, and all of it if there are many. */
+    /** Without a quorum, requests hold their permits until their deadline and can exhaust them. */
     @Test
-    void aLocalReadFindsRoomWhereEverythingElseWaitsForAQuorum() throws Exception {
+    void localReadSucceedsWhenOtherRequestsExhaustPermits() throws Exception {
         try (TestCluster cluster = new TestCluster("full", 3)) {
             ZabNode node = cluster.start(1, builder -> builder.outstandingMax(4, 1 << 20));
             List<CompletableFuture<?>> waiting = new ArrayList<>();
@@ -249,7 +249,7 @@ class ReadsTest {
     }
 
     @Test
-    void afterCloseEveryReadHasCompletedAndNoneIsAccepted() throws Exception {
+    void closeCompletesAllReadsAndRejectsNewOnes() throws Exception {
         try (TestCluster cluster = new TestCluster("closed", 3)) {
             ZabNode node = cluster.start(1);
             List<CompletableFuture<?>> reads =
@@ -271,7 +271,7 @@ class ReadsTest {
     }
 
     @Test
-    void aStateMachineThatFailsFailsTheReadsBehindIt() throws Exception {
+    void stateMachineFailureFailsQueuedReads() throws Exception {
         try (TestCluster cluster = new TestCluster("fatal", 1)) {
             CountDownLatch asked = new CountDownLatch(1);
             AtomicReference<CompletableFuture<Integer>> read = new AtomicReference<>();

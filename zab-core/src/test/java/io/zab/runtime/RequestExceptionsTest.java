@@ -26,12 +26,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every way in which a request can end without its result, and what its caller is told: whether it may be repeated (the class), how far it had come (the phase), and what to
- * do. The cases are made from the protocol's own types, so that a new one cannot be forgotten here.
+ * Covers every way a request can fail. The exception must say whether a retry is safe (its class), how far the request
+ * got (the phase), and what to do. The cases are derived from the protocol's types, so none can be missed.
  */
 class RequestExceptionsTest {
     private record Case(
-            String name, ZabException told, Class<? extends ZabException> expected, String phase, String advice) {
+            String name, ZabException thrown, Class<? extends ZabException> expected, String phase, String advice) {
         @Override
         public String toString() {
             return name;
@@ -40,53 +40,53 @@ class RequestExceptionsTest {
 
     private static final String FATAL = "the disk is gone";
 
-    private static final RequestExceptions TEXTS = new RequestExceptions(
+    private static final RequestExceptions EXCEPTIONS = new RequestExceptions(
             new StatusBoard("orders", PeerId.of(1), new Permits(10, 1000), null, ApplyThreadTest.status()),
             new Permits(10, 1000),
             100);
 
     static Stream<Case> everyCause() {
         List<Case> cases = new ArrayList<>(List.of(
-                new Case("too large", TEXTS.tooLarge(101), PayloadTooLargeException.class, "limit", "Split it"),
+                new Case("too large", EXCEPTIONS.tooLarge(101), PayloadTooLargeException.class, "limit", "Split it"),
                 new Case(
                         "no room",
-                        TEXTS.overloaded(RequestExceptions.NOT_APPLIED, false, ""),
+                        EXCEPTIONS.overloaded(RequestExceptions.NOT_APPLIED, false, ""),
                         OverloadedException.class,
                         "not accepted",
                         "Repeat it when"),
                 new Case(
                         "read without room",
-                        TEXTS.overloaded(RequestExceptions.NOT_READ, true, ""),
+                        EXCEPTIONS.overloaded(RequestExceptions.NOT_READ, true, ""),
                         OverloadedException.class,
                         "not accepted",
                         "Repeat it when"),
                 new Case(
                         "disk low",
-                        TEXTS.storageLow(1000, 2000, 2250),
+                        EXCEPTIONS.storageLow(1000, 2000, 2250),
                         StorageLowException.class,
                         "not accepted",
                         "when there is room for 2250 bytes"),
                 new Case(
                         "closed before",
-                        TEXTS.closed(RequestExceptions.NOT_APPLIED, null),
+                        EXCEPTIONS.closed(RequestExceptions.NOT_APPLIED, null),
                         NodeClosedException.class,
                         "not accepted",
                         "safe"),
                 new Case(
                         "stopped before",
-                        TEXTS.closed(RequestExceptions.NOT_APPLIED, FATAL),
+                        EXCEPTIONS.closed(RequestExceptions.NOT_APPLIED, FATAL),
                         NodeClosedException.class,
                         "not accepted",
                         "safe"),
                 new Case(
                         "no time left",
-                        TEXTS.deadlineBeforeStart(RequestExceptions.NOT_APPLIED, Duration.ZERO),
+                        EXCEPTIONS.deadlineBeforeStart(RequestExceptions.NOT_APPLIED, Duration.ZERO),
                         DeadlinePassedException.class,
                         "not accepted",
                         "safe"),
                 new Case(
                         "read, closed before",
-                        TEXTS.closed(RequestExceptions.NOT_READ, null),
+                        EXCEPTIONS.closed(RequestExceptions.NOT_READ, null),
                         NodeClosedException.class,
                         "not accepted",
                         "safe")));
@@ -108,7 +108,7 @@ class RequestExceptionsTest {
                 for (Barrier.Phase phase : Barrier.Phase.values()) {
                     cases.add(new Case(
                             "read, " + phase + ", " + when,
-                            TEXTS.unread(cause, phase, Duration.ofMillis(50), ApplyThreadTest.status(), stoppedBy),
+                            EXCEPTIONS.unread(cause, phase, Duration.ofMillis(50), ApplyThreadTest.status(), stoppedBy),
                             cause == Outcome.Cause.DEADLINE ? DeadlinePassedException.class : NodeClosedException.class,
                             switch (phase) {
                                 case WAITING -> "queued at peer 1";
@@ -129,29 +129,29 @@ class RequestExceptionsTest {
     }
 
     private static ZabException settled(Outcome outcome, long sequence, @Nullable String stoppedBy) {
-        return TEXTS.settled(outcome, Duration.ofMillis(50), sequence, ApplyThreadTest.status(), stoppedBy);
+        return EXCEPTIONS.settled(outcome, Duration.ofMillis(50), sequence, ApplyThreadTest.status(), stoppedBy);
     }
 
     @ParameterizedTest
     @MethodSource("everyCause")
-    void tellsWhetherItMayBeRepeatedHowFarItCameAndWhatToDo(Case one) {
-        assertThat(one.told).isExactlyInstanceOf(one.expected);
-        assertThat(one.told).hasMessageContaining(one.phase).hasMessageContaining(one.advice);
-        boolean certainlyNot = one.told instanceof NotAppliedException;
-        assertThat(one.told.getMessage())
+    void exceptionStatesRetrySafetyPhaseAndAdvice(Case one) {
+        assertThat(one.thrown).isExactlyInstanceOf(one.expected);
+        assertThat(one.thrown).hasMessageContaining(one.phase).hasMessageContaining(one.advice);
+        boolean certainlyNot = one.thrown instanceof NotAppliedException;
+        assertThat(one.thrown.getMessage())
                 .startsWith(
                         certainlyNot
                                 ? one.name.startsWith("read") ? "Not read: " : "Not applied: "
-                                : one.told instanceof ResultLostException
+                                : one.thrown instanceof ResultLostException
                                         ? "Applied, exactly once"
                                         : "Outcome unknown: ");
     }
 
     @ParameterizedTest
     @MethodSource("everyKind")
-    void noKindOfOutcomeIsWithoutACase(Class<?> kind) {
-        Set<String> told = everyCause().map(Case::name).collect(Collectors.toSet());
-        assertThat(told)
+    void everyOutcomeTypeHasACase(Class<?> kind) {
+        Set<String> thrown = everyCause().map(Case::name).collect(Collectors.toSet());
+        assertThat(thrown)
                 .anyMatch(name -> name.startsWith(
                         switch (kind.getSimpleName()) {
                             case "NotApplied" -> "not applied";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A whole cluster whose directories are put back from copies of different age: nobody who lives remembers what they have forgotten. */
+/** Tests a cluster restored from copies of different ages, so that no running node can detect the rollback. */
 @Timeout(60)
 class RolledBackClusterTest {
     @TempDir
@@ -39,7 +39,7 @@ class RolledBackClusterTest {
         }
     }
 
-    private void putBack(int id, Path copy) throws IOException {
+    private void restore(int id, Path copy) throws IOException {
         Files.move(directory(id), root.resolve("replaced-" + id));
         copy(copy, directory(id));
     }
@@ -50,7 +50,7 @@ class RolledBackClusterTest {
         }
     }
 
-    /** Peers 1 and 2 have gone on from copies that are older than epoch 2, and led that again: its records are not those that 3 has. */
+    /** Restores peers 1 and 2 to before epoch 2 and lets them reuse it, so their history diverges from peer 3's. */
     private void splitHistory(TestCluster cluster) throws Exception {
         cluster.ids().forEach(id -> start(cluster, id));
         cluster.awaitAllReady();
@@ -60,11 +60,11 @@ class RolledBackClusterTest {
         copy(directory(2), root.resolve("copy-2"));
         cluster.ids().forEach(id -> start(cluster, id));
         cluster.awaitAllReady();
-        // Several epochs each time, so that at least one is led twice, however many attempts it takes.
+        // Use several epochs in each run, so that at least one is reused however many attempts an election takes.
         leadInTurn(cluster, "first", 1, 2, 3, 1, 2, 3);
         cluster.ids().forEach(cluster::close);
-        putBack(1, root.resolve("copy-1"));
-        putBack(2, root.resolve("copy-2"));
+        restore(1, root.resolve("copy-1"));
+        restore(2, root.resolve("copy-2"));
         start(cluster, 1);
         start(cluster, 2);
         cluster.awaitReady(1, 2);
@@ -73,10 +73,11 @@ class RolledBackClusterTest {
 
     private static void leadInTurn(TestCluster cluster, String text, Integer... ids) throws Exception {
         for (int id : ids) {
-            // A hand-over that a slow disk has cut short is wished for again.
+            // Retry a transfer that timed out because of a slow disk.
             while (cluster.leader() != id) {
-                CompletableFuture<Void> wish = cluster.node(cluster.leader()).transferLeadership(PeerId.of(id));
-                assertThat(wish.handle((done, why) -> true).get(20, TimeUnit.SECONDS))
+                CompletableFuture<Void> transfer =
+                        cluster.node(cluster.leader()).transferLeadership(PeerId.of(id));
+                assertThat(transfer.handle((done, why) -> true).get(20, TimeUnit.SECONDS))
                         .isTrue();
             }
             cluster.await(
@@ -89,16 +90,16 @@ class RolledBackClusterTest {
     }
 
     private static void awaitRefused(TestCluster cluster, int id) {
-        cluster.await("peer " + id + " is refused in words", () -> {
+        cluster.await("peer " + id + " is rejected with a reason", () -> {
             String missing = cluster.node(id).status().missing();
             return missing != null && missing.contains("was started twice") && missing.contains("older copy");
         });
         assertThat(cluster.node(id).status().ready()).isFalse();
     }
 
-    /** The zxids of the two histories are the same: by them alone 3 would be cut where 1 and 2 end, and keep its own records before that. */
+    /** Both histories use the same zxids. Comparing only zxids would truncate peer 3 but keep its diverged records. */
     @Test
-    void whoComesWithAnotherHistoryOfAnEpochIsRefusedInWordsWhileTheOthersServe() throws Exception {
+    void peerWithDivergedHistoryIsRejectedWhileOthersServe() throws Exception {
         try (TestCluster cluster = new TestCluster("put-back", 3)) {
             splitHistory(cluster);
             start(cluster, 3);
@@ -113,9 +114,9 @@ class RolledBackClusterTest {
         }
     }
 
-    /** Its log ends later than theirs, so it is elected; but it cannot lead them, and makes room. */
+    /** Peer 3 has the longest log and is elected, but it cannot lead the others and steps aside. */
     @Test
-    void whoIsElectedForAnotherHistoryGivesUpAndTheOthersServe() throws Exception {
+    void electedPeerWithDivergedHistoryStepsAsideAndOthersServe() throws Exception {
         try (TestCluster cluster = new TestCluster("put-back-together", 3)) {
             splitHistory(cluster);
             cluster.close(1);

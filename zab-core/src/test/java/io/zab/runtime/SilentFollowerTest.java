@@ -10,19 +10,19 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What one follower is sent and does not acknowledge has a bound, and nobody else waits for it. */
+/** The unacknowledged data sent to a follower is bounded, and the other nodes do not wait for it. */
 @Timeout(60)
 class SilentFollowerTest {
     private static final int PAYLOAD_BYTES = 1 << 20;
 
     @Test
-    void whoAcknowledgesNothingIsSentOneWindowWhileTheOthersGoOnAndGetsTheRestOnceItDoes() throws Exception {
-        Timeouts patient = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(60), Duration.ofSeconds(60));
+    void silentFollowerGetsOneWindowAndCatchesUpLater() throws Exception {
+        Timeouts longTimeouts = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(60), Duration.ofSeconds(60));
         try (TestCluster cluster = new TestCluster("silent", 3)) {
             TreeMap<Integer, CountingTransport> transports = new TreeMap<>();
             for (int id : cluster.ids()) {
                 transports.put(id, new CountingTransport(cluster.network.transport(id)));
-                cluster.start(id, builder -> builder.timeouts(patient).transport(transports.get(id)));
+                cluster.start(id, builder -> builder.timeouts(longTimeouts).transport(transports.get(id)));
             }
             cluster.awaitAllReady();
             int leader = cluster.leader();
@@ -37,7 +37,7 @@ class SilentFollowerTest {
             }
 
             assertThat(transports.get(leader).recordBytes(silent))
-                    .as("the last batch may begin within the window and end behind it")
+                    .as("the last batch may begin within the window and end beyond it")
                     .isBetween(window, window + 2 * PAYLOAD_BYTES);
             assertThat(transports.get(leader).recordBytes(other)).isGreaterThan(3 * window);
 

@@ -33,13 +33,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The snapshot writer alone: what of a snapshot is left, and who is told. */
+/** Tests the snapshot writer in isolation: which snapshots it reports and which it discards. */
 @Timeout(30)
 class SnapshotWriterTest {
     private static final PeerId SELF = PeerId.of(1);
     private static final Zxid BASE = Zxid.of(1, 1);
 
-    /** More than is written between two looks at the disk's room. */
+    /** More than is written between two checks of the free space. */
     private static final int STATE_BYTES = 5 << 20;
 
     private @Nullable IOException thrown;
@@ -109,7 +109,7 @@ class SnapshotWriterTest {
                 .build();
     }
 
-    /** A batch is applied, and the snapshot that is due is written. */
+    /** Applies a batch and waits for the resulting snapshot. */
     private void write() throws InterruptedException {
         snapshots.applied(batch(RecordKind.TRANSACTION), applier);
         Thread writing = snapshots.thread();
@@ -119,7 +119,7 @@ class SnapshotWriterTest {
     }
 
     @Test
-    void aSnapshotThatIsWrittenIsReported() throws Exception {
+    void writtenSnapshotIsReported() throws Exception {
         write();
 
         assertThat(store.calls).containsExactly("write 1:1");
@@ -128,7 +128,7 @@ class SnapshotWriterTest {
 
     @Test
     @Takes(RuntimeMark.SNAPSHOT_STILL_WRITTEN)
-    void oneIsWrittenAtATime() throws Exception {
+    void onlyOneSnapshotIsWrittenAtATime() throws Exception {
         Semaphore goOn = new Semaphore(0);
         meanwhile = goOn::acquireUninterruptibly;
         snapshots.applied(batch(RecordKind.TRANSACTION), applier);
@@ -143,17 +143,17 @@ class SnapshotWriterTest {
 
     @Test
     @Takes(RuntimeMark.SNAPSHOT_GIVEN_UP)
-    void nothingIsLeftOfOneThatWasUnderWayWhenTheNodeClosed() throws Exception {
+    void discardsSnapshotInProgressOnClose() throws Exception {
         meanwhile = snapshots::close;
 
         write();
 
-        isDiscarded();
+        assertDiscarded();
     }
 
-    /** Of a cluster that is hardly used the list of epochs would grow for years, until it takes too long to compare two of them. */
+    /** Otherwise an idle cluster's list of epochs would grow for years and become slow to compare. */
     @Test
-    void aHundredChangesOfLeaderAreWorthASnapshot() throws Exception {
+    void hundredLeaderChangesTriggerSnapshot() throws Exception {
         SnapshotWriter seldom = writer(100_000);
         for (int i = 0; i < 100; i++) {
             assertThat(store.calls).as("after %s changes", i).isEmpty();
@@ -169,52 +169,52 @@ class SnapshotWriterTest {
 
     @Test
     @Takes(RuntimeMark.SNAPSHOT_FAILED)
-    void nothingIsLeftOfASnapshotThatTheApplicationCouldNotWrite() throws Exception {
+    void discardsSnapshotIfApplicationThrows() throws Exception {
         thrown = new IOException("thrown by a test");
         write();
-        isDiscarded();
+        assertDiscarded();
     }
 
-    private void isDiscarded() {
+    private void assertDiscarded() {
         assertThat(store.calls).containsExactly("write 1:1", "discard 1:1");
         assertThat(protocol.poll()).isEmpty();
     }
 
-    /** A PrintStream tells nobody, neither while it writes nor when it is closed. */
+    /** A PrintStream swallows errors from both writing and closing. */
     @ParameterizedTest
     @ValueSource(strings = {"first write", "close"})
-    void norOfOneWhoseFailureTheApplicationsWriterKeptToItself(String failing) throws Exception {
+    void discardsSnapshotIfApplicationSwallowsWriteError(String failing) throws Exception {
         store.snapshotFailsAt = failing;
         write();
-        isDiscarded();
+        assertDiscarded();
     }
 
-    /** Closed by the writer of a first part, as a PrintStream closes what it writes to. */
+    /** Closing a wrapper such as a PrintStream also closes the underlying stream. */
     @Test
-    void norOfOneThatTheApplicationHasClosedTooEarly() throws Exception {
+    void discardsSnapshotIfApplicationWritesAfterClosing() throws Exception {
         writesOn = true;
         write();
-        isDiscarded();
+        assertDiscarded();
     }
 
-    /** The reserve is for what others propose: a log that finds no room ends the node. */
+    /** The reserve is for the log, because a full disk would stop the node. */
     @Test
-    void norOfOneThatWouldTakeTheLastRoomFromTheLog() throws Exception {
+    void discardsSnapshotThatWouldUseSpaceReservedForLog() throws Exception {
         store.usableBytes = STATE_BYTES + (1 << 20);
         write();
-        isDiscarded();
+        assertDiscarded();
     }
 
     @Test
-    void norIsAFileSystemThatDoesNotSayHowMuchItHas() throws Exception {
+    void writesSnapshotIfFreeSpaceIsUnknown() throws Exception {
         store.usableIsUnknown = true;
         write();
         assertThat(protocol.poll()).hasSize(1);
     }
 
-    /** The log is cut behind it. */
+    /** The snapshot frees space, because older segments can then be deleted. */
     @Test
-    void aLowDiskIsNoReasonToGiveUpOneThatFits() throws Exception {
+    void writesSnapshotThatFitsOnLowDisk() throws Exception {
         store.usableBytes = 20 << 20;
         write();
         assertThat(protocol.poll()).hasSize(1);

@@ -26,10 +26,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A disk that hangs in the middle of a sync, under a node whose network is well. */
+/** Tests a node whose disk hangs in an fsync while its network works. */
 @Timeout(60)
 class StalledDiskTest {
-    /** In memory; its syncs can be held. */
+    /** An in-memory disk whose syncs can be blocked. */
     private static final class HeldDisk {
         private volatile CountDownLatch gate = new CountDownLatch(0);
 
@@ -95,7 +95,7 @@ class StalledDiskTest {
                 return i;
             }
         }
-        throw new AssertionError("nobody leads");
+        throw new AssertionError("no leader");
     }
 
     @AfterEach
@@ -104,10 +104,10 @@ class StalledDiskTest {
         nodes.forEach(ZabNode::close);
     }
 
-    /** It answers heartbeats as ever. */
+    /** The follower still answers heartbeats. */
     @Test
     @Tag("long")
-    void aFollowerIsNotReadyUntilItsDiskWritesAgain() throws Exception {
+    void followerIsNotReadyWhileItsDiskIsStalled() throws Exception {
         start();
         int stalled = (leader() + 1) % 3;
         disks.get(stalled).hold();
@@ -117,7 +117,7 @@ class StalledDiskTest {
         while (!String.valueOf(nodes.get(stalled).status().missing())
                 .contains("its disk has brought nothing to its end for")) {
             assertThat(System.nanoTime())
-                    .as("not seen: %s", nodes.get(stalled).status())
+                    .as("timed out: %s", nodes.get(stalled).status())
                     .isLessThan(until);
             Thread.onSpinWait();
         }
@@ -126,7 +126,7 @@ class StalledDiskTest {
     }
 
     @Test
-    void theLeaderHandsOverAndNothingFails() throws Exception {
+    void leaderWithStalledDiskTransfersLeadershipWithoutFailures() throws Exception {
         start();
         int stalled = leader();
         disks.get(stalled).hold();

@@ -41,7 +41,7 @@ class StartTest {
     }
 
     @Test
-    void aDirectoryThatIsInUseIsRefusedAndFreeAfterClose(@TempDir Path directory) throws Exception {
+    void directoryIsLockedUntilClose(@TempDir Path directory) throws Exception {
         try (ZabNode first = alone("c").dataDir(directory).start()) {
             first.propose(bytes("x")).get(20, TimeUnit.SECONDS);
 
@@ -56,9 +56,9 @@ class StartTest {
         }
     }
 
-    /** Everything in the log would be applied to it once more. */
+    /** The log would be applied to it a second time. */
     @Test
-    void aStateMachineIsForOneNode() {
+    void rejectsReusedStateMachine() {
         ZabNodeBuilder builder = alone("c").storage(Storage.inMemory());
         builder.start().close();
 
@@ -69,7 +69,7 @@ class StartTest {
     }
 
     @Test
-    void anInterruptIsNotBlamedOnTheDisk(@TempDir Path directory) {
+    void interruptDuringStartIsNotReportedAsDiskError(@TempDir Path directory) {
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> alone("c").dataDir(directory).start())
                 .isInstanceOf(DataDirectoryException.class)
@@ -79,7 +79,7 @@ class StartTest {
     }
 
     @Test
-    void aDirectoryOfAnotherClusterOrPeerIsRefusedWithBothNames(@TempDir Path directory) {
+    void rejectsDirectoryOfAnotherClusterOrPeer(@TempDir Path directory) {
         alone("first").dataDir(directory).start().close();
 
         assertThatThrownBy(() -> alone("second").dataDir(directory).start())
@@ -92,7 +92,7 @@ class StartTest {
     }
 
     @Test
-    void aDirectoryThatCannotBeMadeIsToldInASentence(@TempDir Path directory) throws Exception {
+    void reportsDirectoryThatCannotBeCreated(@TempDir Path directory) throws Exception {
         Path file = Files.createFile(directory.resolve("file"));
 
         assertThatThrownBy(() -> alone("c").dataDir(file.resolve("below")).start())
@@ -101,7 +101,7 @@ class StartTest {
     }
 
     @Test
-    void ifTheTransportCannotBeOpenedEverythingIsUndone() throws Exception {
+    void transportFailureUndoesStart() throws Exception {
         Storage storage = Storage.inMemory();
         Transport busy = new Transport() {
             @Override
@@ -126,7 +126,7 @@ class StartTest {
     }
 
     @Test
-    void twoClustersWithDifferentSettingsLiveInOneProcess() throws Exception {
+    void twoClustersWithDifferentSettingsRunInOneProcess() throws Exception {
         try (TestCluster first = TestCluster.ready("first");
                 TestCluster second = new TestCluster("second", 3)) {
             second.ids()
@@ -144,7 +144,7 @@ class StartTest {
     }
 
     @Test
-    void aNodeWhosePayloadLimitIsNotTheOneThatItsClusterWasFormedWithIsRefusedInASentence() throws Exception {
+    void rejectsPayloadLimitThatDiffersFromBootstrap() throws Exception {
         Storage storage = Storage.inMemory();
         try (ZabNode node =
                 alone("limit").storage(storage).payloadBytesMax(2000).start()) {
@@ -164,7 +164,7 @@ class StartTest {
     }
 
     @Test
-    void aClusterOfOneServesByItself() throws Exception {
+    void singleNodeClusterServes() throws Exception {
         try (ZabNode node = alone("one").storage(Storage.inMemory()).start()) {
             node.awaitReady(Duration.ofSeconds(20));
             node.propose(bytes("x")).get(20, TimeUnit.SECONDS);

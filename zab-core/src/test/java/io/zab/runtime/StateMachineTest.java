@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a node does with an application that is slow, large, or broken. */
+/** Tests how a node handles a slow, large or faulty state machine. */
 @Timeout(60)
 class StateMachineTest {
     private static class Poisoned extends Journal {
@@ -44,7 +44,7 @@ class StateMachineTest {
 
     @Test
     @Takes(RuntimeMark.STATE_MACHINE_FAILED)
-    void aStateMachineThatThrowsStopsItsNodeAloneAndTellsWhyOnce() throws Exception {
+    void throwingStateMachineStopsOnlyItsNodeAndReportsOnce() throws Exception {
         try (TestCluster cluster = new TestCluster("poison", 3)) {
             cluster.start(1, new Poisoned(), builder -> {});
             cluster.start(2);
@@ -58,7 +58,7 @@ class StateMachineTest {
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasMessageStartingWith("Outcome unknown: the node has stopped (the state machine threw"
                             + " java.lang.IllegalStateException: thrown by a test");
-            cluster.await("told", () -> !cluster.recorder(1).fatal.isEmpty());
+            cluster.await("onFatalError", () -> !cluster.recorder(1).fatal.isEmpty());
             assertThat(cluster.recorder(1).fatal)
                     .hasSize(1)
                     .first()
@@ -82,7 +82,7 @@ class StateMachineTest {
                     .hasMessageStartingWith(
                             "Will not become ready: Peer 1 of cluster \"poison\" has stopped: the state machine threw");
 
-            // The others do not have that mistake. The data is intact: with the mistake corrected the node catches up.
+            // The other nodes do not have the bug. The data is intact, so the node catches up once it is fixed.
             cluster.node(2).propose(bytes("go on")).get(20, TimeUnit.SECONDS);
             cluster.close(1);
             cluster.start(1);
@@ -92,7 +92,7 @@ class StateMachineTest {
     }
 
     @Test
-    void anErrorAndANullResultAreNoLessFatal() {
+    void errorOrNullResultStopsNode() {
         List<Journal> broken = List.of(
                 new Journal() {
                     @Override
@@ -111,16 +111,16 @@ class StateMachineTest {
                 ZabNode node = cluster.start(1, journal, builder -> {});
                 CompletableFuture<Applied> future = node.propose(bytes("x"));
 
-                cluster.await("told", () -> !cluster.recorder(1).fatal.isEmpty());
+                cluster.await("onFatalError", () -> !cluster.recorder(1).fatal.isEmpty());
                 assertThat(future).isCompletedExceptionally();
                 assertThat(node.status().failure()).hasMessageContaining("the state machine");
             }
         }
     }
 
-    /** Whatever needed some first, the state machine or the log, is not to blame. */
+    /** The component that happened to allocate first is not to blame. */
     @Test
-    void withoutMemoryTheNodeStopsAndSaysSo() {
+    void outOfMemoryStopsNodeWithThatReason() {
         Journal journal = new Journal() {
             @Override
             public byte[] apply(Transaction transaction) {
@@ -131,7 +131,7 @@ class StateMachineTest {
             ZabNode node = cluster.start(1, journal, builder -> {});
             CompletableFuture<Applied> future = node.propose(bytes("x"));
 
-            cluster.await("told", () -> !cluster.recorder(1).fatal.isEmpty());
+            cluster.await("onFatalError", () -> !cluster.recorder(1).fatal.isEmpty());
 
             assertThat(future).isCompletedExceptionally();
             assertThat(cluster.recorder(1).roles)
@@ -141,8 +141,8 @@ class StateMachineTest {
         }
     }
 
-    /** What is thrown when the last byte is gone: whoever asks it for words is thrown another. */
-    private static final class NoMemoryForWords extends OutOfMemoryError {
+    /** Models an exhausted heap, where even building the message throws. */
+    private static final class ExhaustedHeapError extends OutOfMemoryError {
         private static final long serialVersionUID = 1;
 
         @Override
@@ -152,18 +152,18 @@ class StateMachineTest {
     }
 
     @Test
-    void alsoIfThereIsNoneLeftToSayWhatHappened() {
+    void outOfMemoryIsReportedEvenIfBuildingTheMessageFails() {
         Journal journal = new Journal() {
             @Override
             public byte[] apply(Transaction transaction) {
-                throw new NoMemoryForWords();
+                throw new ExhaustedHeapError();
             }
         };
         try (TestCluster cluster = new TestCluster("words", 1)) {
             ZabNode node = cluster.start(1, journal, builder -> {});
             CompletableFuture<Applied> future = node.propose(bytes("x"));
 
-            cluster.await("told", () -> !cluster.recorder(1).fatal.isEmpty());
+            cluster.await("onFatalError", () -> !cluster.recorder(1).fatal.isEmpty());
 
             assertThat(future).isCompletedExceptionally();
             assertThat(node.status().failure()).hasMessageContainingAll("out of memory", "The data is intact");
@@ -171,7 +171,7 @@ class StateMachineTest {
     }
 
     @Test
-    void aSlowStateMachineCostsNoElection() throws Exception {
+    void slowStateMachineCausesNoElection() throws Exception {
         try (TestCluster cluster = new TestCluster("slow", 3)) {
             CountDownLatch go = new CountDownLatch(1);
             for (int id : cluster.ids()) {
@@ -211,7 +211,7 @@ class StateMachineTest {
     }
 
     @Test
-    void afterARestartTheStateComesFromTheSnapshotAndTheLogBehindIt() throws Exception {
+    void restartRestoresSnapshotAndReplaysLog() throws Exception {
         try (TestCluster cluster = new TestCluster("restart", 3)) {
             cluster.ids().forEach(id -> cluster.start(id, builder -> builder.snapshotEvery(50, 1 << 30)));
             cluster.awaitAllReady();
@@ -246,7 +246,7 @@ class StateMachineTest {
     }
 
     @Test
-    void onePeerThatIsFarBehindCatchesUpByASnapshot() throws Exception {
+    void laggingFollowerCatchesUpFromSnapshot() throws Exception {
         try (TestCluster cluster = new TestCluster("snap", 3)) {
             for (int id : cluster.ids()) {
                 cluster.start(id, builder -> builder.snapshotEvery(50, 1 << 30).segmentBytes(64 << 10));
@@ -274,12 +274,12 @@ class StateMachineTest {
         }
     }
 
-    /** Returns how many were written. */
+    /** Returns the number of proposals made. */
     private static int writeUntilLogIsRemoved(TestCluster cluster, int leader, int writer) throws Exception {
         byte[] large = new byte[4_000];
         int proposed = 0;
-        // The fourth is begun when the third is written: the second is published then, and the log before the first
-        // has been removed.
+        // The fourth snapshot starts after the third is written. By then the second is published and the log before the
+        // first has been deleted.
         while (cluster.journal(leader).snapshots() < 4) {
             cluster.node(writer).propose(large).get(20, TimeUnit.SECONDS);
             proposed++;
@@ -288,16 +288,16 @@ class StateMachineTest {
     }
 
     @Test
-    void whoCaughtUpByASnapshotIsToldThatItsRequestWasAppliedAndItsResultLost() throws Exception {
-        // Whoever hears nothing for a while must not leave its leader: the request is on its way to that.
-        Timeouts patient = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(60), Duration.ofSeconds(60));
+    void requestCoveredByInstalledSnapshotFailsWithResultLost() throws Exception {
+        // Long timeouts keep the cut-off follower with its leader, so that it forwards the request.
+        Timeouts longTimeouts = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(60), Duration.ofSeconds(60));
         try (TestCluster cluster = new TestCluster("lost", 3)) {
             for (int id : cluster.ids()) {
                 cluster.start(
                         id,
                         builder -> builder.snapshotEvery(50, 1 << 30)
                                 .segmentBytes(64 << 10)
-                                .timeouts(patient));
+                                .timeouts(longTimeouts));
             }
             cluster.awaitAllReady();
             int leader = cluster.leader();
@@ -319,7 +319,7 @@ class StateMachineTest {
     }
 
     @Test
-    void aSnapshotThatCannotBeWrittenCostsNothing() throws Exception {
+    void failedSnapshotWriteDoesNotStopNode() throws Exception {
         AtomicInteger tried = new AtomicInteger();
         Journal journal = new Journal() {
             @Override
@@ -346,7 +346,7 @@ class StateMachineTest {
     }
 
     @Test
-    void aSnapshotThatThrowsWhereItIsTakenIsFatalSinceItRunsBetweenTransactions() {
+    void exceptionInSnapshotMethodStopsNode() {
         Journal journal = new Journal() {
             @Override
             public Snapshot snapshot() {
@@ -357,8 +357,8 @@ class StateMachineTest {
             ZabNode node = cluster.start(1, journal, builder -> builder.snapshotEvery(1, 1 << 30));
             CompletableFuture<Applied> future = node.propose(bytes("x"));
 
-            cluster.await("told", () -> !cluster.recorder(1).fatal.isEmpty());
-            assertThat(future).as("it was applied, or nobody knows").isDone();
+            cluster.await("onFatalError", () -> !cluster.recorder(1).fatal.isEmpty());
+            assertThat(future).as("applied, or outcome unknown").isDone();
             assertThat(cluster.recorder(1).roles)
                     .last()
                     .satisfies(last -> assertThat(last.reason()).isEqualTo(Reason.STATE_MACHINE_FAILED));
@@ -366,11 +366,12 @@ class StateMachineTest {
     }
 
     @Test
-    void aStateThatCannotBeRestoredStopsTheNodeAndLeavesTheData() throws Exception {
+    void failedRestoreStopsNodeAndKeepsData() throws Exception {
         try (TestCluster cluster = new TestCluster("unrestored", 1)) {
             ZabNode node = cluster.start(1, builder -> builder.snapshotEvery(10, 1 << 30));
             int lines = 0;
-            // The second is taken only once the first is written; one more request and that has been published, too.
+            // The second snapshot starts only after the first is written. After one more request, the first is
+            // published.
             boolean published = false;
             while (!published) {
                 published = cluster.journal(1).snapshots() >= 2;
@@ -387,7 +388,7 @@ class StateMachineTest {
 
             cluster.start(1, broken, builder -> {});
 
-            cluster.await("told", () -> !cluster.recorder(1).fatal.isEmpty());
+            cluster.await("onFatalError", () -> !cluster.recorder(1).fatal.isEmpty());
             assertThat(cluster.recorder(1).fatal.get(0)).hasMessageContaining("could not restore the snapshot at 1:");
             cluster.close(1);
             cluster.start(1);

@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What a leader's status tells of a peer that it has refused. */
+/** Tests how a leader's status reports a peer that it rejected. */
 class StatusBoardTest {
     private static final PeerId OTHER = PeerId.of(2);
     private final StatusBoard board =
@@ -54,7 +54,7 @@ class StatusBoardTest {
     }
 
     @Test
-    void aRefusalIsTroubleUntilASessionIsOpened() {
+    void rejectionIsReportedUntilPeerHasSession() {
         refuse(Message.Rejection.FOREIGN_HISTORY);
         publish(Role.LEADING, null);
         assertThat(other().trouble()).isEqualTo("refused: of this and that");
@@ -68,18 +68,18 @@ class StatusBoardTest {
     }
 
     @Test
-    void ofOneThatStopsAfterwardsBothIsSaid() {
+    void rejectionAndLinkFailureAreBothReported() {
         refuse(Message.Rejection.FOREIGN_HISTORY);
         board.peerErrors().recordLinkDown(OTHER, "the link broke");
         assertThat(other().trouble()).isEqualTo("refused: of this and that; the link broke");
 
         board.peerErrors().recordLinkUp(OTHER);
-        assertThat(other().trouble()).as("that it is linked is no session").isEqualTo("refused: of this and that");
+        assertThat(other().trouble()).as("a link alone is not a session").isEqualTo("refused: of this and that");
     }
 
-    /** A process of another cluster, for instance, that has the addresses of this one. */
+    /** For example, a process of another cluster may be configured with this cluster's addresses. */
     @Test
-    void whatIsRefusedUnderTheNameOfALinkedPeerIsNoTroubleOfThat() {
+    void errorFromImpostorIsNotAttributedToConnectedPeer() {
         board.peerErrors().recordLinkUp(OTHER);
         board.peerErrors().recordUnreachable(OTHER, "another cluster");
         assertThat(other().trouble()).isNull();
@@ -90,7 +90,7 @@ class StatusBoardTest {
     }
 
     @Test
-    void oneThatWasRefusedForItsDirectoryDoesNotCount() {
+    void rolledBackPeerIsReportedAsNonVoting() {
         refuse(Message.Rejection.ROLLED_BACK);
         publish(Role.LEADING, null);
         assertThat(other().counts()).isFalse();
@@ -100,7 +100,7 @@ class StatusBoardTest {
     }
 
     @Test
-    void whoLeadsNoMoreRefusesNobody() {
+    void rejectionsAreClearedWhenLeadershipEnds() {
         refuse(Message.Rejection.ROLLED_BACK);
         publish(Role.LOOKING, null);
         assertThat(other().trouble()).isNull();

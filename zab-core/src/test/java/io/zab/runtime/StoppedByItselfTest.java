@@ -34,10 +34,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that stops by itself leaves nobody waiting: every future fails, with an exception that is documented for it. */
+/** When a node stops after a failure, every pending future fails with a documented exception. */
 @Timeout(60)
 class StoppedByItselfTest {
-    /** So that no deadline has a part in this. */
+    /** Long enough that no deadline expires during a test. */
     private static final Duration LONG = Duration.ofMinutes(5);
 
     @TempDir
@@ -74,28 +74,28 @@ class StoppedByItselfTest {
 
     private static void awaitStopped(TestCluster cluster, ZabNode node, Reason why) {
         cluster.await("it has stopped", () -> node.status().failure() != null);
-        cluster.await("it tells why", () -> {
+        cluster.await("it reports the reason", () -> {
             var changes = node.status().roleChanges();
             return changes.get(changes.size() - 1).reason() == why;
         });
     }
 
     @Test
-    void aLeaderWhoseStorageFailsUnderLoad() throws Exception {
-        Timeouts patient = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(60), Duration.ofSeconds(60));
+    void storageFailureOnLeaderFailsAllFutures() throws Exception {
+        Timeouts longTimeouts = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(60), Duration.ofSeconds(60));
         try (TestCluster cluster = new TestCluster("storage", 3)) {
             for (int id : cluster.ids()) {
                 cluster.start(
                         id,
                         builder -> builder.storage(Storage.directory(directory(id)))
                                 .segmentBytes(64 << 10)
-                                .timeouts(patient));
+                                .timeouts(longTimeouts));
             }
             cluster.awaitAllReady();
             int id = cluster.leader();
             ZabNode leader = cluster.node(id);
             leader.propose(bytes("before")).get(20, TimeUnit.SECONDS);
-            // The followers answer nothing any more before the test has ended.
+            // The followers will not answer before the test ends.
             cluster.network.delay(Duration.ofMinutes(5));
             Zxid before = leader.status().lastZxid();
             ask(leader);
@@ -104,13 +104,13 @@ class StoppedByItselfTest {
             assertNothingIsAnswered();
             assertThat(transfer).isNotDone();
 
-            // Without its folder the next file of the log cannot be made.
+            // Without the folder, the next segment cannot be created.
             Files.move(directory(id).resolve("log"), root.resolve("moved"));
             while (leader.status().failure() == null) {
                 Zxid end = leader.status().lastZxid();
                 requests.add(leader.propose(new byte[20_000], LONG));
                 cluster.await(
-                        "it is proposed, or too late",
+                        "it is proposed or the node has failed",
                         () -> leader.status().lastZxid().isAfter(end)
                                 || leader.status().failure() != null);
             }
@@ -125,7 +125,7 @@ class StoppedByItselfTest {
     }
 
     @Test
-    void oneWhoseDirectoryWasPutBackFromACopy() throws Exception {
+    void rollbackDetectionFailsAllFutures() throws Exception {
         try (TestCluster cluster = new TestCluster("rolled-back", 3)) {
             cluster.ids().forEach(id -> start(cluster, id, directory(id)));
             cluster.awaitAllReady();
@@ -146,7 +146,7 @@ class StoppedByItselfTest {
             cluster.network.heal();
 
             assertThatThrownBy(() -> node.awaitReady(Duration.ofSeconds(20)))
-                    .as("whoever waits is told why")
+                    .as("awaitReady reports the reason")
                     .hasMessageContaining("its data directory is older than it was");
             awaitStopped(cluster, node, Reason.ROLLED_BACK);
             assertAllFail();
@@ -158,7 +158,7 @@ class StoppedByItselfTest {
     }
 
     @Test
-    void oneWhoseIdAnotherProcessHasTakenMeanwhile() throws Exception {
+    void beingSupersededFailsAllFutures() throws Exception {
         try (TestCluster cluster = new TestCluster("superseded", 3)) {
             TreeMap<Integer, Cable> cables = new TreeMap<>();
             for (int id : cluster.ids()) {
@@ -171,7 +171,7 @@ class StoppedByItselfTest {
             try (node) {
                 cables.get(id).pull();
                 requests.add(node.propose(bytes("x"), LONG));
-                // It follows for a moment, until it is told: a barrier may still be answered, and truly.
+                // The node follows briefly before it learns that it is superseded, so a barrier could validly succeed.
                 reads.add(node.readAtLeast(Zxid.of(1000, 0), () -> "never run", LONG));
                 cluster.start(id, builder -> builder.storage(Storage.inMemory()));
                 cluster.awaitReady(id);
@@ -186,7 +186,7 @@ class StoppedByItselfTest {
         }
     }
 
-    /** Between a node and the network: as long as it is pulled, the network takes another process with the same id. */
+    /** A transport that can be unplugged, which lets another process with the same id join the network. */
     private static final class Cable implements Transport {
         private final Transport network;
         private Supplier<Endpoint> opening;

@@ -17,9 +17,9 @@ class StoresTest {
         return NodeConfigs.of(1, 1, new InMemoryNetwork(), disk, 1 << 20, 0);
     }
 
-    /** The directory is locked first, and read then. */
+    /** The directory is locked before it is read. */
     @Test
-    void aDirectoryThatCouldNotBeReadForWantOfMemoryIsFreeForTheNextStart(@TempDir Path directory) throws Exception {
+    void outOfMemoryDuringOpenReleasesDirectoryLock(@TempDir Path directory) throws Exception {
         FileDisk real = new FileDisk(directory);
         AtomicBoolean noMemory = new AtomicBoolean(true);
         Disk disk = (Disk) Proxy.newProxyInstance(

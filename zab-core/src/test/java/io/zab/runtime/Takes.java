@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
-/** This test shows why these marks exist, and fails unless their branches are taken while it runs. */
+/** Makes a test fail unless the code paths of the given marks are reached while it runs. */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(Takes.Check.class)

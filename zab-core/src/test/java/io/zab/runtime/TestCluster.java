@@ -25,11 +25,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Peers in one JVM, for tests: an in-memory network, storage that outlives its node, a {@link Journal} each. Waits for events that the nodes tell anyway, with a
- * deadline and a dump of what was seen; never sleeps.
+ * A test cluster in one JVM, with an in-memory network, storage that survives restarts, and a {@link Journal} per node.
+ * It waits for conditions instead of sleeping, and dumps the nodes' state on a timeout.
  */
 final class TestCluster implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     final InMemoryNetwork network = new InMemoryNetwork();
     private final String name;
@@ -40,10 +40,10 @@ final class TestCluster implements AutoCloseable {
     private final Map<Integer, Recorder> recorders = new TreeMap<>();
     private final Object events = new Object();
 
-    /** Each time that a node, whichever, came to lead, as its listener was told. */
+    /** Every change to the leader role on any node, as reported to the listeners. */
     final List<RoleChange> leaderships = new CopyOnWriteArrayList<>();
 
-    /** What a node told its listener, in order. */
+    /** Records a node's listener events in order. */
     final class Recorder implements NodeListener {
         final List<RoleChange> roles = new CopyOnWriteArrayList<>();
         final List<FailoverStep> steps = new CopyOnWriteArrayList<>();
@@ -104,7 +104,7 @@ final class TestCluster implements AutoCloseable {
         return start(id, builder -> {});
     }
 
-    /** Starts a peer over the storage it had before, with a new, empty state machine. */
+    /** Starts a peer on its previous storage, with a new, empty state machine. */
     ZabNode start(int id, Consumer<ZabNodeBuilder> change) {
         return start(id, new Journal(), change);
     }
@@ -151,7 +151,7 @@ final class TestCluster implements AutoCloseable {
         nodes.get(id).close();
     }
 
-    /** The peer that leads and serves; waits until there is one. */
+    /** Waits for a ready leader and returns its id. */
     int leader() {
         int[] found = new int[1];
         await("a leader", () -> {
@@ -189,12 +189,12 @@ final class TestCluster implements AutoCloseable {
                         .allMatch(id -> nodes.get(id).status().ready()));
     }
 
-    /** Waits until so many leaderships, or more, have been told: listeners hear later than the status changes. */
+    /** Waits until listeners have seen at least {@code count} leaderships. They lag behind the status. */
     void awaitLeaderships(int count) {
         await(count + " leaderships", () -> leaderships.size() >= count);
     }
 
-    /** Waits until these peers have applied so many lines. */
+    /** Waits until the given peers have applied at least {@code lines} lines. */
     void awaitLines(int lines, Integer... ids) {
         await(
                 lines + " lines applied at " + List.of(ids),
@@ -202,7 +202,7 @@ final class TestCluster implements AutoCloseable {
                         .allMatch(id -> journals.get(id).lines().size() >= lines));
     }
 
-    /** Waits until the leader has a follower's word for all up to {@code zxid}: nobody misses what nobody was told of. */
+    /** Waits until the leader has the follower's acknowledgement of {@code zxid}, so that a rollback is detectable. */
     void awaitAcknowledged(int follower, Zxid zxid) {
         await(
                 "peer " + follower + " has acknowledged " + zxid,
@@ -218,13 +218,13 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until {@code condition} holds, looking whenever something has happened and some times a second. */
+    /** Waits until {@code condition} holds, checking after each event and every few milliseconds. */
     void await(String what, BooleanSupplier condition) {
-        long until = System.nanoTime() + PATIENCE.toNanos();
+        long until = System.nanoTime() + TIMEOUT.toNanos();
         synchronized (events) {
             while (!condition.getAsBoolean()) {
                 if (System.nanoTime() - until > 0) {
-                    throw new AssertionError("Not seen: " + what + "\n" + dump());
+                    throw new AssertionError("Timed out waiting for: " + what + "\n" + dump());
                 }
                 try {
                     TimeUnit.MILLISECONDS.timedWait(events, 5);
