@@ -2,6 +2,12 @@ package io.zab;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import static io.zab.ArchitectureRules.dependOnlyOn;
+import static io.zab.ArchitectureRules.exposeOnly;
+import static io.zab.ArchitectureRules.haveNoDependency;
+import static io.zab.ArchitectureRules.isPureJdkType;
+import static io.zab.ArchitectureRules.makeNoCallThat;
+import static io.zab.ArchitectureRules.readsClock;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.Dependency;
@@ -22,20 +28,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * The arrows of the house, one sentence a test. What is looked at are the compiled classes of this module alone, no
- * tests. A rule whose subject is empty fails, so a renamed package cannot turn a rule into nothing.
- *
- * <pre>
- *   io.zab              all that an application touches
- *      |
- *   io.zab.runtime      threads, mailbox, wiring
- *      |---------------------|---------------------|
- *   io.zab.protocol     io.zab.storage     io.zab.transport
- *      |---------------------|---------------------|
- *   io.zab.message      values of wire and log
- * </pre>
- *
- * Everything may use the values of io.zab. Two arrows point up, and both are named below.
+ * Enforces the package dependencies in docs/internals/architecture.md on this module's compiled main classes. A rule
+ * that matches no class fails, so renaming a package cannot silently disable it.
  */
 class ArchitectureTest {
     private static final Path CLASSES = Path.of("target", "classes");
@@ -49,131 +43,141 @@ class ArchitectureTest {
     private static final String RUNTIME = "io.zab.runtime";
     private static final String TRANSPORT = "io.zab.transport";
 
-    /** Of io.zab what is no value but a thing with threads, files or user code behind it. */
-    private static final Set<String> NO_VALUES =
+    /** The types of io.zab that are not values: they have threads, files or user code behind them. */
+    private static final Set<String> STATEFUL_API_TYPES =
             Set.of("io.zab.ZabNode", "io.zab.Storage", "io.zab.StateMachine", "io.zab.Snapshot");
 
     // The protocol is a pure function of its inputs.
 
     @Test
-    void protocolKnowsNoFileSocketClockThreadLoggerOrRandomSource() {
+    void protocolUsesNoFileSocketClockThreadLoggerOrRandomSource() {
         check(
                 PROTOCOL,
-                Arrows.knowOnly(
-                        "itself, messages, io.zab and computation",
-                        type -> isIn(type, PROTOCOL, MESSAGE, API) || Arrows.computes(type)));
-        check(PROTOCOL, Arrows.doNothingThat("reads a clock", Arrows::readsAClock));
+                dependOnlyOn(
+                        "itself, messages, io.zab and pure JDK types",
+                        type -> isIn(type, PROTOCOL, MESSAGE, API) || isPureJdkType(type)));
+        check(PROTOCOL, makeNoCallThat("reads a clock", ArchitectureRules::readsClock));
+        check(PROTOCOL, makeNoCallThat("uses its own random source", ArchitectureRules::usesOwnRandomSource));
         check(
                 PROTOCOL,
-                Arrows.doNothingThat("draws from a random source of its own", Arrows::drawsFromARandomSourceOfItsOwn));
-        check(PROTOCOL, Arrows.doNothingThat("asks or ends the process", Arrows::asksOrEndsTheProcess));
+                makeNoCallThat("uses process-wide settings or exits the JVM", ArchitectureRules::usesProcessState));
     }
 
     @Test
-    void protocolUsesOnlyValuesOfIoZab() {
-        check(PROTOCOL, Arrows.haveNoArrow("to what is no value", arrow -> isNoValue(arrow.getTargetClass())));
+    void protocolUsesOnlyValueTypesOfTheApi() {
+        check(
+                PROTOCOL,
+                haveNoDependency(
+                        "on a stateful API type", dependency -> isStatefulApiType(dependency.getTargetClass())));
     }
 
-    /** One seed, one trace, in every JVM: the JDK's immutable sets and maps iterate in an order drawn at its start. */
+    /** A seed must replay in any JVM, but the JDK's immutable sets and maps iterate in a random order per JVM. */
     @Test
     void protocolIteratesInTheSameOrderInEveryJvm() {
-        for (String room : List.of(PROTOCOL, MESSAGE)) {
-            check(room, Arrows.doNothingThat("makes a set or map of salted order", Arrows::makesASaltedCollection));
-        }
-    }
-
-    @Test
-    void protocolAndStorageDoTheSameOnEveryHost() {
-        for (String room : List.of(PROTOCOL, MESSAGE, STORAGE, DISK)) {
-            check(room, Arrows.doNothingThat("hangs on the host", Arrows::hangsOnTheHost));
+        for (String packageName : List.of(PROTOCOL, MESSAGE)) {
             check(
-                    room,
-                    Arrows.doNothingThat(
-                            "draws from a random source of its own", Arrows::drawsFromARandomSourceOfItsOwn));
+                    packageName,
+                    makeNoCallThat(
+                            "creates a set or map with random iteration order",
+                            ArchitectureRules::createsRandomlyOrderedCollection));
         }
     }
 
-    // What peers say and what logs hold.
+    @Test
+    void protocolAndStorageBehaveTheSameOnEveryHost() {
+        for (String packageName : List.of(PROTOCOL, MESSAGE, STORAGE, DISK)) {
+            check(packageName, makeNoCallThat("depends on the host", ArchitectureRules::dependsOnHost));
+            check(packageName, makeNoCallThat("uses its own random source", ArchitectureRules::usesOwnRandomSource));
+        }
+    }
 
     @Test
-    void messageUsesOnlyValuesOfIoZab() {
+    void messagePackageUsesOnlyValueTypes() {
         check(
                 MESSAGE,
-                Arrows.knowOnly(
-                        "itself, io.zab and computation", type -> isIn(type, MESSAGE, API) || Arrows.computes(type)));
-        check(MESSAGE, Arrows.haveNoArrow("to what is no value", arrow -> isNoValue(arrow.getTargetClass())));
-        check(MESSAGE, Arrows.doNothingThat("reads a clock", Arrows::readsAClock));
+                dependOnlyOn(
+                        "itself, io.zab and pure JDK types", type -> isIn(type, MESSAGE, API) || isPureJdkType(type)));
+        check(
+                MESSAGE,
+                haveNoDependency(
+                        "on a stateful API type", dependency -> isStatefulApiType(dependency.getTargetClass())));
+        check(MESSAGE, makeNoCallThat("reads a clock", ArchitectureRules::readsClock));
     }
 
-    // The rooms below the runtime know neither each other nor what is above.
+    // The packages below the runtime depend neither on each other nor on the runtime.
 
     @Test
-    void storageKnowsNeitherProtocolNorTransport() {
-        for (String room : List.of(STORAGE, DISK)) {
+    void storageDoesNotDependOnProtocolTransportOrRuntime() {
+        for (String packageName : List.of(STORAGE, DISK)) {
             check(
-                    room,
-                    Arrows.haveNoArrow(
-                            "to protocol, transport or runtime",
-                            arrow -> isIn(arrow.getTargetClass(), PROTOCOL, TRANSPORT, RUNTIME)));
+                    packageName,
+                    haveNoDependency(
+                            "on protocol, transport or runtime",
+                            dependency -> isIn(dependency.getTargetClass(), PROTOCOL, TRANSPORT, RUNTIME)));
         }
     }
 
     @Test
-    void transportDoesNotKnowTheLog() {
-        check(TRANSPORT, Arrows.haveNoArrow("to storage", arrow -> isIn(arrow.getTargetClass(), STORAGE, DISK)));
-    }
-
-    @Test
-    void transportDoesNotKnowTheProtocol() {
+    void transportDoesNotDependOnStorage() {
         check(
                 TRANSPORT,
-                Arrows.haveNoArrow("to protocol or runtime", arrow -> isIn(arrow.getTargetClass(), PROTOCOL, RUNTIME)));
+                haveNoDependency("on storage", dependency -> isIn(dependency.getTargetClass(), STORAGE, DISK)));
     }
 
     @Test
-    void theApiDoesNotKnowTheProtocol() {
-        check(API, Arrows.haveNoArrow("to protocol", arrow -> isIn(arrow.getTargetClass(), PROTOCOL)));
+    void transportDoesNotDependOnProtocolOrRuntime() {
+        check(
+                TRANSPORT,
+                haveNoDependency(
+                        "on protocol or runtime", dependency -> isIn(dependency.getTargetClass(), PROTOCOL, RUNTIME)));
     }
 
-    /** A network takes time of its own: the in-memory one has a clock for its delays, which the protocol never sees. */
+    @Test
+    void apiDoesNotDependOnProtocol() {
+        check(API, haveNoDependency("on protocol", dependency -> isIn(dependency.getTargetClass(), PROTOCOL)));
+    }
+
+    /** The one exception is the in-memory network, description uses a clock for its delays. The protocol never sees it. */
     @Test
     void onlyRuntimeReadsTheClock() {
-        for (String room : List.of(API, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT)) {
+        for (String packageName : List.of(API, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT)) {
             check(
-                    room,
-                    Arrows.doNothingThat(
+                    packageName,
+                    makeNoCallThat(
                             "reads a clock",
-                            access -> Arrows.readsAClock(access)
+                            access -> readsClock(access)
                                     && !topLevel(access.getOriginOwner()).equals("io.zab.transport.Timeline")));
         }
     }
 
-    // The two arrows that point up.
+    // The API's two dependencies on internal packages (decision 13).
 
     @Test
-    void onlyTheBuildersStartTouchesTheRuntime() {
-        for (String room : List.of(API, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT)) {
+    void onlyBuilderStartDependsOnRuntime() {
+        for (String packageName : List.of(API, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT)) {
             check(
-                    room,
-                    Arrows.haveNoArrow(
-                            "to the runtime but from the builder's start()",
-                            arrow -> isIn(arrow.getTargetClass(), RUNTIME) && !comesFromTheBuildersStart(arrow)));
+                    packageName,
+                    haveNoDependency(
+                            "on the runtime except from ZabNodeBuilder.start()",
+                            dependency ->
+                                    isIn(dependency.getTargetClass(), RUNTIME) && !isFromBuilderStart(dependency)));
         }
     }
 
     @Test
-    void ofTheApiOnlyStorageKnowsADisk() {
+    void apiDependsOnStorageOnlyToCreateDisks() {
         check(
                 API,
-                Arrows.haveNoArrow(
-                        "to storage but from Storage to Disk",
-                        arrow -> isIn(arrow.getTargetClass(), STORAGE, DISK) && !isFromStorageToDisk(arrow)));
+                haveNoDependency(
+                        "on storage except from Storage to a Disk",
+                        dependency ->
+                                isIn(dependency.getTargetClass(), STORAGE, DISK) && !isFromStorageToDisk(dependency)));
     }
 
-    // What the module shows.
+    // Module exports.
 
     @Test
-    void theModuleExportsWhatIsForUsersAndLendsTheTestkitTwoPackages() throws IOException {
+    void moduleExportsPublicPackagesToAllAndInternalOnesOnlyToTestkit() throws IOException {
         ModuleDescriptor module;
         try (InputStream in = Files.newInputStream(CLASSES.resolve("module-info.class"))) {
             module = ModuleDescriptor.read(in);
@@ -192,62 +196,63 @@ class ArchitectureTest {
     }
 
     @Test
-    void everyPackageIsARoomOfThePicture() {
+    void everyPackageIsCoveredByTheseRules() {
         assertThat(PRODUCTION.stream().map(JavaClass::getPackageName).collect(Collectors.toSet()))
                 .containsExactlyInAnyOrder(API, MESSAGE, PROTOCOL, STORAGE, DISK, RUNTIME, TRANSPORT);
     }
 
-    // Promises to whoever embeds the library.
+    // Guarantees to applications that embed the library.
 
     @Test
-    void theLibraryReadsNoSystemPropertyAndNeverEndsTheJvm() {
+    void libraryReadsNoSystemPropertyAndNeverExitsTheJvm() {
         classes()
-                .should(Arrows.doNothingThat("asks or ends the process", Arrows::asksOrEndsTheProcess))
+                .should(makeNoCallThat(
+                        "uses process-wide settings or exits the JVM", ArchitectureRules::usesProcessState))
                 .check(PRODUCTION);
     }
 
     @Test
-    void theLibraryPrintsNothing() {
-        classes().should(Arrows.doNothingThat("prints", Arrows::prints)).check(PRODUCTION);
+    void libraryPrintsNothingToTheConsole() {
+        classes().should(makeNoCallThat("prints", ArchitectureRules::prints)).check(PRODUCTION);
     }
 
     @Test
-    void noStaticFieldCanBeAssigned() {
+    void staticFieldsAreFinal() {
         fields().that().areStatic().should().beFinal().check(PRODUCTION);
     }
 
     @Test
-    void whatIsExportedShowsNoTypeOfADependencyAndNoneThatIsHidden() {
-        for (String room : List.of(API, MESSAGE, TRANSPORT)) {
+    void exportedTypesExposeNoThirdPartyOrInternalType() {
+        for (String packageName : List.of(API, MESSAGE, TRANSPORT)) {
             check(
-                    room,
-                    Arrows.showOnly(
-                            "the JDK and what is exported",
+                    packageName,
+                    exposeOnly(
+                            "JDK types and exported types",
                             type -> type.isPrimitive()
                                     || type.getPackageName().startsWith("java.")
                                     || isIn(type, API, MESSAGE, TRANSPORT)));
         }
     }
 
-    private static void check(String room, ArchCondition<JavaClass> condition) {
-        classes().that().resideInAPackage(room).should(condition).check(PRODUCTION);
+    private static void check(String packageName, ArchCondition<JavaClass> condition) {
+        classes().that().resideInAPackage(packageName).should(condition).check(PRODUCTION);
     }
 
-    private static boolean isIn(JavaClass type, String... rooms) {
-        return Arrays.asList(rooms).contains(type.getBaseComponentType().getPackageName());
+    private static boolean isIn(JavaClass type, String... packageNames) {
+        return Arrays.asList(packageNames).contains(type.getBaseComponentType().getPackageName());
     }
 
-    private static boolean isNoValue(JavaClass type) {
-        return NO_VALUES.contains(topLevel(type));
+    private static boolean isStatefulApiType(JavaClass type) {
+        return STATEFUL_API_TYPES.contains(topLevel(type));
     }
 
-    private static boolean comesFromTheBuildersStart(Dependency arrow) {
-        return arrow.getDescription().startsWith("Method <io.zab.ZabNodeBuilder.start()>");
+    private static boolean isFromBuilderStart(Dependency dependency) {
+        return dependency.getDescription().startsWith("Method <io.zab.ZabNodeBuilder.start()>");
     }
 
-    private static boolean isFromStorageToDisk(Dependency arrow) {
-        return topLevel(arrow.getOriginClass()).equals("io.zab.Storage")
-                && arrow.getTargetClass().isAssignableTo("io.zab.storage.Disk");
+    private static boolean isFromStorageToDisk(Dependency dependency) {
+        return topLevel(dependency.getOriginClass()).equals("io.zab.Storage")
+                && dependency.getTargetClass().isAssignableTo("io.zab.storage.Disk");
     }
 
     private static String topLevel(JavaClass type) {

@@ -13,16 +13,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Pages that name classes and methods go stale in silence; this breaks it. Whoever renames something finds here which page speaks of it. */
+/** Checks that the pages under docs match the code. After a rename, a failure lists the pages to update. */
 class DocumentsTest {
     private static final Path ROOT = Path.of("..");
     private static final Path PROTOCOL = ROOT.resolve("docs/internals/protocol.md");
+    private static final Path RULES = ROOT.resolve("docs/internals/rules.md");
+    private static final Path DECISIONS = ROOT.resolve("docs/internals/decisions");
 
     private static final Pattern CODE_BLOCK = Pattern.compile("```.*?```", Pattern.DOTALL);
     private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
@@ -32,16 +35,24 @@ class DocumentsTest {
             Pattern.compile("(?<![-\\w])[A-Z][a-z]+[A-Z]\\w+\\b(?!\\.java)|^[A-Z][a-z]+(?=$|[.#][a-zA-Z])");
     private static final Pattern COMMENT_OR_STRING =
             Pattern.compile("\"(?:\\\\.|[^\"\\\\\\n])*+\"|//.*|/\\*(?s:.*?)\\*/");
-    private static final Pattern RULE = Pattern.compile("\\b[ABGSL][1-9]\\d?\\b");
+
+    /** A rule such as B9, or a sub-rule such as B9.3. */
+    private static final String RULE_ID = "[ABGSL][1-9]\\d?(?:\\.\\d+)?";
+
+    private static final Pattern RULE = Pattern.compile("\\b" + RULE_ID + "\\b");
     private static final Pattern RULE_CITED =
-            Pattern.compile("\\(?\\brules? ([ABGSL]\\d+(?:(?:, | and | to )[ABGSL]\\d+)*)");
+            Pattern.compile("\\b[Rr]ules? (" + RULE_ID + "(?:(?:, | and | to )" + RULE_ID + ")*)");
+
+    /** A table row, a list item or a heading that defines a rule. */
+    private static final Pattern RULE_DEFINED = Pattern.compile("(?m)^(?:[|-] \\*\\*|### )(" + RULE_ID + ")[*:]");
+
     private static final Pattern BUG = Pattern.compile("ZOOKEEPER-\\d+(?:, -\\d+)*|(?:etcd|logcabin) #\\d+");
 
     /** Capitalised words in code spans that name something other than a type of this project or one that it uses. */
     private static final Set<String> NOT_TYPES = Set.of(
             "UseSerialGC", "AllIsAnswered", "AllIsApplied", "NobodyIsLockedOut", "QueuesAreEmpty", "SomebodyLeads");
 
-    /** Name of the type to its source. */
+    /** Source text by simple type name. */
     private static final Map<String, String> SOURCES = sources("src");
 
     @Test
@@ -72,9 +83,9 @@ class DocumentsTest {
         assertThat(missing).isEmpty();
     }
 
-    /** A framework may manage another one; whoever uses that copies the version from there. */
+    /** Users whose framework manages another Netty version copy ours from the README. */
     @Test
-    void theNettyThatTheReadmeAsksForIsTheOneWeUse() throws IOException {
+    void documentedNettyVersionMatchesThePom() throws IOException {
         Matcher ours = Pattern.compile("<netty.version>(.+)</netty.version>")
                 .matcher(Files.readString(ROOT.resolve("pom.xml")));
         assertThat(ours.find()).isTrue();
@@ -98,14 +109,15 @@ class DocumentsTest {
     }
 
     @Test
-    void everyRuleAndKnownBugThatACommentCitesIsExplained() {
-        String page = read(PROTOCOL);
+    void everyRuleAndKnownBugThatACommentCitesIsDocumented() {
+        String page = read(RULES);
+        Set<String> defined = definedRules();
         Set<String> missing = new TreeSet<>();
         sources("src/main").forEach((name, source) -> {
             String text = source.replaceAll("\\s+(//|\\*) ", " ");
             for (Matcher cited = RULE_CITED.matcher(text); cited.find(); ) {
                 for (Matcher rule = RULE.matcher(cited.group(1)); rule.find(); ) {
-                    if (!page.contains("| **" + rule.group() + "** |")) {
+                    if (!defined.contains(rule.group())) {
                         missing.add(name + ": rule " + rule.group());
                     }
                 }
@@ -122,7 +134,21 @@ class DocumentsTest {
     }
 
     @Test
-    void everyMessageAndEveryReasonHasItsPlace() {
+    void everyRuleThatTheSpecificationCitesIsDefined() {
+        List<Path> citing = pages().stream()
+                .filter(page -> page.equals(PROTOCOL) || page.equals(RULES) || page.startsWith(DECISIONS))
+                .toList();
+        Set<String> defined = definedRules();
+
+        assertThat(citing)
+                .allSatisfy(
+                        page -> assertThat(RULE.matcher(read(page)).results().map(MatchResult::group))
+                                .as("rules cited in %s", page)
+                                .isSubsetOf(defined));
+    }
+
+    @Test
+    void protocolPageListsEveryMessageAndReason() {
         List<String> messages = Arrays.stream(Message.class.getDeclaredClasses())
                 .filter(Class::isRecord)
                 .map(Class::getSimpleName)
@@ -133,6 +159,14 @@ class DocumentsTest {
                 .isNotEmpty()
                 .allSatisfy(message -> assertThat(read(PROTOCOL)).contains("\n| `" + message + "` |"));
         assertThat(reasons).allSatisfy(reason -> assertThat(read(PROTOCOL)).contains("`" + reason + "`"));
+    }
+
+    private static Set<String> definedRules() {
+        return RULE_DEFINED
+                .matcher(read(RULES))
+                .results()
+                .map(rule -> rule.group(1))
+                .collect(Collectors.toSet());
     }
 
     private static List<Path> pages() {

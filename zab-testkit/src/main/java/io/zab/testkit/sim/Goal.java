@@ -80,7 +80,7 @@ enum Goal {
         this.rule = rule;
     }
 
-    /** Its number in {@code docs/internals/protocol.md}. */
+    /** Its number in {@code docs/internals/rules.md}. */
     String rule() {
         return rule;
     }

@@ -12,9 +12,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What the architecture tests ask of a class: whom it may know, and which calls it must not make. */
-final class Arrows {
-    private static final Set<String> COMPUTATION = Set.of(
+/** ArchUnit conditions and predicates for {@link ArchitectureTest}: allowed dependencies and forbidden calls. */
+final class ArchitectureRules {
+    private static final Set<String> PURE_PACKAGES = Set.of(
             // java.io is narrowed by VALUE_IO
             "java.io",
             "java.lang",
@@ -38,7 +38,7 @@ final class Arrows {
             "java.lang.ProcessBuilder",
             "java.util.Timer");
 
-    /** Of java.io: how a value is read and written. The rest of it is files and consoles. */
+    /** The java.io types that only encode and decode values, without access to files or the console. */
     private static final Set<String> VALUE_IO = Set.of(
             "java.io.ByteArrayInputStream",
             "java.io.ByteArrayOutputStream",
@@ -52,27 +52,27 @@ final class Arrows {
             "java.io.Serializable",
             "java.io.UncheckedIOException");
 
-    private Arrows() {}
+    private ArchitectureRules() {}
 
-    /** The part of the JDK that computes: no file, socket, clock, thread or logger can be reached through it. */
-    static boolean computes(JavaClass type) {
+    /** Whether the type is a JDK type that gives no access to a file, socket, clock, thread or logger. */
+    static boolean isPureJdkType(JavaClass type) {
         JavaClass component = type.getBaseComponentType();
         String name = component.getName();
-        String room = component.getPackageName();
-        if (component.isPrimitive() || room.equals("org.jspecify.annotations")) {
+        String packageName = component.getPackageName();
+        if (component.isPrimitive() || packageName.equals("org.jspecify.annotations")) {
             return true;
         }
-        if (room.equals("java.io")) {
+        if (packageName.equals("java.io")) {
             return VALUE_IO.contains(name);
         }
-        // As values; a clock is asked through a method, and readsAClock has those.
-        if (room.equals("java.time")) {
+        // These two are values. readsClock covers their now() methods.
+        if (packageName.equals("java.time")) {
             return name.equals("java.time.Duration") || name.equals("java.time.Instant");
         }
-        return COMPUTATION.contains(room) && !THREADS.contains(name);
+        return PURE_PACKAGES.contains(packageName) && !THREADS.contains(name);
     }
 
-    static boolean readsAClock(JavaAccess<?> access) {
+    static boolean readsClock(JavaAccess<?> access) {
         String owner = access.getTargetOwner().getName();
         String name = access.getName();
         return owner.equals("java.lang.System") && (name.equals("nanoTime") || name.equals("currentTimeMillis"))
@@ -81,7 +81,7 @@ final class Arrows {
                 || owner.equals("java.util.Date") && name.equals("<init>");
     }
 
-    static boolean drawsFromARandomSourceOfItsOwn(JavaAccess<?> access) {
+    static boolean usesOwnRandomSource(JavaAccess<?> access) {
         String owner = access.getTargetOwner().getName();
         String name = access.getName();
         return switch (owner) {
@@ -96,8 +96,8 @@ final class Arrows {
         };
     }
 
-    /** Other cores, another collector, another locale: the same input would come to something else, or in another order. */
-    static boolean hangsOnTheHost(JavaAccess<?> access) {
+    /** Whether the call's result depends on the core count, garbage collector, charset, locale or time zone. */
+    static boolean dependsOnHost(JavaAccess<?> access) {
         String owner = access.getTargetOwner().getName();
         String name = access.getName();
         return switch (owner) {
@@ -109,7 +109,7 @@ final class Arrows {
         };
     }
 
-    static boolean makesASaltedCollection(JavaAccess<?> access) {
+    static boolean createsRandomlyOrderedCollection(JavaAccess<?> access) {
         String name = access.getName();
         return switch (access.getTargetOwner().getName()) {
             case "java.util.Set", "java.util.Map" ->
@@ -119,7 +119,7 @@ final class Arrows {
         };
     }
 
-    static boolean asksOrEndsTheProcess(JavaAccess<?> access) {
+    static boolean usesProcessState(JavaAccess<?> access) {
         String owner = access.getTargetOwner().getName();
         String name = access.getName();
         return switch (owner) {
@@ -142,25 +142,26 @@ final class Arrows {
                 || name.equals("printStackTrace");
     }
 
-    static ArchCondition<JavaClass> knowOnly(String whom, Predicate<JavaClass> allowed) {
-        return haveNoArrow("to anything but " + whom, arrow -> !allowed.test(arrow.getTargetClass()));
+    static ArchCondition<JavaClass> dependOnlyOn(String description, Predicate<JavaClass> allowed) {
+        return haveNoDependency(
+                "on anything but " + description, dependency -> !allowed.test(dependency.getTargetClass()));
     }
 
-    static ArchCondition<JavaClass> haveNoArrow(String which, Predicate<Dependency> forbidden) {
-        return new ArchCondition<>("have no arrow " + which) {
+    static ArchCondition<JavaClass> haveNoDependency(String description, Predicate<Dependency> forbidden) {
+        return new ArchCondition<>("have no dependency " + description) {
             @Override
             public void check(JavaClass item, ConditionEvents events) {
-                for (Dependency arrow : item.getDirectDependenciesFromSelf()) {
-                    if (forbidden.test(arrow)) {
-                        events.add(SimpleConditionEvent.violated(item, arrow.getDescription()));
+                for (Dependency dependency : item.getDirectDependenciesFromSelf()) {
+                    if (forbidden.test(dependency)) {
+                        events.add(SimpleConditionEvent.violated(item, dependency.getDescription()));
                     }
                 }
             }
         };
     }
 
-    static ArchCondition<JavaClass> doNothingThat(String what, Predicate<JavaAccess<?>> forbidden) {
-        return new ArchCondition<>("do nothing that " + what) {
+    static ArchCondition<JavaClass> makeNoCallThat(String what, Predicate<JavaAccess<?>> forbidden) {
+        return new ArchCondition<>("make no call that " + what) {
             @Override
             public void check(JavaClass item, ConditionEvents events) {
                 for (JavaAccess<?> access : item.getAccessesFromSelf()) {
@@ -172,9 +173,9 @@ final class Arrows {
         };
     }
 
-    /** What a user sees of a public class: its supertypes, and the signatures of its public and protected members. */
-    static ArchCondition<JavaClass> showOnly(String what, Predicate<JavaClass> allowed) {
-        return new ArchCondition<>("show only " + what) {
+    /** Checks the supertypes of a public class and the signatures of its public and protected members. */
+    static ArchCondition<JavaClass> exposeOnly(String what, Predicate<JavaClass> allowed) {
+        return new ArchCondition<>("expose only " + what) {
             @Override
             public void check(JavaClass item, ConditionEvents events) {
                 if (!isVisible(item.getModifiers())) {
@@ -189,7 +190,7 @@ final class Arrows {
                         .map(JavaClass::getBaseComponentType)
                         .filter(type -> !allowed.test(type))
                         .forEach(type -> events.add(
-                                SimpleConditionEvent.violated(item, item.getName() + " shows " + type.getName())));
+                                SimpleConditionEvent.violated(item, item.getName() + " exposes " + type.getName())));
             }
         };
     }
