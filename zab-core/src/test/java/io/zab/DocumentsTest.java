@@ -20,12 +20,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the pages under docs match the code. After a rename, a failure lists the pages to update. */
+/** Checks that the documentation matches the code. After a rename, a failure lists the pages to update. */
 class DocumentsTest {
     private static final Path ROOT = Path.of("..");
     private static final Path PROTOCOL = ROOT.resolve("docs/internals/protocol.md");
     private static final Path RULES = ROOT.resolve("docs/internals/rules.md");
     private static final Path DECISIONS = ROOT.resolve("docs/internals/decisions");
+
+    /** Pages that are kept beside the files they list. */
+    private static final List<Path> CATALOGUES = List.of(
+            ROOT.resolve("zab-testkit/marks.md"),
+            ROOT.resolve("zab-testkit/mutants/README.md"),
+            ROOT.resolve("zab-testkit/src/test/resources/scenarios/known-bugs/README.md"));
 
     private static final Pattern CODE_BLOCK = Pattern.compile("```.*?```", Pattern.DOTALL);
     private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
@@ -171,7 +177,8 @@ class DocumentsTest {
 
     private static List<Path> pages() {
         try (Stream<Path> pages = Files.walk(ROOT.resolve("docs"))) {
-            return pages.filter(file -> file.toString().endsWith(".md"))
+            return Stream.concat(pages, CATALOGUES.stream())
+                    .filter(file -> file.toString().endsWith(".md"))
                     .sorted()
                     .toList();
         } catch (IOException e) {
