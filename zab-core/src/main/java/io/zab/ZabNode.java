@@ -180,6 +180,18 @@ public interface ZabNode extends AutoCloseable {
     void awaitReady(Duration timeout) throws TimeoutException, InterruptedException;
 
     /**
+     * Waits until this node is ready and all its {@linkplain Mount mounts} are active in the versions that it runs.
+     * Proposals wait for that by themselves; use this method in a readiness check or a test.
+     *
+     * @throws TimeoutException if that takes longer than {@code timeout}; the message names the nodes that lack a mount
+     * @throws ZabException if the node has stopped
+     * @throws InterruptedException if the thread is interrupted
+     */
+    default void awaitMountsActive(Duration timeout) throws TimeoutException, InterruptedException {
+        awaitReady(timeout);
+    }
+
+    /**
      * Returns this node's current status. The call is cheap, uses only local state and never blocks. It also works
      * after the node has stopped or been closed.
      */

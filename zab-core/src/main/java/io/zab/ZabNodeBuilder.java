@@ -1,13 +1,16 @@
 package io.zab;
 
+import io.zab.runtime.MountSpec;
 import io.zab.runtime.NodeConfig;
 import io.zab.runtime.NodeStarter;
 import io.zab.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
@@ -23,6 +26,7 @@ public final class ZabNodeBuilder {
 
     // A payload travels as one frame and must not hold up a link for longer than a timeout.
     private static final int PAYLOAD_BYTES_LIMIT = 16 << 20;
+    private static final int MOUNT_PAYLOAD_BYTES_MIN = 128;
     private static final int OUTSTANDING_LIMIT = 1 << 20;
     private static final long SEGMENT_BYTES_MIN = 64 << 10;
     private static final long SEGMENT_BYTES_LIMIT = 1L << 30;
@@ -37,6 +41,7 @@ public final class ZabNodeBuilder {
     /** That of the last node that was started. */
     private @Nullable StateMachine started;
 
+    private final List<Mount<?, ?, ?>> mounts = new ArrayList<>();
     private int priority;
     private Timeouts timeouts = Timeouts.defaults();
     private Duration proposeTimeout = Duration.ofSeconds(10);
@@ -92,9 +97,18 @@ public final class ZabNodeBuilder {
         return this;
     }
 
-    /** The application. Required. A new one for each start, which is empty: it is given the last snapshot, if there is one, and every transaction since. */
+    /** The application. Required unless the node has a {@link #mount}. A new one for each start, which is empty: it is given the last snapshot, if there is one, and every transaction since. */
     public ZabNodeBuilder stateMachine(StateMachine stateMachine) {
         this.stateMachine = Objects.requireNonNull(stateMachine, "stateMachine");
+        return this;
+    }
+
+    /**
+     * Adds a typed state machine, or a library's mount. Call it once for each mount. All of them share the node's log and
+     * snapshot with {@link #stateMachine}. A mount serves one node, so a restart needs a new builder and new mounts.
+     */
+    public ZabNodeBuilder mount(Mount<?, ?, ?> mount) {
+        mounts.add(Objects.requireNonNull(mount, "mount"));
         return this;
     }
 
@@ -210,8 +224,19 @@ public final class ZabNodeBuilder {
                             + " applied once more: give each node a new one");
         }
         Storage data = storage != null || directory == null ? storage : Storage.directory(directory);
-        if (!problems.isEmpty() || self == null || network == null || application == null || data == null) {
+        if (!problems.isEmpty() || self == null || network == null || data == null) {
             throw refusal(problems);
+        }
+        List<MountSpec> specs = new ArrayList<>();
+        for (Mount<?, ?, ?> mount : mounts) {
+            specs.add(new MountSpec(
+                    mount.id(),
+                    mount.name(),
+                    mount.version(),
+                    mount.codec(),
+                    mount.machine(),
+                    mount.listener(),
+                    mount::attach));
         }
         ZabNode node = NodeStarter.start(new NodeConfig(
                 cluster,
@@ -232,7 +257,8 @@ public final class ZabNodeBuilder {
                 segmentBytes,
                 diskReserveBytes,
                 callbackExecutor,
-                listener));
+                listener,
+                specs));
         started = application;
         return node;
     }
@@ -273,8 +299,20 @@ public final class ZabNodeBuilder {
             problems.add(
                     "transport(...) is missing: for instance NettyTransport.plaintext(), or one of an InMemoryNetwork in a test");
         }
-        if (stateMachine == null) {
-            problems.add("stateMachine(...) is missing: it is what the cluster keeps equal");
+        if (stateMachine == null && mounts.isEmpty()) {
+            problems.add("stateMachine(...) is missing: give the node a state machine, or at least one mount(...)");
+        }
+        Set<Integer> ids = new HashSet<>();
+        for (Mount<?, ?, ?> mount : mounts) {
+            if (!ids.add(mount.id())) {
+                problems.add(mount + " has the same id as another mount: give each mount its own id");
+            } else if (mount.isAttached()) {
+                problems.add(mount + " belongs to an earlier node and has its state: create a new one for each start");
+            }
+        }
+        if (!mounts.isEmpty() && payloadBytesMax < MOUNT_PAYLOAD_BYTES_MIN) {
+            problems.add("payloadBytesMax is " + payloadBytesMax + "; a node with mounts needs at least "
+                    + MOUNT_PAYLOAD_BYTES_MIN);
         }
     }
 

@@ -188,6 +188,11 @@ public final class Batch {
         return body.slice(Records.HEADER_BYTES, payloadBytes).asReadOnlyBuffer();
     }
 
+    /** Returns whether any record is for a mount other than the application's state machine. */
+    public boolean usesMounts() {
+        return Records.anyForMount(body());
+    }
+
     /** Two batches are equal if their bytes are equal. */
     @Override
     public boolean equals(Object other) {

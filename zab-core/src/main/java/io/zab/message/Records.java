@@ -66,12 +66,6 @@ final class Records {
                 throw new MalformedBatchException(
                         "Peer " + requester + " may not forward a record of kind " + kind + " of peer " + peer);
             }
-            int mount = in.getShort(in.position() + 1) & 0xFFFF;
-            if (requester != 0 && mount != 0) {
-                // Once committed it would stop every node that applies it.
-                throw new MalformedBatchException("Peer " + requester + " may not forward a record for mount " + mount
-                        + ", which does not exist");
-            }
             int length = in.getInt(in.position() + HEADER_BYTES - Integer.BYTES);
             if (length < 0 || length > in.remaining() - HEADER_BYTES) {
                 throw new MalformedBatchException(
@@ -120,5 +114,17 @@ final class Records {
         ByteBuffer payload = in.slice(in.position(), length).asReadOnlyBuffer();
         in.position(in.position() + length);
         return new LogRecord(zxid, kind, mount, peer, incarnation, sequence, payload);
+    }
+
+    /** Whether any of these well-formed records is for a mount other than 0. */
+    static boolean anyForMount(ByteBuffer body) {
+        for (int at = body.position();
+                at < body.limit();
+                at += sizeOf(body.getInt(at + HEADER_BYTES - Integer.BYTES))) {
+            if (body.getShort(at + 1) != 0) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -31,6 +31,12 @@ public final class Applier {
 
         /** The record of this peer's own request {@code sequence} has been applied, with this result. */
         void completed(long sequence, Zxid zxid, byte[] result);
+
+        /** A peer announced something in a no-op record. Announcements are not replicated state. */
+        default void announced(PeerId peer, ByteBuffer payload) {}
+
+        /** A new process of this peer has registered. */
+        default void registered(PeerId peer) {}
     }
 
     private final PeerId self;
@@ -84,8 +90,8 @@ public final class Applier {
                 }
             }
             case SEAL -> seal(new Zxid(record.payload().getLong(0)), record.zxid());
-            case BIRTH -> birth(record);
-            case VOID -> admits(record);
+            case BIRTH -> birth(record, sink);
+            case VOID -> noOp(record, sink);
             case TRANSACTION -> transaction(record, leaderTime, sink);
         }
     }
@@ -97,8 +103,19 @@ public final class Applier {
         PeerId proposer = PeerId.of(record.peer());
         byte[] result = sink.transaction(
                 record.mount(), new Transaction(record.zxid(), proposer, leaderTime, record.payload()));
+        completeIfOwn(record, result, sink);
+    }
+
+    private void noOp(LogRecord record, Sink sink) {
+        if (admits(record) && record.payload().hasRemaining()) {
+            sink.announced(PeerId.of(record.peer()), record.payload());
+            completeIfOwn(record, new byte[0], sink);
+        }
+    }
+
+    private void completeIfOwn(LogRecord record, byte[] result, Sink sink) {
         PeerEntry own = own();
-        if (proposer.equals(self) && own != null && own.boot().equals(boot)) {
+        if (record.peer() == self.value() && own != null && own.boot().equals(boot)) {
             sink.completed(record.sequence(), record.zxid(), result);
         }
     }
@@ -117,12 +134,13 @@ public final class Applier {
     }
 
     /** Rule A1: a birth of the process that already counts changes nothing; another process begins anew, and ends the former. */
-    private void birth(LogRecord record) {
+    private void birth(LogRecord record, Sink sink) {
         ByteBuffer payload = record.payload();
         BootId born = new BootId(new UUID(payload.getLong(0), payload.getLong(8)));
         PeerEntry entry = table.get(record.peer());
         if (entry == null || !entry.boot().equals(born)) {
             table.put(record.peer(), new PeerEntry(PeerId.of(record.peer()), record.zxid(), born, 0));
+            sink.registered(PeerId.of(record.peer()));
         }
     }
 

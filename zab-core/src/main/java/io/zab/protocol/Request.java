@@ -9,4 +9,14 @@ public interface Request {
 
     /** Until when it wants to be waited for, on the clock of {@link Peer#tick}. */
     long deadlineNanos();
+
+    /** The mount that the request is for; 0 is the application's state machine. */
+    default int mount() {
+        return 0;
+    }
+
+    /** Whether the payload travels in a no-op record, which no state machine sees and older versions ignore. */
+    default boolean isAnnouncement() {
+        return false;
+    }
 }

@@ -249,12 +249,17 @@ final class Submissions {
 
     private void add(RequestBlock.Builder block, Numbered entry) {
         RecordKind kind = RecordKind.TRANSACTION;
+        int mount = 0;
         if (entry.request == null) {
             kind = RecordKind.VOID;
             context.effects.mark(Mark.VOIDED);
+        } else if (entry.request.isAnnouncement()) {
+            kind = RecordKind.VOID;
+        } else {
+            mount = entry.request.mount();
         }
         long born = incarnation == null ? 0 : incarnation.value();
-        block.add(kind, 0, context.self.value(), born, entry.sequence, payloadOf(entry));
+        block.add(kind, mount, context.self.value(), born, entry.sequence, payloadOf(entry));
     }
 
     // ---- deadlines and the end

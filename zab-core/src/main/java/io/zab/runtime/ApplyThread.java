@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Transaction;
 import io.zab.Zxid;
@@ -7,6 +8,7 @@ import io.zab.message.Batch;
 import io.zab.message.PeerEntry;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +22,15 @@ final class ApplyThread implements Runnable {
 
     /** So long a later snapshot is waited for, if one that should be restored is no longer there. */
     private static final long LATER_SNAPSHOT_NANOS = 10_000_000_000L;
+
+    private static final byte[] NO_RESULT = {};
+
+    /** Receives the records that decide when a mount becomes active. */
+    interface Announcements {
+        default void onAnnouncement(PeerId peer, ByteBuffer payload) {}
+
+        default void onRegistration(PeerId peer) {}
+    }
 
     /** Thrown between two transactions, to leave a long batch. */
     private static final class Stopped extends RuntimeException {
@@ -39,6 +50,7 @@ final class ApplyThread implements Runnable {
     private final Mailbox<List<ApplyWork>> work = new Mailbox<>();
     private final Mailbox<Input> protocol;
     private final FatalErrorHandler fatalErrors;
+    private final Announcements announcements;
     private final Applier.Sink sink;
     private volatile boolean closed;
 
@@ -57,7 +69,9 @@ final class ApplyThread implements Runnable {
             SnapshotWriter snapshots,
             StatusBoard board,
             Mailbox<Input> protocol,
-            FatalErrorHandler fatalErrors) {
+            FatalErrorHandler fatalErrors,
+            Announcements announcements) {
+        this.announcements = announcements;
         this.applier = applier;
         this.runner = runner;
         this.completions = completions;
@@ -197,6 +211,7 @@ final class ApplyThread implements Runnable {
 
     private final class OwnSink implements Applier.Sink {
         private long startedNanos;
+        private @Nullable Object mountResult;
 
         @Override
         public byte[] transaction(int mount, Transaction transaction) {
@@ -205,12 +220,24 @@ final class ApplyThread implements Runnable {
             }
             startedNanos = System.nanoTime();
             completions.flushOverdue(startedNanos);
-            return runner.apply(mount, transaction);
+            Object result = runner.apply(mount, transaction);
+            mountResult = result;
+            return mount == 0 && result instanceof byte[] bytes ? bytes : NO_RESULT;
+        }
+
+        @Override
+        public void announced(PeerId peer, ByteBuffer payload) {
+            announcements.onAnnouncement(peer, payload);
+        }
+
+        @Override
+        public void registered(PeerId peer) {
+            announcements.onRegistration(peer);
         }
 
         @Override
         public void completed(long sequence, Zxid zxid, byte[] result) {
-            completions.completed(sequence, zxid, result, startedNanos);
+            completions.completed(sequence, zxid, result, mountResult, startedNanos);
         }
     }
 }

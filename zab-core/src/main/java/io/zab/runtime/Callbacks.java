@@ -1,8 +1,10 @@
 package io.zab.runtime;
 
+import io.zab.MountHost.Lane;
 import io.zab.NodeListener;
 import io.zab.ZabException;
 import io.zab.transport.Waiting;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -73,12 +75,33 @@ final class Callbacks {
     }
 
     /** Delivers these outcomes, in order. Any thread; the list is not to be changed afterwards. */
-    void deliver(List<? extends PendingOperation<?>> decided) {
+    void deliver(List<? extends PendingOperation<?>> outcomes) {
+        List<? extends PendingOperation<?>> decided = deliverDirect(outcomes);
+        if (decided.isEmpty()) {
+            return;
+        }
         post(() -> {
             // The room first: a stage that proposes the next one shall find it.
             giveBack(decided, true);
             decided.forEach(each -> attempt(each::deliver));
         });
+    }
+
+    /** Delivers on this thread the outcomes whose lane bypasses the executor, and returns the others. */
+    private List<? extends PendingOperation<?>> deliverDirect(List<? extends PendingOperation<?>> outcomes) {
+        int first = 0;
+        while (first < outcomes.size() && outcomes.get(first).lane() == Lane.DEFAULT) {
+            first++;
+        }
+        if (first == outcomes.size()) {
+            return outcomes;
+        }
+        List<PendingOperation<?>> direct = new ArrayList<>();
+        List<PendingOperation<?>> others = new ArrayList<>();
+        outcomes.forEach(each -> (each.lane() == Lane.DEFAULT ? others : direct).add(each));
+        giveBack(direct, true);
+        direct.forEach(each -> attempt(each::deliver));
+        return others;
     }
 
     /** The node is done with these: no queue holds them. Any thread. */
@@ -92,6 +115,10 @@ final class Callbacks {
         long bytes = 0;
         for (PendingOperation<?> request : requests) {
             if (delivering ? request.delivering() : request.done()) {
+                if (request.lane() == Lane.CONTROL) {
+                    permits.giveBackControl(1);
+                    continue;
+                }
                 if (request.isLocal()) {
                     local++;
                 } else {

@@ -41,10 +41,13 @@ final class Completions {
     }
 
     /** The record of an own request, which the state machine was given at {@code sinceNanos}, has been applied, with this result. */
-    void completed(long sequence, Zxid zxid, byte[] result, long sinceNanos) {
+    void completed(long sequence, Zxid zxid, byte[] result, @Nullable Object mountResult, long sinceNanos) {
         // Whoever is told that a request is applied finds it so in the status.
         board.applied(zxid);
         PendingProposal request = inflight.applied(sequence);
+        if (request != null) {
+            request.mountResult = mountResult;
+        }
         if (request != null && request.decide(new Applied(zxid, result))) {
             if (decided.isEmpty()) {
                 decidedNanos = sinceNanos;

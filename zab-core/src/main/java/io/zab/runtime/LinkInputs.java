@@ -11,9 +11,11 @@ import org.jspecify.annotations.Nullable;
 final class LinkInputs implements LinkListener {
     private final Mailbox<Input> mailbox;
     private final PeerErrors peerErrors;
+    private final MountEvents mountEvents;
     private final NodeLog log;
 
-    LinkInputs(Mailbox<Input> mailbox, PeerErrors peerErrors, NodeLog log) {
+    LinkInputs(Mailbox<Input> mailbox, PeerErrors peerErrors, MountEvents mountEvents, NodeLog log) {
+        this.mountEvents = mountEvents;
         this.mailbox = mailbox;
         this.peerErrors = peerErrors;
         this.log = log;
@@ -23,6 +25,7 @@ final class LinkInputs implements LinkListener {
 
     @Override
     public void linkUp(long link, Hello hello) {
+        mountEvents.onLinkUp(hello.peer());
         peerErrors.recordLinkUp(hello.peer());
         log.debug("link {} to peer {} is up", link, hello.peer());
         mailbox.put(peer -> peer.linkUp(hello.peer(), link, hello.opening()));
@@ -40,6 +43,7 @@ final class LinkInputs implements LinkListener {
 
     @Override
     public void linkDown(PeerId from, long link, LinkLoss loss, String detail) {
+        mountEvents.onLinkDown(from, loss);
         peerErrors.recordLinkDown(from, "the link broke: " + detail);
         log.debug("link {} to peer {} is down, {}: {}", link, from, loss, detail);
         mailbox.put(peer -> peer.linkDown(from, link, loss + ": " + detail));
@@ -50,5 +54,10 @@ final class LinkInputs implements LinkListener {
         peerErrors.recordUnreachable(peer, why);
         // The transport has its own lines; this one is for those that do not log.
         log.debug("peer {} cannot be reached: {}", peer == null ? "(unknown)" : peer, why);
+    }
+
+    @Override
+    public void connectionRefused(PeerId peer) {
+        mountEvents.onConnectionRefused(peer);
     }
 }

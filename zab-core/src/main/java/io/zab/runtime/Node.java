@@ -1,16 +1,23 @@
 package io.zab.runtime;
 
 import io.zab.Applied;
+import io.zab.MountHost.Lane;
+import io.zab.MountListener;
 import io.zab.NodeStatus;
+import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.protocol.Peer;
 import io.zab.storage.Store;
+import io.zab.transport.Waiting;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 final class Node implements ZabNode {
     /** Each waits no longer than a hand-over and a follower timeout, but an application might ask in a loop. */
     private static final int WISHES_MAX = 64;
+
+    private static final long MOUNTS_CLOSING_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
     private final AtomicInteger wishes = new AtomicInteger();
     private final Mailbox<Input> mailbox;
@@ -32,6 +41,11 @@ final class Node implements ZabNode {
     private final Store store;
     private final Duration timeout;
     private final int payloadBytesMax;
+    private final boolean hasStateMachine;
+    private final MountGate mounts;
+    private final MountEvents mountEvents;
+    private final AtomicBoolean closing = new AtomicBoolean();
+    private final CountDownLatch mountsClosing = new CountDownLatch(1);
 
     Node(
             NodeConfig config,
@@ -43,7 +57,12 @@ final class Node implements ZabNode {
             StopSignal stop,
             RequestExceptions exceptions,
             NodeThreads threads,
-            Store store) {
+            Store store,
+            MountGate mounts,
+            MountEvents mountEvents) {
+        this.mounts = mounts;
+        this.mountEvents = mountEvents;
+        this.hasStateMachine = config.stateMachine() != null;
         this.mailbox = mailbox;
         this.admission = admission;
         this.permits = permits;
@@ -67,16 +86,24 @@ final class Node implements ZabNode {
     @Override
     public CompletableFuture<Applied> propose(byte[] payload, Duration deadline) {
         Objects.requireNonNull(payload, "payload");
-        long until = until(deadline);
-        if (payload.length > payloadBytesMax) {
-            return CompletableFuture.failedFuture(exceptions.tooLarge(payload.length));
+        PendingProposal proposal = new PendingProposal(payload, deadline, until(deadline));
+        if (!hasStateMachine) {
+            return CompletableFuture.failedFuture(new NotAppliedException(RequestExceptions.NOT_APPLIED + board.named()
+                    + " has no stateMachine(...). Propose through one of its mounts instead"));
+        }
+        return submit(proposal);
+    }
+
+    CompletableFuture<Applied> submit(PendingProposal proposal) {
+        if (proposal.size() > payloadBytesMax) {
+            return CompletableFuture.failedFuture(exceptions.tooLarge(proposal.size()));
         }
         DiskSpace.Room room = space.room();
-        if (room.low()) {
+        if (room.low() && proposal.lane() != Lane.CONTROL) {
             return CompletableFuture.failedFuture(
                     exceptions.storageLow(room.usableBytes(), space.reserveBytes(), space.enoughAgainBytes()));
         }
-        return admission.admit(new PendingProposal(payload, deadline, until), RequestExceptions.NOT_APPLIED);
+        return admission.admit(proposal, RequestExceptions.NOT_APPLIED);
     }
 
     // ---- Reads
@@ -88,8 +115,13 @@ final class Node implements ZabNode {
 
     @Override
     public CompletableFuture<Zxid> readBarrier(Duration deadline) {
-        return admission.admit(
-                new PendingRead<>(null, point -> point, deadline, until(deadline)), RequestExceptions.NOT_READ);
+        return readBarrier(deadline, Lane.DEFAULT);
+    }
+
+    CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane) {
+        PendingRead<Zxid> barrier = new PendingRead<>(null, point -> point, deadline, until(deadline));
+        barrier.useLane(lane);
+        return admission.admit(barrier, RequestExceptions.NOT_READ);
     }
 
     @Override
@@ -132,7 +164,7 @@ final class Node implements ZabNode {
                 RequestExceptions.NOT_READ);
     }
 
-    private static long until(Duration deadline) {
+    static long until(Duration deadline) {
         return System.nanoTime() + Nanos.of(Objects.requireNonNull(deadline, "deadline"));
     }
 
@@ -141,6 +173,11 @@ final class Node implements ZabNode {
     @Override
     public void awaitReady(Duration within) throws TimeoutException, InterruptedException {
         board.awaitReady(within);
+    }
+
+    @Override
+    public void awaitMountsActive(Duration within) throws TimeoutException, InterruptedException {
+        mounts.awaitAllActive(within);
     }
 
     @Override
@@ -177,6 +214,15 @@ final class Node implements ZabNode {
     @Override
     public void close() {
         long now = System.nanoTime();
+        boolean first = closing.compareAndSet(false, true);
+        if (first) {
+            mountEvents.publish(MountListener::onClosing);
+            mountsClosing.countDown();
+        } else if (!threads.isOfStateMachine()) {
+            // The mounts may still propose their last commands.
+            Waiting.uninterruptibly(
+                    now + MOUNTS_CLOSING_NANOS, left -> mountsClosing.await(left, TimeUnit.NANOSECONDS));
+        }
         admission.close();
         permits.close();
         // The state machine cannot wait until it has applied what is under way. Whoever comes second, a shutdown hook
@@ -185,5 +231,8 @@ final class Node implements ZabNode {
             stop.close();
         }
         threads.awaitEnd(now);
+        if (first) {
+            mountEvents.publish(MountListener::onClosed);
+        }
     }
 }

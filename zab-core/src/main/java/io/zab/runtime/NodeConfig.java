@@ -10,6 +10,7 @@ import io.zab.protocol.PeerSettings;
 import io.zab.transport.Transport;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
@@ -27,7 +28,7 @@ public record NodeConfig(
         SortedMap<PeerId, PeerAddress> addresses,
         AutoCloseable disk,
         Transport transport,
-        StateMachine stateMachine,
+        @Nullable StateMachine stateMachine,
         int priority,
         Timeouts timeouts,
         Duration proposeTimeout,
@@ -40,7 +41,8 @@ public record NodeConfig(
         long segmentBytes,
         long diskReserveBytes,
         @Nullable Executor callbackExecutor,
-        NodeListener listener) {
+        NodeListener listener,
+        List<MountSpec> mounts) {
     private static final Duration DISCOVERY = Duration.ofSeconds(1);
     private static final Duration SYNC = Duration.ofSeconds(1);
     private static final Duration FINALIZE_WAIT = Duration.ofMillis(25);

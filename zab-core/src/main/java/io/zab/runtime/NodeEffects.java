@@ -108,8 +108,8 @@ final class NodeEffects implements Effects {
     }
 
     /** Once the status shows it: whoever is told may ask. */
-    void tellNews() {
-        news.forEach(callbacks::tell);
+    void tellNews(Consumer<Consumer<NodeListener>> listeners) {
+        news.forEach(listeners);
         news.clear();
     }
 

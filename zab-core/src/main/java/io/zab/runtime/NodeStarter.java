@@ -1,6 +1,8 @@
 package io.zab.runtime;
 
 import io.zab.DataDirectoryException;
+import io.zab.MountHost;
+import io.zab.MountListener;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.StartException;
@@ -42,6 +44,8 @@ public final class NodeStarter {
     private final Mailbox<Input> mailbox = new Mailbox<>();
     private final StopSignal stop;
     private final InflightProposals inflight;
+    private final MountGate mounts;
+    private final MountEvents mountEvents;
     private final OpenReads reads = new OpenReads();
 
     private NodeStarter(NodeConfig config, Store store) {
@@ -53,7 +57,10 @@ public final class NodeStarter {
         this.board = new StatusBoard(
                 config.cluster(), config.self(), permits, recovered.quarantineFolder(), beforeStart(recovered));
         this.stop = new StopSignal(mailbox, board.named(), log);
-        this.inflight = new InflightProposals(config.outstandingRequestsMax());
+        int controlPermits = config.mounts().isEmpty() ? 0 : MountHost.CONTROL_PERMITS;
+        this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
+        this.mounts = new MountGate(config, mailbox, permits, board, log);
+        this.mountEvents = new MountEvents(config.mounts(), log);
     }
 
     /**
@@ -82,8 +89,8 @@ public final class NodeStarter {
         if (!JvmWarmup.run(config.peerSettings(boot))) {
             log.debug("the rehearsal had no second leader; the first leadership of this process takes longer");
         }
-        Endpoint endpoint =
-                config.transport().open(hello(), config.addresses(), new LinkInputs(mailbox, board.peerErrors(), log));
+        Endpoint endpoint = config.transport()
+                .open(hello(), config.addresses(), new LinkInputs(mailbox, board.peerErrors(), mountEvents, log));
         try {
             return assemble(endpoint);
         } catch (Throwable t) {
@@ -103,7 +110,11 @@ public final class NodeStarter {
         DiskSpace space = new DiskSpace(store, config.diskReserveBytes(), board, mailbox, log);
         LogThread logThread = new LogThread(store, users, space, mailbox, stop, log);
         FirstWrites firstWrites = new FirstWrites(mailbox);
-        StateMachineRunner runner = new StateMachineRunner(config.stateMachine(), store, users, firstWrites::applied);
+        StateMachineRunner runner = new StateMachineRunner(
+                new MountTable(config.stateMachine(), config.mounts(), mounts::onActive),
+                store,
+                users,
+                firstWrites::applied);
         SnapshotWriter snapshots = new SnapshotWriter(
                 runner, store, users, mailbox, space, log, config.snapshotTransactions(), config.snapshotLogBytes());
         ApplyThread applyThread = new ApplyThread(
@@ -114,7 +125,8 @@ public final class NodeStarter {
                 snapshots,
                 board,
                 mailbox,
-                stop);
+                stop,
+                mounts);
 
         NodeEffects effects = new NodeEffects(
                 endpoint, logThread, applyThread, inflight, reads, callbacks, board, exceptions, stop, log);
@@ -142,9 +154,28 @@ public final class NodeStarter {
                 new DiskStallMonitor(
                         config.peerSettings(boot).timings().diskStall(),
                         config.timeouts().heartbeat()),
+                mounts,
+                mountEvents,
                 config.timeouts().heartbeat().toNanos());
         NodeThreads threads = new NodeThreads(protocol, logThread, applyThread, own, callbacks, snapshots, stop, log);
+        RequestAdmission admission =
+                new RequestAdmission(mailbox, permits, stop, exceptions, threads, config.waitForRoom());
+        Node node = new Node(
+                config,
+                mailbox,
+                admission,
+                permits,
+                board,
+                space,
+                stop,
+                exceptions,
+                threads,
+                store,
+                mounts,
+                mountEvents);
         try {
+            startMounts(node);
+            mountEvents.start();
             threads.start();
         } catch (Throwable t) {
             // No memory for a thread, for instance.
@@ -155,11 +186,19 @@ public final class NodeStarter {
             }
             // Those that have started use the store, which is closed next.
             threads.awaitEnd(System.nanoTime());
+            mountEvents.start();
+            mountEvents.publish(MountListener::onClosed);
             throw new StartException("Cannot start the threads of " + board.named() + ": " + t, t);
         }
-        RequestAdmission admission =
-                new RequestAdmission(mailbox, permits, stop, exceptions, threads, config.waitForRoom());
-        return new Node(config, mailbox, admission, permits, board, space, stop, exceptions, threads, store);
+        return node;
+    }
+
+    private void startMounts(Node node) {
+        for (MountSpec mount : config.mounts()) {
+            MountHost host = new NodeMountHost(mount.id(), node, config, mounts);
+            mount.attach().accept(host);
+            mount.listener().onStart(host);
+        }
     }
 
     /** Asked anew at each handshake: the formation becomes known while the node runs. */

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import io.zab.MountHost.Lane;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -25,6 +26,7 @@ abstract class PendingOperation<T extends @Nullable Object> {
     private final Duration deadline;
     private final long deadlineNanos;
     private final AtomicInteger marks = new AtomicInteger();
+    private Lane lane = Lane.DEFAULT;
 
     // By the apply thread, before the outcome is decided: whoever finds it decided may deliver it.
     private @Nullable T result;
@@ -53,6 +55,15 @@ abstract class PendingOperation<T extends @Nullable Object> {
     /** Whether it asks nobody else: such have a room of their own. */
     boolean isLocal() {
         return false;
+    }
+
+    Lane lane() {
+        return lane;
+    }
+
+    /** To be called before it is admitted. */
+    void useLane(Lane chosen) {
+        lane = chosen;
     }
 
     Duration deadline() {

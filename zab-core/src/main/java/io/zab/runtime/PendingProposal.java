@@ -25,6 +25,15 @@ final class PendingProposal extends PendingOperation<Applied> implements Request
     @Nullable
     PendingProposal after;
 
+    // Set before it is admitted.
+    private int mount;
+    private int since;
+    private boolean announcement;
+
+    /** The result of a typed state machine. The apply thread sets it before it decides the outcome. */
+    @Nullable
+    Object mountResult;
+
     PendingProposal(byte[] payload, Duration deadline, long deadlineNanos) {
         super(payload.length, deadline, deadlineNanos);
         this.payload = ByteBuffer.wrap(payload);
@@ -33,6 +42,30 @@ final class PendingProposal extends PendingOperation<Applied> implements Request
     @Override
     public ByteBuffer payload() {
         return payload;
+    }
+
+    /** Addresses it to a mount. It is held back until that version of the mount is active; 0 means not at all. */
+    void target(int mountId, int version) {
+        mount = mountId;
+        since = version;
+    }
+
+    void markAnnouncement() {
+        announcement = true;
+    }
+
+    @Override
+    public int mount() {
+        return mount;
+    }
+
+    int since() {
+        return since;
+    }
+
+    @Override
+    public boolean isAnnouncement() {
+        return announcement;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import io.zab.MountHost;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
@@ -17,6 +18,7 @@ final class Permits {
     private final long bytesMax;
     private final AtomicInteger requests = new AtomicInteger();
     private final AtomicInteger localReads = new AtomicInteger();
+    private final AtomicInteger control = new AtomicInteger();
     private final AtomicLong bytes = new AtomicLong();
 
     private final ReentrantLock lock = new ReentrantLock(true);
@@ -40,6 +42,19 @@ final class Permits {
             wakeAll();
         }
         return false;
+    }
+
+    /** Takes a permit of the control lane, which no other request can use up. */
+    boolean tryTakeControl() {
+        if (control.incrementAndGet() <= MountHost.CONTROL_PERMITS) {
+            return true;
+        }
+        control.decrementAndGet();
+        return false;
+    }
+
+    void giveBackControl(int count) {
+        control.addAndGet(-count);
     }
 
     private boolean attempt(int size, boolean local) {

@@ -9,6 +9,7 @@ import io.zab.transport.Endpoint;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * The one thread that owns the peer: takes what waits, gives it to the peer, hands over what the peer asks for. A round for each burst of input, and at least one
@@ -37,6 +38,8 @@ final class ProtocolThread implements Runnable {
     private final long roundNanos;
     private final StopSignal stop;
     private final DiskStallMonitor disk;
+    private final MountGate mounts;
+    private final MountEvents mountEvents;
 
     private long statusNanos;
     private long missingNanos;
@@ -57,7 +60,11 @@ final class ProtocolThread implements Runnable {
             StopSignal stop,
             NodeLog log,
             DiskStallMonitor disk,
+            MountGate mounts,
+            MountEvents mountEvents,
             long heartbeatNanos) {
+        this.mounts = mounts;
+        this.mountEvents = mountEvents;
         this.peer = peer;
         this.mailbox = mailbox;
         this.effects = effects;
@@ -105,8 +112,13 @@ final class ProtocolThread implements Runnable {
             }
         }
         for (Input input : inputs) {
-            input.giveTo(peer);
+            if (input instanceof PendingProposal request) {
+                mounts.submit(request, peer);
+            } else {
+                input.giveTo(peer);
+            }
         }
+        mounts.advance(peer, effects, now);
         peer.endOfInput();
         effects.flush();
         if (peer.hasLeft()) {
@@ -150,18 +162,18 @@ final class ProtocolThread implements Runnable {
         boolean leadsAnew = leads != ledEpoch;
         ledEpoch = leads;
         if (leadsAnew && led) {
-            callbacks.tell(NodeListener::onNotLeading);
+            notifyListeners(NodeListener::onNotLeading);
         }
         if (turned && !ready) {
             unreadyNanos = now;
-            callbacks.tell(listener -> listener.onReady(false));
+            notifyListeners(listener -> listener.onReady(false));
         }
-        effects.tellNews();
+        effects.tellNews(this::notifyListeners);
         if (turned && ready) {
-            callbacks.tell(listener -> listener.onReady(true));
+            notifyListeners(listener -> listener.onReady(true));
         }
         if (leadsAnew && leads != 0) {
-            callbacks.tell(listener -> listener.onLeading(leads));
+            notifyListeners(listener -> listener.onLeading(leads));
         }
     }
 
@@ -183,13 +195,19 @@ final class ProtocolThread implements Runnable {
         attempt("settle requests", () -> RequestShutdown.settle(late, inflight, reads, effects));
         attempt("answer wishes", effects::endWishes);
         attempt("publish the end", () -> show(peer.status(), System.nanoTime()));
-        attempt("tell what has happened", effects::tellNews);
+        attempt("tell what has happened", () -> effects.tellNews(this::notifyListeners));
         attempt("hand over", effects::flush);
         if (failure != null) {
-            attempt("tell why", () -> callbacks.tell(listener -> listener.onFatalError(failure)));
+            attempt("tell why", () -> notifyListeners(listener -> listener.onFatalError(failure)));
         }
+        attempt("end waits for mounts", mounts::stop);
         attempt("close the endpoint", endpoint::close);
         attempt("close the others", closeOthers);
+    }
+
+    private void notifyListeners(Consumer<NodeListener> event) {
+        mountEvents.publish(event);
+        callbacks.tell(event);
     }
 
     private void attempt(String what, Runnable action) {

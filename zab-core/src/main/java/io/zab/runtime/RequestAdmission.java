@@ -1,5 +1,8 @@
 package io.zab.runtime;
 
+import io.zab.MountHost;
+import io.zab.MountHost.Lane;
+import io.zab.OverloadedException;
 import io.zab.ZabException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +57,9 @@ final class RequestAdmission {
         if (awaited.deadline().isZero() || awaited.deadline().isNegative()) {
             return failed(exceptions.deadlineBeforeStart(not, awaited.deadline()));
         }
+        if (awaited.lane() == Lane.CONTROL) {
+            return admitControl(awaited, not);
+        }
         if (!permits.tryTake(awaited.size(), awaited.isLocal())) {
             ZabException refusal = awaitCapacity(awaited, not);
             if (refusal != null) {
@@ -67,10 +73,23 @@ final class RequestAdmission {
         return awaited.future();
     }
 
+    private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admitControl(
+            A operation, String not) {
+        if (!permits.tryTakeControl()) {
+            return failed(new OverloadedException(not + "all " + MountHost.CONTROL_PERMITS
+                    + " permits of the control lane are in use. Retry when some operations have completed"));
+        }
+        if (!mailbox.put(operation)) {
+            permits.giveBackControl(1);
+            return failed(exceptions.closed(not, stop.what()));
+        }
+        return operation.future();
+    }
+
     /** Null once there is room, else what to fail with. */
     private @Nullable ZabException awaitCapacity(PendingOperation<?> awaited, String not) {
         // Room comes from the apply thread and from callbacks: neither of them can wait for itself.
-        if (!waitForRoom || threads.isOfApplication()) {
+        if (!waitForRoom || awaited.lane() != Lane.DEFAULT || threads.isOfApplication()) {
             RuntimeMark.REFUSED_FOR_ROOM.hit();
             return exceptions.overloaded(not, awaited.isLocal(), "");
         }

@@ -129,10 +129,11 @@ final class SnapshotWriter {
 
     private void take(SnapshotHeader header) {
         Snapshot view = runner.snapshot(header.zxid());
+        int format = runner.snapshotFormat();
         transactions = 0;
         bytes = 0;
         takenNanos = System.nanoTime();
-        Thread thread = NodeThreads.create(log.threadName("snapshot"), () -> write(header, view));
+        Thread thread = NodeThreads.create(log.threadName("snapshot"), () -> write(header, format, view));
         writing = thread;
         try {
             thread.start();
@@ -143,14 +144,14 @@ final class SnapshotWriter {
         }
     }
 
-    private void write(SnapshotHeader header, Snapshot view) {
+    private void write(SnapshotHeader header, int format, Snapshot view) {
         long began = System.nanoTime();
         try {
             if (!users.enter()) {
                 return;
             }
             try {
-                writeFile(header, view);
+                writeFile(header, format, view);
             } catch (Throwable t) {
                 discard(header.zxid(), t);
                 throw t;
@@ -193,9 +194,9 @@ final class SnapshotWriter {
         }
     }
 
-    private void writeFile(SnapshotHeader header, Snapshot view) throws IOException {
+    private void writeFile(SnapshotHeader header, int format, Snapshot view) throws IOException {
         long leftToLog = space.leftToLog();
-        Output output = new Output(store.writeSnapshot(header), leftToLog);
+        Output output = new Output(store.writeSnapshot(header, format), leftToLog);
         // Closing is what makes it durable; one that was given up is closed, too, but never reported.
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(output, 1 << 16))) {
             view.writeTo(out);

@@ -1,17 +1,17 @@
 package io.zab.runtime;
 
 import io.zab.Snapshot;
-import io.zab.StateMachine;
 import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.storage.Store;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The application's state machine as the apply thread sees it: what it throws gets the words that people need. Confined to the apply thread. */
 final class StateMachineRunner {
-    private final StateMachine stateMachine;
+    private final MountTable machines;
     private final Store store;
     private final StoreUsers users;
     private final Consumer<Zxid> firstOfEpoch;
@@ -20,29 +20,27 @@ final class StateMachineRunner {
     /**
      * @param firstOfEpoch told the zxid of the first transaction of each epoch, once it is applied
      */
-    StateMachineRunner(StateMachine stateMachine, Store store, StoreUsers users, Consumer<Zxid> firstOfEpoch) {
-        this.stateMachine = stateMachine;
+    StateMachineRunner(MountTable machines, Store store, StoreUsers users, Consumer<Zxid> firstOfEpoch) {
+        this.machines = machines;
         this.store = store;
         this.users = users;
         this.firstOfEpoch = firstOfEpoch;
     }
 
-    byte[] apply(int mount, Transaction transaction) {
-        if (mount != 0) {
-            throw new StateMachineFailure(
-                    "the transaction " + transaction.zxid() + " is for mount " + mount
-                            + ", which this version does not have; a newer version proposed it. Upgrade this node",
-                    new IllegalStateException("mount " + mount));
-        }
-        byte[] result;
+    /** Returns the result: a byte array for mount 0, any value for a typed state machine. */
+    @Nullable
+    Object apply(int mount, Transaction transaction) {
+        Object result;
         try {
-            result = stateMachine.apply(transaction);
+            result = machines.apply(mount, transaction);
+        } catch (StateMachineFailure e) {
+            throw e;
         } catch (Throwable t) {
-            throw new StateMachineFailure(failed(transaction, "threw " + t), t);
+            throw new StateMachineFailure(failed(mount, transaction, "threw " + t), t);
         }
-        if (result == null) {
+        if (mount == 0 && result == null) {
             throw new StateMachineFailure(
-                    failed(transaction, "returned null"), new NullPointerException("apply returned null"));
+                    failed(mount, transaction, "returned null"), new NullPointerException("apply returned null"));
         }
         if (transaction.zxid().epoch() != epoch) {
             epoch = transaction.zxid().epoch();
@@ -51,8 +49,8 @@ final class StateMachineRunner {
         return result;
     }
 
-    private static String failed(Transaction transaction, String how) {
-        return "the state machine " + how + " when it applied transaction " + transaction.zxid() + " of peer "
+    private String failed(int mount, Transaction transaction, String how) {
+        return machines.describe(mount) + " " + how + " when it applied transaction " + transaction.zxid() + " of peer "
                 + transaction.proposer() + " (" + transaction.payload().limit()
                 + " bytes). This node cannot stay equal to the"
                 + " others and stops; its data is intact. Correct the state machine and start again: it will be given this transaction again";
@@ -62,7 +60,7 @@ final class StateMachineRunner {
     Snapshot snapshot(Zxid zxid) {
         Snapshot view;
         try {
-            view = stateMachine.snapshot();
+            view = machines.snapshot();
         } catch (Throwable t) {
             throw new StateMachineFailure(noView(zxid, "threw " + t), t);
         }
@@ -71,6 +69,11 @@ final class StateMachineRunner {
                     noView(zxid, "returned null"), new NullPointerException("snapshot returned null"));
         }
         return view;
+    }
+
+    /** The format of the view that {@link #snapshot} returns now. */
+    int snapshotFormat() {
+        return machines.snapshotFormat();
     }
 
     private static String noView(Zxid zxid, String how) {
@@ -92,9 +95,13 @@ final class StateMachineRunner {
                     new IllegalStateException("closed"));
         }
         ReadFailure failure = new ReadFailure();
-        try (DataInputStream in = new DataInputStream(failure.noting(open(zxid)))) {
-            stateMachine.restore(in);
-        } catch (StoreFailure e) {
+        try {
+            int format = opening(zxid, () -> store.snapshotFormat(zxid));
+            try (DataInputStream in =
+                    new DataInputStream(failure.noting(opening(zxid, () -> store.openSnapshot(zxid))))) {
+                machines.restore(format, in);
+            }
+        } catch (StoreFailure | StateMachineFailure e) {
             throw e;
         } catch (Throwable t) {
             failure.rethrow(zxid);
@@ -108,9 +115,13 @@ final class StateMachineRunner {
         failure.rethrow(zxid); // the state machine may have taken it for the end
     }
 
-    private DataInputStream open(Zxid zxid) {
+    private interface SnapshotAccess<T> {
+        T get() throws IOException;
+    }
+
+    private static <T> T opening(Zxid zxid, SnapshotAccess<T> access) {
         try {
-            return store.openSnapshot(zxid);
+            return access.get();
         } catch (IOException | RuntimeException e) {
             throw new SnapshotUnopened(
                     "the snapshot at " + zxid + " cannot be read: " + e + ". Look at disk and file system", e);

@@ -3,6 +3,7 @@ package io.zab.storage;
 import io.zab.DataDirectoryException;
 import io.zab.PeerId;
 import io.zab.Zxid;
+import io.zab.message.Batch;
 import io.zab.message.ReadOp;
 import io.zab.message.ReadResult;
 import io.zab.message.Recovered;
@@ -31,6 +32,7 @@ public final class DiskStore implements Store {
     private final Recovered recovered;
     private final DiskFile metaFile;
     private final SegmentedLog log;
+    private Identity identity;
     private Meta meta;
     /** Whether the slot before the newest says the same, but for the bound: then either may be lost. */
     private boolean isMetaProven;
@@ -41,6 +43,7 @@ public final class DiskStore implements Store {
             throws IOException {
         this.disk = disk;
         Recovery.Opened opened = new Recovery(disk, segmentBytes, syncs).open(cluster, peer, newStorageId);
+        identity = opened.identity();
         metaFile = opened.metaFile();
         meta = opened.meta();
         log = opened.log();
@@ -83,6 +86,7 @@ public final class DiskStore implements Store {
         requireSound();
         try {
             if (op instanceof StoreOp.Append append) {
+                raiseFormatFor(append.batch());
                 log.append(append.batch());
             } else if (op instanceof StoreOp.SavePromise save) {
                 savePromise(save);
@@ -103,6 +107,14 @@ public final class DiskStore implements Store {
         } catch (IOException | RuntimeException | Error e) {
             failure = e;
             throw e;
+        }
+    }
+
+    /** A version without mounts must refuse this directory before it can meet a record that it cannot apply. */
+    private void raiseFormatFor(Batch batch) throws IOException {
+        if (identity.format() < Identity.FORMAT && batch.usesMounts()) {
+            identity = identity.withNewestFormat();
+            identity.write(disk);
         }
     }
 
@@ -275,7 +287,19 @@ public final class DiskStore implements Store {
 
     @Override
     public OutputStream writeSnapshot(SnapshotHeader header) throws IOException {
-        return snapshots.write(header);
+        return writeSnapshot(header, 1);
+    }
+
+    @Override
+    public OutputStream writeSnapshot(SnapshotHeader header, int format) throws IOException {
+        return snapshots.write(header, format);
+    }
+
+    @Override
+    public int snapshotFormat(Zxid zxid) throws IOException {
+        try (DiskFile file = disk.open(Snapshots.path(zxid), false)) {
+            return SnapshotFormat.formatOf(file);
+        }
     }
 
     @Override

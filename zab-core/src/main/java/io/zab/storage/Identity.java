@@ -13,11 +13,11 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * The file {@code identity}: whose directory this is. Text, so that a person can read it; written once and never changed.
+ * The file {@code identity}: whose directory this is. Text, so that a person can read it; only its format ever changes.
  *
  * <pre>
  *   zab data directory
- *   format=1
+ *   format=1                          2 once the log may hold records of mounts
  *   cluster=orders
  *   peer=1
  *   storage=2f1c...                   drawn when the directory was made
@@ -27,11 +27,13 @@ import java.util.zip.CRC32C;
  *
  * @param quarantine the number of the folder with the files of the damaged directory in whose place this one was made; 0 if there was none
  */
-record Identity(String cluster, PeerId peer, StorageId storage, int quarantine) {
+record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, int format) {
     static final String NAME = "identity";
     static final String TEMPORARY = "identity.tmp";
-    static final int FORMAT = 1;
-    private static final String BEGINNING = "zab data directory\nformat=" + FORMAT + "\n";
+    /** The newest format. It differs from format 1 only in that the log may hold records of mounts. */
+    static final int FORMAT = 2;
+
+    private static final String BEGINNING = "zab data directory\nformat=";
     private static final int MAX_BYTES = 64 * 1024;
     /** The first two lines and the last one stay as they are in every later format. */
     private static final Pattern ANY_VERSION =
@@ -40,9 +42,18 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine) 
     private static final Pattern FORM = Pattern.compile("(zab data directory\nformat=[0-9]+\ncluster=([^\n]*)\n"
             + "peer=([0-9]{1,9})\nstorage=([0-9a-f-]{36})\n(?:quarantine=([1-9][0-9]{0,8})\n)?)crc32c=([0-9a-f]{8})\n");
 
+    /** A new directory has format 1, so that older versions can open it. */
+    Identity(String cluster, PeerId peer, StorageId storage, int quarantine) {
+        this(cluster, peer, storage, quarantine, 1);
+    }
+
+    Identity withNewestFormat() {
+        return new Identity(cluster, peer, storage, quarantine, FORMAT);
+    }
+
     /** Makes the identity durable: it appears whole or not at all. */
     void write(Disk disk) throws IOException {
-        String text = BEGINNING + "cluster=" + cluster + "\npeer=" + peer + "\nstorage=" + storage + "\n"
+        String text = BEGINNING + format + "\ncluster=" + cluster + "\npeer=" + peer + "\nstorage=" + storage + "\n"
                 + (quarantine == 0 ? "" : "quarantine=" + quarantine + "\n");
         try (DiskFile file = disk.open(TEMPORARY, true)) {
             file.setSize(0);
@@ -72,8 +83,8 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine) 
             file.read(0, bytes);
             text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
         }
-        // What begins like ours is of our format, or damaged: it need not be matched twice.
-        if (!text.startsWith(BEGINNING)) {
+        int format = text.startsWith(BEGINNING + "1\n") ? 1 : FORMAT;
+        if (!text.startsWith(BEGINNING + format + "\n")) {
             refuseNewer(text);
         }
         Matcher matcher = FORM.matcher(text);
@@ -91,7 +102,8 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine) 
                     matcher.group(2),
                     PeerId.of(Integer.parseInt(matcher.group(3))),
                     new StorageId(UUID.fromString(matcher.group(4))),
-                    matcher.group(5) == null ? 0 : Integer.parseInt(matcher.group(5)));
+                    matcher.group(5) == null ? 0 : Integer.parseInt(matcher.group(5)),
+                    format);
         } catch (IllegalArgumentException e) {
             throw new Corruption(NAME, 0, String.valueOf(e.getMessage()));
         }

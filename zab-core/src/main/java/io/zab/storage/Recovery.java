@@ -37,7 +37,7 @@ final class Recovery {
      * @param metaFile open, its newest slot durable
      * @param log all of it durable, its newest segment empty
      */
-    record Opened(DiskFile metaFile, Meta meta, SegmentedLog log, Recovered recovered) {}
+    record Opened(Identity identity, DiskFile metaFile, Meta meta, SegmentedLog log, Recovered recovered) {}
 
     Recovery(Disk disk, long segmentBytes, AtomicLong syncs) {
         this.disk = disk;
@@ -268,7 +268,7 @@ final class Recovery {
                 scan.facts().configurations(),
                 meta.committed(),
                 identity.quarantine());
-        return new Opened(metaFile, meta, log, recovered);
+        return new Opened(identity, metaFile, meta, log, recovered);
     }
 
     private void deleteLeftovers(Meta meta, List<String> leftoverSegments) throws IOException {

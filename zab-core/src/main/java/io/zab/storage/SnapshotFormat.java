@@ -42,11 +42,12 @@ final class SnapshotFormat {
     static final int HEAD_PREFIX_BYTES = 12;
     static final int MAX_HEAD_BYTES = 64 * 1024 * 1024;
     private static final int FAMILY = 0x5A534E00;
-    private static final int FORMAT = 1;
+    /** The newest format. It differs from format 1 in the head checksum, and its data has one section per mount. */
+    private static final int FORMAT = 2;
 
     private SnapshotFormat() {}
 
-    static ByteBuffer encodeHead(SnapshotHeader header) throws IOException {
+    static ByteBuffer encodeHead(SnapshotHeader header, int format) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.write(new byte[HEAD_PREFIX_BYTES]);
@@ -73,13 +74,23 @@ final class SnapshotFormat {
             out.writeLong(entry.lastSequence());
         }
         ByteBuffer head = ByteBuffer.wrap(bytes.toByteArray());
-        head.putInt(0, FAMILY | FORMAT).putInt(8, head.limit());
+        head.putInt(0, FAMILY | format).putInt(8, head.limit());
         head.putInt(4, headChecksum(head));
         return head;
     }
 
+    /** Reads the format byte only. Opening the snapshot verifies it with the rest of the head. */
+    static int formatOf(DiskFile file) throws IOException {
+        ByteBuffer magic = ByteBuffer.allocate(Integer.BYTES);
+        file.read(0, magic);
+        return magic.get(Integer.BYTES - 1);
+    }
+
     private static int headChecksum(ByteBuffer head) {
         CRC32C crc = new CRC32C();
+        if (head.getInt(0) != (FAMILY | 1)) {
+            crc.update(head.slice(0, Integer.BYTES));
+        }
         crc.update(head.slice(8, head.limit() - 8));
         return (int) crc.getValue();
     }
@@ -102,7 +113,7 @@ final class SnapshotFormat {
      */
     static SnapshotHeader decodeHead(String file, ByteBuffer head) throws Corruption, NewerFormat {
         NewerFormat.check(file, head, 0, head.limit(), FAMILY | FORMAT);
-        if (head.getInt(0) != (FAMILY | FORMAT)) {
+        if (head.getInt(0) != (FAMILY | 1) && head.getInt(0) != (FAMILY | FORMAT)) {
             throw new Corruption(file, 0, "the file does not start with a snapshot header");
         }
         if (head.getInt(4) != headChecksum(head)) {

@@ -35,13 +35,17 @@ final class SnapshotOutput extends OutputStream {
     private volatile boolean abandoned;
 
     SnapshotOutput(Disk disk, String name, SnapshotHeader header) throws IOException {
+        this(disk, name, header, 1);
+    }
+
+    SnapshotOutput(Disk disk, String name, SnapshotHeader header, int format) throws IOException {
         this.disk = disk;
         this.name = name;
         this.zxid = header.zxid();
         this.file = disk.open(name, true);
         try {
             file.setSize(0);
-            ByteBuffer head = SnapshotFormat.encodeHead(header);
+            ByteBuffer head = SnapshotFormat.encodeHead(header, format);
             position = head.remaining();
             file.write(0, head);
         } catch (IOException | RuntimeException e) {

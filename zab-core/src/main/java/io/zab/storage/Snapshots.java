@@ -120,10 +120,10 @@ final class Snapshots implements AutoCloseable {
     }
 
     /** Starts writing a snapshot under a temporary name. The stream stops writing once this object is closed. */
-    SnapshotOutput write(SnapshotHeader header) throws IOException {
+    SnapshotOutput write(SnapshotHeader header, int format) throws IOException {
         requireOpen();
         // Open the file outside the lock, so that the log thread does not wait for it.
-        SnapshotOutput output = new SnapshotOutput(disk, writtenPath(header.zxid()), header);
+        SnapshotOutput output = new SnapshotOutput(disk, writtenPath(header.zxid()), header, format);
         synchronized (this) {
             writing = output;
             if (closed) {

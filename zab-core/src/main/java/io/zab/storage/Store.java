@@ -47,6 +47,19 @@ public interface Store extends AutoCloseable {
      */
     OutputStream writeSnapshot(SnapshotHeader header) throws IOException;
 
+    /** Like {@link #writeSnapshot(SnapshotHeader)}, which writes format 1. Format 2 has one section per mount. */
+    default OutputStream writeSnapshot(SnapshotHeader header, int format) throws IOException {
+        if (format != 1) {
+            throw new IOException("This store cannot write snapshot format " + format);
+        }
+        return writeSnapshot(header);
+    }
+
+    /** Returns the format of a published or installed snapshot. Any thread. */
+    default int snapshotFormat(Zxid zxid) throws IOException {
+        return 1;
+    }
+
     /** Removes what {@link #writeSnapshot} wrote and nobody will publish. By the same thread, once the stream is closed. */
     void discardSnapshot(Zxid zxid) throws IOException;
 

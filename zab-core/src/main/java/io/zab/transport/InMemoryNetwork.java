@@ -388,6 +388,11 @@ public final class InMemoryNetwork {
         MemoryEndpoint low = peerAt(pair.low());
         MemoryEndpoint high = peerAt(pair.high());
         if (low == null || high == null) {
+            MemoryEndpoint open = low != null ? low : high;
+            PeerId absent = low != null ? pair.high() : pair.low();
+            if (open != null && !faults.isCut(pair) && !faults.isSilent(pair)) {
+                timeline.soon(() -> open.tell(to -> to.connectionRefused(absent)));
+            }
             tellUnreachable(low, pair.high(), "peer " + pair.high() + " is not open in this in-memory network");
             tellUnreachable(high, pair.low(), "peer " + pair.low() + " is not open in this in-memory network");
             return null;

@@ -28,4 +28,10 @@ public interface LinkListener {
      * @param why as a sentence for people
      */
     void unreachable(@Nullable PeerId peer, String why);
+
+    /**
+     * The peer's host refused a connection, so no process listens on its port. A transport calls this in addition to
+     * {@link #unreachable}, and only if it can tell a refusal from other failures.
+     */
+    default void connectionRefused(PeerId peer) {}
 }

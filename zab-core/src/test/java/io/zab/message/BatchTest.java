@@ -199,10 +199,10 @@ class BatchTest {
                 .build();
         own.check(2);
         assertThatThrownBy(() -> own.check(1)).isInstanceOf(MalformedBatchException.class);
-        RequestBlock unmounted = new RequestBlock.Builder(1)
+        RequestBlock forMount = new RequestBlock.Builder(1)
                 .add(RecordKind.TRANSACTION, 5, 2, 9, 1, text("a"))
                 .build();
-        assertThatThrownBy(() -> unmounted.check(2)).hasMessageContaining("mount 5");
+        forMount.check(2);
         for (RecordKind kind : List.of(RecordKind.EPOCH, RecordKind.SEAL, RecordKind.CONFIGURATION)) {
             RequestBlock forged = new RequestBlock.Builder(1)
                     .add(kind, 0, 2, 0, 0, kind == RecordKind.SEAL ? ByteBuffer.allocate(8) : text(""))

@@ -379,14 +379,14 @@ class LeadingTest {
     }
 
     @Test
-    void aForwardForAMountThatDoesNotExistEndsTheSession() {
+    void leaderProposesAForwardedRequestOfAnyMount() {
         peer.established(range("1:5"), 1, 2);
         RequestBlock foreign = new RequestBlock.Builder(64)
                 .add(RecordKind.TRANSACTION, 7, 1, 9, 1, OnePeer.bytes("x"))
                 .build();
         peer.receive(1, new Message.Forward(1, 2, foreign)).round(1);
-        assertThat(peer.sentTo(1, Message.Reject.class)).hasSize(1);
-        assertThat(peer.peer.status().last()).isEqualTo(Zxid.of(2, 0));
+        assertThat(peer.sentTo(1, Message.Reject.class)).isEmpty();
+        assertThat(peer.peer.status().last()).isEqualTo(Zxid.of(2, 1));
     }
 
     @Test

@@ -80,7 +80,8 @@ class ApplyThreadTest {
     private final OpenReads reads = new OpenReads();
     private final StatusBoard board = new StatusBoard("test", SELF, permits, null, status());
     private final List<Reason> failures = new CopyOnWriteArrayList<>();
-    private final StateMachineRunner runner = new StateMachineRunner(stateMachine, store, users, zxid -> {});
+    private final StateMachineRunner runner =
+            new StateMachineRunner(new MountTable(stateMachine, List.of(), active -> {}), store, users, zxid -> {});
     private final ApplyThread apply = new ApplyThread(
             new Applier(SELF, BOOT, null),
             runner,
@@ -97,7 +98,8 @@ class ApplyThreadTest {
                     Long.MAX_VALUE),
             board,
             protocol,
-            (reason, what, cause) -> failures.add(reason));
+            (reason, what, cause) -> failures.add(reason),
+            new ApplyThread.Announcements() {});
 
     static PeerStatus status() {
         Zxid none = Zxid.NONE;

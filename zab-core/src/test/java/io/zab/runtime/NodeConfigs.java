@@ -7,6 +7,7 @@ import io.zab.Timeouts;
 import io.zab.storage.Disk;
 import io.zab.transport.InMemoryNetwork;
 import java.time.Duration;
+import java.util.List;
 import java.util.TreeMap;
 
 /** Creates a {@link NodeConfig} directly, for tests that supply their own disk. */
@@ -38,6 +39,7 @@ final class NodeConfigs {
                 1 << 20,
                 reserve,
                 null,
-                new NodeListener() {});
+                new NodeListener() {},
+                List.of());
     }
 }

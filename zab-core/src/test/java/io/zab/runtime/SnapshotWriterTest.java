@@ -82,7 +82,7 @@ class SnapshotWriterTest {
 
     private SnapshotWriter writer(long everyTransactions) {
         return new SnapshotWriter(
-                new StateMachineRunner(stateMachine, store, users, zxid -> {}),
+                new StateMachineRunner(new MountTable(stateMachine, List.of(), active -> {}), store, users, zxid -> {}),
                 store,
                 users,
                 protocol,

@@ -40,11 +40,11 @@ class NewerFormatTest {
         }
     }
 
-    private void refused(String what) {
+    private void refused(String what, int newest) {
         List<String> names = disk.names();
         assertThatThrownBy(() -> open(disk))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessageContainingAll(what, "has format 2", "up to 1");
+                .hasMessageContainingAll(what, "has format " + (newest + 1), "up to " + newest);
         assertThatThrownBy(() -> Inspection.of(disk)).isInstanceOf(DataDirectoryException.class);
         assertThat(disk.names()).isEqualTo(names);
     }
@@ -70,33 +70,34 @@ class NewerFormatTest {
     @Test
     void rejectsIdentityOfNewerFormat() {
         String head = new String(disk.bytes("identity"), StandardCharsets.UTF_8)
-                .replace("format=1", "format=2")
+                .replace("format=1", "format=3")
                 .replaceFirst("crc32c=.*\n", "");
         CRC32C crc = new CRC32C();
         crc.update(head.getBytes(StandardCharsets.UTF_8));
         overwrite(
                 "identity",
                 String.format("%scrc32c=%08x\n", head, crc.getValue()).getBytes(StandardCharsets.UTF_8));
-        refused("identity");
+        refused("identity", 2);
     }
 
     @Test
     void rejectsMetaSlotOfNewerFormat() {
         raise("meta", 4096, 256);
-        refused("meta");
+        refused("meta", 1);
     }
 
     @Test
     void rejectsGroupOfNewerFormat() {
         raise("log/0000000000000000-1.log", 0, GroupHeader.BYTES);
-        refused("a group in the log");
+        refused("a group in the log", 1);
     }
 
     @Test
     void rejectsSnapshotOfNewerFormat() {
         String name = Snapshots.path(z(1, 1));
         raise(name, 0, ByteBuffer.wrap(disk.bytes(name)).getInt(8));
-        refused(name);
+        raise(name, 0, ByteBuffer.wrap(disk.bytes(name)).getInt(8));
+        refused(name, 2);
     }
 
     @Test

@@ -14,6 +14,7 @@ import io.zab.testkit.disk.SimDisk;
 import io.zab.transport.Transport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -73,7 +74,8 @@ final class Life implements NodeListener {
                 /* segmentBytes= */ 8192,
                 RESERVE_BYTES,
                 random.nextBoolean() ? executor : null,
-                this));
+                this,
+                /* mounts= */ List.of()));
         String quarantine = node.status().quarantine();
         order.check(quarantine == null, "NoFalseDamage", "nothing has rotted, and a start makes %s", quarantine);
     }

@@ -311,6 +311,12 @@ final class NettyEndpoint implements Endpoint {
         }
     }
 
+    void connectionRefused(PeerId peer) {
+        if (!closed) {
+            listener.connectionRefused(peer);
+        }
+    }
+
     void answeringEnded(InboundHandshake ended) {
         inboundHandshakes.remove(ended);
     }

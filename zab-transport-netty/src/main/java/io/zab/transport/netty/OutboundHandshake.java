@@ -72,6 +72,9 @@ final class OutboundHandshake implements Phase {
                 var unused = future.channel().close();
             } else if (done.cause() != null) {
                 fail(reason(done.cause()));
+                if (isRefusal(done.cause())) {
+                    endpoint.connectionRefused(connector.peer);
+                }
             } else {
                 sayHello(future.channel().pipeline().get(Connection.class));
             }
@@ -80,7 +83,11 @@ final class OutboundHandshake implements Phase {
 
     private static String reason(Throwable failure) {
         String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
-        return message.contains("Connection refused") ? "connection refused, nothing listens there" : message;
+        return isRefusal(failure) ? "connection refused, nothing listens there" : message;
+    }
+
+    private static boolean isRefusal(Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains("Connection refused");
     }
 
     private void sayHello(Connection connected) {

@@ -1,0 +1,101 @@
+package io.zab;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.IOException;
+
+/**
+ * Converts values to bytes and back.
+ *
+ * <p>An implementation must be safe for use by several threads. {@link #read} must consume exactly the bytes that
+ * {@link #write} produced. Encoded values stay in the log and in snapshots, so later versions of the application must
+ * still be able to read them.
+ *
+ * @param <T> the type of the values
+ */
+public interface Codec<T> {
+    /**
+     * Writes one value.
+     *
+     * @throws IOException if the value cannot be encoded or {@code out} fails
+     */
+    void write(T value, DataOutput out) throws IOException;
+
+    /**
+     * Reads one value.
+     *
+     * @throws IOException if the bytes are not a value of this codec or {@code in} fails
+     */
+    T read(DataInput in) throws IOException;
+
+    /**
+     * Returns the lowest {@linkplain Mount#version() mount version} that can read this value. A mount holds a command
+     * back until that version is active on the cluster. The default is 1.
+     */
+    default int since(T value) {
+        return 1;
+    }
+
+    /**
+     * Encodes one value into a new array.
+     *
+     * @throws IOException if the value cannot be encoded
+     */
+    default byte[] encode(T value) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(64);
+        write(value, new DataOutputStream(bytes));
+        return bytes.toByteArray();
+    }
+
+    /**
+     * Decodes an array that holds exactly one value.
+     *
+     * @throws IOException if the bytes are not a value of this codec, or if bytes are left over
+     */
+    default T decode(byte[] bytes) throws IOException {
+        ByteArrayInputStream in = new ByteArrayInputStream(bytes);
+        T value = read(new DataInputStream(in));
+        if (in.available() > 0) {
+            throw new IOException(in.available() + " of " + bytes.length
+                    + " bytes were left over after decoding. Use the codec that wrote the value");
+        }
+        return value;
+    }
+
+    /**
+     * Returns a codec for a record, or for a sealed interface whose implementations are records with a {@link Tag}.
+     *
+     * <p>Components may be primitives and their boxes, strings, byte arrays, enums (stored by name), lists, records and
+     * further sealed interfaces. No component may be null.
+     *
+     * <p>Components are stored by position. You may rename a record or a component. To add, remove, reorder or retype
+     * components, keep the old record and add a new one with a new tag.
+     *
+     * <p>In a named module, the records' package must be open to {@code io.zab}, unless the records are public and
+     * exported.
+     *
+     * @throws IllegalArgumentException if the type has an unsupported component, or a missing or duplicate tag
+     */
+    static <T> Codec<T> records(Class<T> type) {
+        return RecordCodec.of(type);
+    }
+
+    /** Returns a codec for strings of any length. It stores a 32-bit length and UTF-8. */
+    static Codec<String> strings() {
+        return ValueCodecs.STRINGS;
+    }
+
+    /** Returns a codec for byte arrays. It stores a 32-bit length and the bytes. */
+    static Codec<byte[]> bytes() {
+        return ValueCodecs.BYTES;
+    }
+
+    /** Returns a codec for 64-bit integers. */
+    static Codec<Long> longs() {
+        return ValueCodecs.LONGS;
+    }
+}

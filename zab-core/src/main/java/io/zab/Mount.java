@@ -1,0 +1,214 @@
+package io.zab;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link TypedStateMachine} that shares a node's log and snapshot with other state machines.
+ *
+ * <pre>{@code
+ * var sum = Mount.of(1, "sum", 1, Codec.records(Command.class), new Sum());
+ * builder.mount(sum).start();
+ * long total = sum.propose(new Command.Add(5)).get();
+ * }</pre>
+ *
+ * <p>A mount, or a higher version of it, becomes <em>active</em> once every voting node has run with it. Until then
+ * proposals wait, and a timeout names the nodes that lack it. So a rolling upgrade never sends a node a command that it
+ * cannot apply. Activation is permanent: a node started without an active mount, or with another name or a lower
+ * version for it, stops with {@link Reason#STATE_MACHINE_FAILED} and keeps its data.
+ *
+ * <p>A mount belongs to one node. Create a new mount and a new state machine for each start. All methods may be called
+ * by any thread, and futures complete as described in {@link ZabNode}.
+ *
+ * @param <C> the type of the commands
+ * @param <R> the type of the results
+ * @param <S> the type of the state machine
+ */
+public final class Mount<C, R extends @Nullable Object, S extends TypedStateMachine<C, R>> {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    private static final int APPLICATION_ID_MAX = 255;
+    private static final int LIBRARY_ID_MAX = 65_534;
+
+    private final int id;
+    private final String name;
+    private final int version;
+    private final Codec<C> codec;
+    private final S machine;
+    private final MountListener listener;
+    private volatile @Nullable MountHost host;
+
+    private Mount(int id, String name, int version, Codec<C> codec, S machine, MountListener listener) {
+        if (!NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "Mount name \"" + name + "\" is invalid. Use 1 to 64 letters, digits, dots, dashes or underscores");
+        }
+        if (version < 1) {
+            throw new IllegalArgumentException(
+                    "Mount \"" + name + "\" has version " + version + ". Versions start at 1");
+        }
+        this.id = id;
+        this.name = name;
+        this.version = version;
+        this.codec = Objects.requireNonNull(codec, "codec");
+        this.machine = Objects.requireNonNull(machine, "machine");
+        this.listener = Objects.requireNonNull(listener, "listener");
+    }
+
+    /**
+     * Creates a mount for an application's state machine.
+     *
+     * @param id 1 to 255; the same on every node, and never reused for another state machine
+     * @param name 1 to 64 letters, digits, dots, dashes or underscores; the same on every node
+     * @param version at least 1; raise it when you add a command, see {@link Tag#since()}
+     * @param codec encodes the commands. A committed command that it cannot decode stops the node
+     * @param machine a new, empty state machine
+     * @throws IllegalArgumentException if the id, name or version is invalid
+     */
+    public static <C, R extends @Nullable Object, S extends TypedStateMachine<C, R>> Mount<C, R, S> of(
+            int id, String name, int version, Codec<C> codec, S machine) {
+        requireId(id, 1, APPLICATION_ID_MAX);
+        return new Mount<>(id, name, version, codec, machine, new MountListener() {});
+    }
+
+    /**
+     * Creates a mount for a library that needs the node's events and its {@link MountHost}. The other parameters are
+     * those of {@link #of}.
+     *
+     * @param id 1 to 65534; the ids above 255 are reserved for zab's own modules
+     * @throws IllegalArgumentException if the id, name or version is invalid
+     */
+    public static <C, R extends @Nullable Object, S extends TypedStateMachine<C, R>> Mount<C, R, S> withListener(
+            int id, String name, int version, Codec<C> codec, S machine, MountListener listener) {
+        requireId(id, 1, LIBRARY_ID_MAX);
+        return new Mount<>(id, name, version, codec, machine, listener);
+    }
+
+    private static void requireId(int id, int min, int max) {
+        if (id < min || id > max) {
+            throw new IllegalArgumentException("Mount id " + id + " is invalid. Use " + min + " to " + max);
+        }
+    }
+
+    /** Returns the number that identifies this mount in the log. */
+    public int id() {
+        return id;
+    }
+
+    /** Returns the name. */
+    public String name() {
+        return name;
+    }
+
+    /** Returns the version that this node runs. */
+    public int version() {
+        return version;
+    }
+
+    /** Returns the version that is active on the cluster, as far as this node knows; 0 if none is. */
+    public int activeVersion() {
+        MountHost started = host;
+        return started == null ? 0 : started.activeVersion();
+    }
+
+    /**
+     * Proposes a command with the node's default deadline.
+     *
+     * @return completes with the result of this node's state machine. Fails like {@link ZabNode#propose}, or with a
+     *     {@link NotAppliedException} if the command cannot be encoded
+     * @throws IllegalStateException if no node has been started with this mount
+     */
+    public CompletableFuture<R> propose(C command) {
+        return propose(command, host().proposeTimeout());
+    }
+
+    /** Like {@link #propose(Object)}, with its own deadline. */
+    @SuppressWarnings("unchecked") // The host completes the future with what this mount's state machine returned.
+    public CompletableFuture<R> propose(C command, Duration deadline) {
+        Objects.requireNonNull(command, "command");
+        Objects.requireNonNull(deadline, "deadline");
+        MountHost started = host();
+        byte[] encoded;
+        int since;
+        try {
+            encoded = codec.encode(command);
+            since = codec.since(command);
+        } catch (IOException | RuntimeException e) {
+            NotAppliedException failure = new NotAppliedException(
+                    "Not applied: the codec of " + this + " cannot encode the command: " + e.getMessage());
+            failure.initCause(e);
+            return CompletableFuture.failedFuture(failure);
+        }
+        if (since > version) {
+            return CompletableFuture.failedFuture(new NotAppliedException("Not applied: the command needs version "
+                    + since + " of " + this + ", which has version " + version + ". Raise the version in Mount.of"));
+        }
+        return (CompletableFuture<R>) started.propose(encoded, since, deadline, MountHost.Lane.DEFAULT);
+    }
+
+    /** Reads linearizably, like {@link ZabNode#read(Supplier)}. The function receives the state machine. */
+    public <T extends @Nullable Object> CompletableFuture<T> read(Function<? super S, ? extends T> function) {
+        return host().node().read(bind(function));
+    }
+
+    /** Like {@link #read(Function)}, with its own deadline. */
+    public <T extends @Nullable Object> CompletableFuture<T> read(
+            Function<? super S, ? extends T> function, Duration deadline) {
+        return host().node().read(bind(function), deadline);
+    }
+
+    /** Reads this node's current state, which may be stale, like {@link ZabNode#readLocal(Supplier)}. */
+    public <T extends @Nullable Object> CompletableFuture<T> readLocal(Function<? super S, ? extends T> function) {
+        return host().node().readLocal(bind(function));
+    }
+
+    /** Reads once this node has applied {@code zxid}, like {@link ZabNode#readAtLeast(Zxid, Supplier)}. */
+    public <T extends @Nullable Object> CompletableFuture<T> readAtLeast(
+            Zxid zxid, Function<? super S, ? extends T> function) {
+        return host().node().readAtLeast(zxid, bind(function));
+    }
+
+    private <T extends @Nullable Object> Supplier<T> bind(Function<? super S, ? extends T> function) {
+        Objects.requireNonNull(function, "function");
+        return () -> function.apply(machine);
+    }
+
+    private MountHost host() {
+        MountHost started = host;
+        if (started == null) {
+            throw new IllegalStateException(
+                    "No node has been started with " + this + ". Pass it to ZabNodeBuilder.mount, then call start()");
+        }
+        return started;
+    }
+
+    @Override
+    public String toString() {
+        return "mount " + id + " (\"" + name + "\")";
+    }
+
+    Codec<C> codec() {
+        return codec;
+    }
+
+    S machine() {
+        return machine;
+    }
+
+    MountListener listener() {
+        return listener;
+    }
+
+    boolean isAttached() {
+        return host != null;
+    }
+
+    void attach(MountHost started) {
+        host = started;
+    }
+}

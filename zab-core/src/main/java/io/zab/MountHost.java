@@ -1,0 +1,55 @@
+package io.zab;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node as one {@link Mount} sees it. A library receives it in {@link MountListener#onStart}; an application uses
+ * the methods of {@code Mount} instead. All methods may be called by any thread.
+ */
+public interface MountHost {
+    /** How an operation is admitted and where its future completes. All lanes share one submission order. */
+    enum Lane {
+        /** Like {@link ZabNode#propose}: it may wait for capacity, and it completes on the callback executor. */
+        DEFAULT,
+        /**
+         * Uses the same capacity as {@link #DEFAULT} but never waits for it. The future completes on the apply or
+         * protocol thread, so dependent stages must return at once.
+         */
+        DIRECT,
+        /**
+         * For small commands that must get through under load. It has {@value MountHost#CONTROL_PERMITS} permits of its
+         * own, shared by all mounts, and is accepted while the disk is low. It completes like {@link #DIRECT}.
+         */
+        CONTROL
+    }
+
+    /** The number of operations that may be in flight on {@link Lane#CONTROL}. */
+    int CONTROL_PERMITS = 1024;
+
+    /** Returns the hosting node. */
+    ZabNode node();
+
+    /** Returns the node's timeouts. */
+    Timeouts timeouts();
+
+    /** Returns the deadline of operations that name none. */
+    Duration proposeTimeout();
+
+    /** Returns the size limit of an encoded command. */
+    int payloadBytesMax();
+
+    /** Returns the version of this mount that is active on the cluster, as far as this node knows; 0 if none is. */
+    int activeVersion();
+
+    /**
+     * Proposes an encoded command. It waits, up to its deadline, until version {@code since} of the mount is active.
+     *
+     * @return completes with the state machine's result, or fails like {@link ZabNode#propose}
+     */
+    CompletableFuture<@Nullable Object> propose(byte[] command, int since, Duration deadline, Lane lane);
+
+    /** Like {@link ZabNode#readBarrier(Duration)}, on the given lane. */
+    CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane);
+}

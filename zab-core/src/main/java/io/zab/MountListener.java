@@ -1,0 +1,29 @@
+package io.zab;
+
+/**
+ * Receives the lifecycle and cluster events of the node that hosts a {@link Mount}. It is meant for libraries built on
+ * zab; an application uses {@link ZabNodeBuilder#listener}.
+ *
+ * <p>Unlike an application's listener, this one does not depend on the callback executor. The methods of {@link
+ * NodeListener} and {@link #onPeerGone} run on the node's protocol or network threads. They must return at once and must
+ * not take a lock that can be held for long. An exception is logged.
+ */
+public interface MountListener extends NodeListener {
+    /** Called once by {@link ZabNodeBuilder#start()}, before any command is applied and before any other event. */
+    default void onStart(MountHost host) {}
+
+    /**
+     * Called when the link to a peer was reset and a new connection to it was refused. Its process has probably ended,
+     * but a firewall or proxy can have the same effect.
+     */
+    default void onPeerGone(PeerId peer) {}
+
+    /**
+     * Called by the first {@link ZabNode#close()}, on the caller's thread, while the node still accepts proposals. It
+     * may block for up to a second.
+     */
+    default void onClosing() {}
+
+    /** Called after {@link #onClosing}, once the node has stopped. The mount ends its own threads here. */
+    default void onClosed() {}
+}

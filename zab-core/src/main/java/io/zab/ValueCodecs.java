@@ -1,0 +1,154 @@
+package io.zab;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The codecs of everything that can be a record component, except records. */
+final class ValueCodecs {
+    /** A length comes from untrusted bytes, so an array grows only as its content arrives. */
+    private static final int FIRST_ALLOCATION_BYTES = 1 << 20;
+
+    static final Codec<byte[]> BYTES = of(ValueCodecs::writeBytes, ValueCodecs::readBytes);
+    static final Codec<String> STRINGS =
+            of(ValueCodecs::writeString, in -> new String(readBytes(in), StandardCharsets.UTF_8));
+    static final Codec<Long> LONGS = of((value, out) -> out.writeLong(value), DataInput::readLong);
+
+    private ValueCodecs() {}
+
+    private interface Writer<T> {
+        void write(T value, DataOutput out) throws IOException;
+    }
+
+    private interface Reader<T> {
+        T read(DataInput in) throws IOException;
+    }
+
+    private static <T> Codec<T> of(Writer<T> writer, Reader<T> reader) {
+        return new Codec<>() {
+            @Override
+            public void write(T value, DataOutput out) throws IOException {
+                writer.write(value, out);
+            }
+
+            @Override
+            public T read(DataInput in) throws IOException {
+                return reader.read(in);
+            }
+        };
+    }
+
+    /** Returns the codec of a primitive, box, string, byte array or enum; null for any other type. */
+    static @Nullable Codec<?> forType(Class<?> type) {
+        if (type.isEnum()) {
+            return enumNames(type);
+        }
+        return switch (type.getName()) {
+            case "long", "java.lang.Long" -> LONGS;
+            case "int", "java.lang.Integer" -> ValueCodecs.<Integer>of((v, out) -> out.writeInt(v), DataInput::readInt);
+            case "short", "java.lang.Short" ->
+                ValueCodecs.<Short>of((v, out) -> out.writeShort(v), DataInput::readShort);
+            case "byte", "java.lang.Byte" -> ValueCodecs.<Byte>of((v, out) -> out.writeByte(v), DataInput::readByte);
+            case "char", "java.lang.Character" ->
+                ValueCodecs.<Character>of((v, out) -> out.writeChar(v), DataInput::readChar);
+            case "float", "java.lang.Float" ->
+                ValueCodecs.<Float>of((v, out) -> out.writeFloat(v), DataInput::readFloat);
+            case "double", "java.lang.Double" ->
+                ValueCodecs.<Double>of((v, out) -> out.writeDouble(v), DataInput::readDouble);
+            case "boolean", "java.lang.Boolean" ->
+                ValueCodecs.<Boolean>of((v, out) -> out.writeBoolean(v), DataInput::readBoolean);
+            case "java.lang.String" -> STRINGS;
+            case "[B" -> BYTES;
+            default -> null;
+        };
+    }
+
+    private static Codec<Enum<?>> enumNames(Class<?> type) {
+        Map<String, Enum<?>> constants = new HashMap<>();
+        for (Object constant : type.getEnumConstants()) {
+            constants.put(((Enum<?>) constant).name(), (Enum<?>) constant);
+        }
+        return of((value, out) -> out.writeUTF(value.name()), in -> {
+            String name = in.readUTF();
+            Enum<?> constant = constants.get(name);
+            if (constant == null) {
+                throw new IOException(type.getName() + " has no constant " + name);
+            }
+            return constant;
+        });
+    }
+
+    static <T> Codec<List<T>> listOf(Codec<T> elements) {
+        return new Codec<>() {
+            @Override
+            public void write(List<T> list, DataOutput out) throws IOException {
+                out.writeInt(list.size());
+                for (T element : list) {
+                    if (element == null) {
+                        throw new IOException("a list contains null, which cannot be encoded");
+                    }
+                    elements.write(element, out);
+                }
+            }
+
+            @Override
+            public List<T> read(DataInput in) throws IOException {
+                List<T> list = new ArrayList<>();
+                for (int left = readLength(in); left > 0; left--) {
+                    list.add(elements.read(in));
+                }
+                return Collections.unmodifiableList(list);
+            }
+
+            @Override
+            public int since(List<T> list) {
+                return list.stream().mapToInt(elements::since).max().orElse(1);
+            }
+        };
+    }
+
+    private static void writeString(String value, DataOutput out) throws IOException {
+        for (int at = 0; at < value.length(); at++) {
+            // getBytes would silently replace an unpaired surrogate with a question mark.
+            if (Character.isSurrogate(value.charAt(at))
+                    && !Character.isSupplementaryCodePoint(value.codePointAt(at++))) {
+                throw new IOException(
+                        "a string has an unpaired surrogate at index " + (at - 1) + ", which UTF-8 cannot represent");
+            }
+        }
+        writeBytes(value.getBytes(StandardCharsets.UTF_8), out);
+    }
+
+    private static void writeBytes(byte[] value, DataOutput out) throws IOException {
+        out.writeInt(value.length);
+        out.write(value);
+    }
+
+    private static byte[] readBytes(DataInput in) throws IOException {
+        int length = readLength(in);
+        byte[] bytes = new byte[Math.min(length, FIRST_ALLOCATION_BYTES)];
+        in.readFully(bytes);
+        while (bytes.length < length) {
+            int filled = bytes.length;
+            bytes = Arrays.copyOf(bytes, (int) Math.min(length, 2L * filled));
+            in.readFully(bytes, filled, bytes.length - filled);
+        }
+        return bytes;
+    }
+
+    private static int readLength(DataInput in) throws IOException {
+        int length = in.readInt();
+        if (length < 0) {
+            throw new IOException("a stored length is negative: " + length);
+        }
+        return length;
+    }
+}

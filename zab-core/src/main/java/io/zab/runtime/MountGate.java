@@ -1,0 +1,201 @@
+package io.zab.runtime;
+
+import io.zab.DeadlinePassedException;
+import io.zab.MountHost;
+import io.zab.PeerId;
+import io.zab.protocol.Outcome;
+import io.zab.protocol.Peer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs {@link MountActivation} for a node, and holds proposals back until their mount version is active. The decisions
+ * are made on the protocol thread; other threads reach it through the mailbox.
+ */
+final class MountGate implements ApplyThread.Announcements {
+    private static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long EXPIRY_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+    private static final Outcome EXPIRED = new Outcome.NotApplied(Outcome.Cause.DEADLINE);
+
+    private final MountActivation activation;
+    private final Mailbox<Input> mailbox;
+    private final Permits permits;
+    private final StatusBoard board;
+    private final NodeLog log;
+    /** By mount, in submission order. A held proposal also holds back the later ones of its mount. */
+    private final Map<Integer, ArrayDeque<PendingProposal>> held = new TreeMap<>();
+
+    private final Map<Integer, Integer> activeVersions = new ConcurrentHashMap<>();
+    private long warnAtNanos = System.nanoTime() + WARN_AFTER_NANOS;
+    private long expiredAtNanos = System.nanoTime();
+    private boolean allActive;
+
+    // Guarded by this.
+    private @Nullable String missing;
+    private boolean stopped;
+
+    MountGate(NodeConfig config, Mailbox<Input> mailbox, Permits permits, StatusBoard board, NodeLog log) {
+        List<MountVersion> own =
+                config.mounts().stream().map(MountSpec::descriptor).toList();
+        this.activation = new MountActivation(config.addresses().keySet(), own);
+        this.mailbox = mailbox;
+        this.permits = permits;
+        this.board = board;
+        this.log = log;
+        publishMissing();
+    }
+
+    // ---- Apply thread
+
+    @Override
+    public void onAnnouncement(PeerId peer, ByteBuffer payload) {
+        try {
+            MountVersion announced = MountVersion.decode(payload);
+            update(state -> state.onAnnouncement(peer, announced));
+        } catch (IOException e) {
+            log.debug("ignored an unreadable announcement of peer {}", peer);
+        }
+    }
+
+    @Override
+    public void onRegistration(PeerId peer) {
+        update(state -> state.onRegistration(peer));
+    }
+
+    void onActive(MountVersion active) {
+        activeVersions.put(active.id(), active.version());
+        update(state -> state.onActive(active));
+    }
+
+    private void update(Consumer<MountActivation> change) {
+        mailbox.put(peer -> {
+            change.accept(activation);
+            publishMissing();
+        });
+    }
+
+    // ---- Protocol thread
+
+    void submit(PendingProposal proposal, Peer peer) {
+        if (isActive(proposal) && (held.isEmpty() || !held.containsKey(proposal.mount()))) {
+            peer.submit(proposal);
+        } else {
+            held.computeIfAbsent(proposal.mount(), any -> new ArrayDeque<>()).add(proposal);
+        }
+    }
+
+    private boolean isActive(PendingProposal proposal) {
+        return proposal.since() == 0 || activation.activeVersion(proposal.mount()) >= proposal.since();
+    }
+
+    /** Once per round, after all inputs. */
+    void advance(Peer peer, NodeEffects effects, long now) {
+        if (!held.isEmpty()) {
+            releaseHeld(peer, effects, now);
+        }
+        if (allActive || !board.peer().ready()) {
+            return;
+        }
+        activation.poll(now).forEach(proposal -> propose(proposal, now));
+        if (now - warnAtNanos >= 0) {
+            warnAtNanos = now + 6 * WARN_AFTER_NANOS;
+            activation
+                    .pending()
+                    .forEach(mount -> log.warn(activation.describeMissing(mount.id(), mount.version()), null));
+        }
+    }
+
+    private void releaseHeld(Peer peer, NodeEffects effects, long now) {
+        boolean checkDeadlines = now - expiredAtNanos >= EXPIRY_CHECK_NANOS;
+        if (checkDeadlines) {
+            expiredAtNanos = now;
+        }
+        for (ArrayDeque<PendingProposal> queue : held.values()) {
+            if (checkDeadlines) {
+                int needed =
+                        queue.stream().mapToInt(PendingProposal::since).max().orElse(1);
+                queue.removeIf(proposal -> expireIfLate(proposal, needed, effects, now));
+            }
+            while (!queue.isEmpty() && isActive(queue.getFirst())) {
+                peer.submit(queue.removeFirst());
+            }
+        }
+        held.values().removeIf(ArrayDeque::isEmpty);
+    }
+
+    private boolean expireIfLate(PendingProposal proposal, int neededByQueue, NodeEffects effects, long now) {
+        if (now - proposal.deadlineNanos() < 0) {
+            return false;
+        }
+        String notReady = board.missing();
+        String why = notReady != null
+                ? board.named() + " is not ready: " + notReady
+                : activation.describeMissing(proposal.mount(), isActive(proposal) ? neededByQueue : proposal.since());
+        proposal.fail(() -> new DeadlinePassedException(RequestExceptions.NOT_APPLIED + "the deadline of "
+                + Nanos.millis(proposal.deadline()) + " ms passed; " + why + ". It is safe to retry"));
+        effects.settle(proposal, EXPIRED);
+        return true;
+    }
+
+    /** If no permit is free, or the record is lost, {@link MountActivation} repeats it a second later. */
+    private void propose(MountActivation.Proposal record, long now) {
+        Duration deadline = Duration.ofNanos(MountActivation.REPEAT_NANOS);
+        PendingProposal proposal = new PendingProposal(record.mount().encode(), deadline, now + deadline.toNanos());
+        proposal.useLane(MountHost.Lane.CONTROL);
+        if (record.announcement()) {
+            proposal.markAnnouncement();
+        } else {
+            proposal.target(MountVersion.ACTIVATION_MOUNT, 0);
+        }
+        if (permits.tryTakeControl() && !mailbox.put(proposal)) {
+            permits.giveBackControl(1);
+        }
+    }
+
+    private synchronized void publishMissing() {
+        List<MountVersion> pending = activation.pending();
+        allActive = pending.isEmpty();
+        missing = allActive
+                ? null
+                : activation.describeMissing(pending.get(0).id(), pending.get(0).version());
+        notifyAll();
+    }
+
+    synchronized void stop() {
+        stopped = true;
+        notifyAll();
+    }
+
+    // ---- Any thread
+
+    int activeVersion(int id) {
+        return activeVersions.getOrDefault(id, 0);
+    }
+
+    void awaitAllActive(Duration timeout) throws TimeoutException, InterruptedException {
+        long until = System.nanoTime() + Nanos.of(timeout);
+        board.awaitReady(timeout);
+        synchronized (this) {
+            while (missing != null && !stopped && until - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, until - System.nanoTime());
+            }
+            if (missing != null && !stopped) {
+                throw new TimeoutException(board.named() + " waited " + Nanos.millis(timeout) + " ms, but " + missing);
+            }
+            if (missing == null) {
+                return;
+            }
+        }
+        board.awaitReady(Duration.ZERO); // Throws the reason why the node stopped.
+    }
+}

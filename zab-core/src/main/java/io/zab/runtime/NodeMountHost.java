@@ -1,0 +1,72 @@
+package io.zab.runtime;
+
+import io.zab.MountHost;
+import io.zab.Timeouts;
+import io.zab.ZabNode;
+import io.zab.Zxid;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Submits one mount's proposals and reads to its node. Any thread. */
+final class NodeMountHost implements MountHost {
+    private final int id;
+    private final Node node;
+    private final NodeConfig config;
+    private final MountGate gate;
+
+    NodeMountHost(int id, Node node, NodeConfig config, MountGate gate) {
+        this.id = id;
+        this.node = node;
+        this.config = config;
+        this.gate = gate;
+    }
+
+    @Override
+    public ZabNode node() {
+        return node;
+    }
+
+    @Override
+    public Timeouts timeouts() {
+        return config.timeouts();
+    }
+
+    @Override
+    public Duration proposeTimeout() {
+        return config.proposeTimeout();
+    }
+
+    @Override
+    public int payloadBytesMax() {
+        return config.payloadBytesMax();
+    }
+
+    @Override
+    public int activeVersion() {
+        return gate.activeVersion(id);
+    }
+
+    @Override
+    public CompletableFuture<@Nullable Object> propose(byte[] command, int since, Duration deadline, Lane lane) {
+        PendingProposal proposal = new PendingProposal(command, deadline, Node.until(deadline));
+        proposal.target(id, Math.max(1, since));
+        proposal.useLane(Objects.requireNonNull(lane, "lane"));
+        // Not thenApply, which would wrap failures in a CompletionException.
+        CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+        var unused = node.submit(proposal).whenComplete((applied, failure) -> {
+            if (failure == null) {
+                result.complete(proposal.mountResult);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    @Override
+    public CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane) {
+        return node.readBarrier(deadline, Objects.requireNonNull(lane, "lane"));
+    }
+}
