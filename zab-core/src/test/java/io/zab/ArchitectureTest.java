@@ -137,7 +137,7 @@ class ArchitectureTest {
         check(API, haveNoDependency("on protocol", dependency -> isIn(dependency.getTargetClass(), PROTOCOL)));
     }
 
-    /** The one exception is the in-memory network, description uses a clock for its delays. The protocol never sees it. */
+    /** The one exception is the in-memory network, which needs a clock for its delays. */
     @Test
     void onlyRuntimeReadsTheClock() {
         for (String packageName : List.of(API, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT)) {
