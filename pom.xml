@@ -495,9 +495,8 @@
               <doclint>reference</doclint>
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>
-              <legacyMode>true</legacyMode>
-              <!-- Internal packages, including the simulator's engine. -->
-              <excludePackageNames>io.zab.protocol:io.zab.runtime:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.wire:io.zab.testkit.copies:io.zab.testkit.disk:io.zab.testkit.duty:io.zab.testkit.exhaustive:io.zab.testkit.model:io.zab.testkit.predicate:io.zab.testkit.run:io.zab.testkit.scenario:io.zab.testkit.sim</excludePackageNames>
+              <!-- Internal packages. zab-testkit lists its own. -->
+              <excludePackageNames>io.zab.protocol:io.zab.runtime:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.wire</excludePackageNames>
             </configuration>
             <executions>
               <execution>
