@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A network within one JVM, for tests: peers without ports, and links that break, fall silent or become slow when the test says so.
+ * An in-process network for tests. It needs no ports, and a test can cut, block or delay its links.
  *
  * <pre>{@code
  * InMemoryNetwork network = new InMemoryNetwork();
@@ -30,16 +30,17 @@ import org.slf4j.LoggerFactory;
  * network.heal();
  * }</pre>
  *
- * Keeps every promise of {@link Transport}. All methods may be called by any thread and return at once. One thread delivers everything; it lives
- * while an endpoint is open, so there is nothing else to close. Addresses are not looked at.
+ * <p>It provides all guarantees of {@link Transport} and ignores addresses. Its methods are thread-safe and do not
+ * block. One thread delivers all messages. That thread runs only while an endpoint is open, so the network itself needs
+ * no closing.
  */
 public final class InMemoryNetwork {
     private static final Logger LOG = LoggerFactory.getLogger(InMemoryNetwork.class);
 
-    /** Until a broken link is made anew, and the first wait after a refusal. */
+    /** The delay before reconnecting a broken link, and the initial backoff after a refusal. */
     private static final long REDIAL_NANOS = Duration.ofMillis(20).toNanos();
 
-    /** So long {@code close()} waits for a listener. */
+    /** How long {@code close()} waits for a listener. */
     private static final long CLOSE_NANOS = Duration.ofSeconds(2).toNanos();
 
     private static final long REDIAL_NANOS_MAX = Duration.ofMillis(500).toNanos();
@@ -49,20 +50,25 @@ public final class InMemoryNetwork {
     private final Timeline timeline = new Timeline();
     private final Object lock = new Object();
 
-    // All guarded by the lock. Of several endpoints with one id the oldest is the peer; the others are second
-    // processes, refused while it lives.
+    // All guarded by the lock. If several endpoints have the same id, the oldest is the peer. The others are refused as
+    // second processes while it is open.
     private final SortedMap<PeerId, List<MemoryEndpoint>> endpoints = new TreeMap<>();
     private final Map<Pair, MemoryLink> links = new HashMap<>();
     private final NetworkFaults faults = new NetworkFaults();
     private final Map<Pair, Long> refusalNanos = new HashMap<>();
     private long linkNumbers;
 
-    /** The network as the peer {@code id} sees it. */
+    /** Returns the transport for the peer with the given id. */
     public Transport transport(int id) {
         return new MemoryTransport(this, PeerId.of(id));
     }
 
-    /** Breaks the link between two peers, which both notice at once; none is made between them until {@link #heal()}. */
+    /**
+     * Partitions two peers until {@link #heal()}. Their link breaks, and both are notified immediately.
+     *
+     * @param a the id of one peer
+     * @param b the id of the other
+     */
     public void cut(int a, int b) {
         Pair pair = Pair.of(PeerId.of(a), PeerId.of(b));
         synchronized (lock) {
@@ -75,8 +81,11 @@ public final class InMemoryNetwork {
     }
 
     /**
-     * Holds back what {@code from} sends to {@code to}, until {@link #heal()}: nothing is lost and nobody is told, the one hears the other no longer. If the
-     * link breaks meanwhile, none is made between them until then.
+     * Silently holds back the messages in one direction until {@link #heal()}. No message is lost and neither peer is
+     * notified. If the link breaks meanwhile, it is not re-established until then.
+     *
+     * @param from the id of the sender
+     * @param to the id of the receiver
      */
     public void cutOneWay(int from, int to) {
         synchronized (lock) {
@@ -84,13 +93,13 @@ public final class InMemoryNetwork {
         }
     }
 
-    /** Ends all cuts: what was held back is delivered, links are made. Delays stay. */
+    /** Removes all cuts. Held messages are delivered and broken links reconnect. Delays stay in effect. */
     public void heal() {
         synchronized (lock) {
             faults.heal();
             for (MemoryLink link : links.values()) {
                 for (MemoryLane lane : List.of(link.lowToHigh, link.highToLow)) {
-                    // One for each message, and one for "the link is up"; those too many find nothing that is due.
+                    // One task per message, plus one for linkUp. A surplus task finds nothing due.
                     for (int i = -1; i < lane.size(); i++) {
                         timeline.soon(() -> deliver(link, lane));
                     }
@@ -105,31 +114,38 @@ public final class InMemoryNetwork {
     }
 
     /**
-     * From now on every message between two peers takes this long, in both directions.
+     * Delays all later messages between two peers, in both directions.
      *
-     * @throws IllegalArgumentException if that is less than nothing
+     * @param a the id of one peer
+     * @param b the id of the other
+     * @param delay the one-way delay
+     * @throws IllegalArgumentException if {@code delay} is negative
      */
     public void delay(int a, int b, Duration delay) {
         synchronized (lock) {
             faults.delay(Pair.of(PeerId.of(a), PeerId.of(b)), delay);
-            delayHandshakesAnew();
+            rescheduleHandshakes();
         }
     }
 
     /**
-     * From now on every message takes this long, whatever was said of single pairs.
+     * Delays all later messages, replacing any delays set for single pairs.
      *
-     * @throws IllegalArgumentException if that is less than nothing
+     * @param delay the one-way delay
+     * @throws IllegalArgumentException if {@code delay} is negative
      */
     public void delay(Duration delay) {
         synchronized (lock) {
             faults.delay(delay);
-            delayHandshakesAnew();
+            rescheduleHandshakes();
         }
     }
 
-    /** Nobody has been told of a link that is being made, so nobody could break it if the delay was a long one. */
-    private void delayHandshakesAnew() {
+    /**
+     * Applies the new delay to pending links. No peer knows of such a link yet, so none could break it to escape a long
+     * old delay.
+     */
+    private void rescheduleHandshakes() {
         links.forEach((pair, link) -> {
             for (MemoryLane lane : List.of(link.lowToHigh, link.highToLow)) {
                 if (lane.beginsAnew()) {
@@ -139,12 +155,12 @@ public final class InMemoryNetwork {
         });
     }
 
-    // ---- What endpoints do
+    // ---- Called by endpoints
 
     MemoryEndpoint open(
             PeerId peer, Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
         if (!hello.get().peer().equals(peer)) {
-            throw new StartException("This is the in-memory transport of peer " + peer + ", and it was opened by peer "
+            throw new StartException("This is the in-memory transport of peer " + peer + ", but it was opened by peer "
                     + hello.get().peer() + ". Give each node network.transport(its own id)");
         }
         MemoryEndpoint opened = new MemoryEndpoint(this, peer, hello, new TreeSet<>(addresses.keySet()), listener);
@@ -171,7 +187,7 @@ public final class InMemoryNetwork {
             if (lane.add(message, due)) {
                 timeline.at(due, () -> deliver(link, lane));
             } else {
-                breakFrom(from, link, "more is under way to peer " + to + " than an in-memory link holds");
+                breakFrom(from, link, "the in-memory send queue to peer " + to + " is full");
             }
         }
     }
@@ -203,7 +219,7 @@ public final class InMemoryNetwork {
         long until = Timeline.now() + CLOSE_NANOS;
         if (!byListener && !endpoint.awaitSilence(until)) {
             LOG.warn(
-                    "Peer {}: a call to a listener has not returned, close() does not wait for it any longer; {}",
+                    "Peer {}: close() gave up waiting for a listener call to return; {}",
                     endpoint.peer,
                     timeline.whereItIs());
         }
@@ -212,7 +228,7 @@ public final class InMemoryNetwork {
         }
     }
 
-    // ---- Links; the lock is held
+    // ---- Links; called with the lock held
 
     private void remove(MemoryEndpoint endpoint) {
         boolean wasPeer = peerAt(endpoint.peer) == endpoint;
@@ -267,13 +283,13 @@ public final class InMemoryNetwork {
         link.broken = true;
         Pair pair = Pair.of(link.lowToHigh.from.peer, link.lowToHigh.to.peer);
         links.remove(pair);
-        tellDown(link.highToLow, atLow, whyLow);
-        tellDown(link.lowToHigh, atHigh, whyHigh);
+        reportDown(link.highToLow, atLow, whyLow);
+        reportDown(link.lowToHigh, atHigh, whyHigh);
         timeline.at(Timeline.now() + REDIAL_NANOS, () -> connect(pair));
     }
 
-    /** Tells the receiver of {@code lane}, if it was told that the link is up. */
-    private void tellDown(MemoryLane lane, LinkLoss loss, String detail) {
+    /** Reports the link as down to the receiver of {@code lane}, if it was reported as up. */
+    private void reportDown(MemoryLane lane, LinkLoss loss, String detail) {
         if (!lane.upTold) {
             return;
         }
@@ -304,19 +320,19 @@ public final class InMemoryNetwork {
         for (PeerId other : newcomer.others) {
             MemoryEndpoint refusing = peerAt(other);
             if (refusing != null) {
-                tellUnreachable(refusing, newcomer.peer, why);
-                tellUnreachable(newcomer, other, "peer " + other + " refused this peer: " + why);
+                reportUnreachable(refusing, newcomer.peer, why);
+                reportUnreachable(newcomer, other, "peer " + other + " refused this peer: " + why);
             }
         }
     }
 
-    private void tellUnreachable(@Nullable MemoryEndpoint endpoint, PeerId peer, String why) {
+    private void reportUnreachable(@Nullable MemoryEndpoint endpoint, PeerId peer, String why) {
         if (endpoint != null) {
             timeline.soon(() -> endpoint.tell(to -> to.unreachable(peer, why)));
         }
     }
 
-    // ---- On the timeline, without the lock at first
+    // ---- Timeline tasks; called without the lock
 
     private void deliver(MemoryLink link, MemoryLane lane) {
         boolean up;
@@ -346,18 +362,18 @@ public final class InMemoryNetwork {
     private void connect(Pair pair) {
         Parties parties;
         synchronized (lock) {
-            parties = whoMayConnect(pair);
+            parties = connectableParties(pair);
         }
         if (parties == null) {
             return;
         }
-        // Asked without the lock: the node may take locks of its own to answer.
+        // Get the hellos without the lock, because the node may take its own locks to build them.
         Hello helloOfLow = parties.low.hello.get();
         Hello helloOfHigh = parties.high.hello.get();
         String byLow = Hello.whyNotLinked(helloOfLow, helloOfHigh);
         String byHigh = Hello.whyNotLinked(helloOfHigh, helloOfLow);
         synchronized (lock) {
-            if (!parties.equals(whoMayConnect(pair))) {
+            if (!parties.equals(connectableParties(pair))) {
                 return;
             }
             if (byLow == null && byHigh == null) {
@@ -367,9 +383,9 @@ public final class InMemoryNetwork {
                         new MemoryLink(
                                 parties.low, helloOfLow, ++linkNumbers, parties.high, helloOfHigh, ++linkNumbers));
             } else {
-                tellRefusal(parties.low, parties.high, byLow);
-                tellRefusal(parties.high, parties.low, byHigh);
-                // A hello may come to fit, when a formation is known.
+                reportRefusal(parties.low, parties.high, byLow);
+                reportRefusal(parties.high, parties.low, byHigh);
+                // Retry, because a hello can change, for example when the cluster identity becomes known.
                 long wait = refusalNanos.merge(
                         pair, REDIAL_NANOS, (before, first) -> Math.min(REDIAL_NANOS_MAX, before * 2));
                 timeline.at(Timeline.now() + wait, () -> connect(pair));
@@ -384,7 +400,7 @@ public final class InMemoryNetwork {
         }
     }
 
-    private @Nullable Parties whoMayConnect(Pair pair) {
+    private @Nullable Parties connectableParties(Pair pair) {
         MemoryEndpoint low = peerAt(pair.low());
         MemoryEndpoint high = peerAt(pair.high());
         if (low == null || high == null) {
@@ -393,22 +409,22 @@ public final class InMemoryNetwork {
             if (open != null && !faults.isCut(pair) && !faults.isSilent(pair)) {
                 timeline.soon(() -> open.tell(to -> to.connectionRefused(absent)));
             }
-            tellUnreachable(low, pair.high(), "peer " + pair.high() + " is not open in this in-memory network");
-            tellUnreachable(high, pair.low(), "peer " + pair.low() + " is not open in this in-memory network");
+            reportUnreachable(low, pair.high(), "peer " + pair.high() + " is not open in this in-memory network");
+            reportUnreachable(high, pair.low(), "peer " + pair.low() + " is not open in this in-memory network");
             return null;
         }
         if (faults.isCut(pair)) {
-            tellUnreachable(low, pair.high(), "the network to peer " + pair.high() + " is cut");
-            tellUnreachable(high, pair.low(), "the network to peer " + pair.low() + " is cut");
+            reportUnreachable(low, pair.high(), "the network to peer " + pair.high() + " is cut");
+            reportUnreachable(high, pair.low(), "the network to peer " + pair.low() + " is cut");
             return null;
         }
         return faults.isSilent(pair) || links.containsKey(pair) ? null : new Parties(low, high);
     }
 
-    private void tellRefusal(MemoryEndpoint refusing, MemoryEndpoint refused, @Nullable String why) {
+    private void reportRefusal(MemoryEndpoint refusing, MemoryEndpoint refused, @Nullable String why) {
         if (why != null) {
-            tellUnreachable(refusing, refused.peer, "peer " + refused.peer + " is refused: " + why);
-            tellUnreachable(refused, refusing.peer, "peer " + refusing.peer + " refused this peer: " + why);
+            reportUnreachable(refusing, refused.peer, "peer " + refused.peer + " is refused: " + why);
+            reportUnreachable(refused, refusing.peer, "peer " + refusing.peer + " refused this peer: " + why);
         }
     }
 }

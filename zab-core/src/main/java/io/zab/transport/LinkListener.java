@@ -5,27 +5,33 @@ import io.zab.message.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Told what happens on the network. Called on the transport's threads and must return at once; calls about one link come one after the other, those
- * about different links may overlap. Link numbers are chosen by the endpoint, never used twice in it, and not 0.
+ * Receives the events of an {@link Endpoint}.
+ *
+ * <p>Methods run on the transport's threads and must not block. Calls for one link are sequential; calls for different
+ * links may be concurrent. The endpoint assigns link numbers, which are never 0 and never reused within it.
  */
 public interface LinkListener {
-    /** A link to {@code hello.peer()} is up, and the former one, if there was any, has been reported down. */
+    /** Called when a link to {@code hello.peer()} is up. Any previous link to that peer has been reported down. */
     void linkUp(long link, Hello hello);
 
-    /** A message came. */
+    /** Called for each received message. */
     void message(PeerId from, long link, Message message);
 
-    /** Bytes came in, of whatever kind: the other side lives. Told at most a few times per heartbeat, also within a large message. */
+    /**
+     * Called when bytes arrive from a peer, which shows that it is alive, even in the middle of a large message.
+     * Limited to a few calls per heartbeat interval.
+     */
     void heard(PeerId from, long link);
 
-    /** The link is down. */
+    /** Called once when a link goes down. */
     void linkDown(PeerId peer, long link, LinkLoss loss, String detail);
 
     /**
-     * A peer cannot be reached, or was refused: a name that does not resolve, a refused connection, a hello that does not fit.
+     * Called when a link cannot be established, for example because a name does not resolve, the connection is refused
+     * or the hellos do not match.
      *
-     * @param peer which, null if it did not get as far as to say
-     * @param why as a sentence for people
+     * @param peer the other peer, or null if it did not identify itself
+     * @param why a readable reason
      */
     void unreachable(@Nullable PeerId peer, String why);
 

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One peer's end of an {@link InMemoryNetwork}; its listener is called by the network's thread only. */
+/** One peer's side of an {@link InMemoryNetwork}. Only the network's thread calls its listener. */
 final class MemoryEndpoint implements Endpoint {
     private static final Logger LOG = LoggerFactory.getLogger(InMemoryNetwork.class);
 
@@ -26,10 +26,10 @@ final class MemoryEndpoint implements Endpoint {
     /** Guarded by the network's lock. */
     boolean closing;
 
-    /** What the listener is still told once this endpoint closes. Filled under the network's lock, when {@link #closing} is set. */
+    /** The listener calls to make during closing. Filled under the network's lock when {@link #closing} is set. */
     final List<Runnable> farewell = new ArrayList<>();
 
-    // Read and written by the network's thread only: from here on the listener is not called.
+    // Confined to the network's thread. Once set, the listener is never called again.
     private boolean silent;
 
     MemoryEndpoint(
@@ -61,7 +61,7 @@ final class MemoryEndpoint implements Endpoint {
         network.close(this);
     }
 
-    /** Calls the listener. On the network's thread. */
+    /** Calls the listener. Must run on the network's thread. */
     void tell(Consumer<LinkListener> call) {
         if (silent) {
             return;
@@ -69,20 +69,19 @@ final class MemoryEndpoint implements Endpoint {
         try {
             call.accept(listener);
         } catch (RuntimeException | Error e) {
-            // The listener's mistake; were the network to stop at it, close() would wait for ever, and all other peers
-            // would stand still.
+            // A listener bug must not stop the network: close() would hang, and all other peers would stall.
             LOG.error("The listener of peer {} failed", peer, e);
         }
     }
 
-    /** The last thing that happens to this endpoint. On the network's thread. */
+    /** Makes the final listener calls and marks the endpoint as closed. Must run on the network's thread. */
     void fallSilent() {
         farewell.forEach(Runnable::run);
         silent = true;
         closed.countDown();
     }
 
-    /** Whether the listener was called for the last time by {@code untilNanos}; waits for that. */
+    /** Waits until {@code untilNanos} for the final listener call, and returns whether it was made. */
     boolean awaitSilence(long untilNanos) {
         return Waiting.uninterruptibly(untilNanos, left -> closed.await(left, TimeUnit.NANOSECONDS));
     }

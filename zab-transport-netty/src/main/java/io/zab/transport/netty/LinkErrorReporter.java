@@ -10,39 +10,39 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Says what goes wrong with links that do not come about, to the log and to the listener, and says it seldom: a stranger who connects ten thousand
- * times must fill neither the log nor the mailbox of the protocol. Confined to the event loop.
+ * Reports failures to establish a link to the log and the listener. Reports are rate-limited, so that a client that
+ * connects repeatedly cannot flood the log or the protocol's mailbox. Confined to the event loop.
  */
 final class LinkErrorReporter {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
-    /** At first, and then twice as long each time. */
+    /** The initial interval between repeated log lines. It doubles after each repetition. */
     private static final long LOG_AGAIN_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final long LOG_AGAIN_NANOS_MAX = Duration.ofMinutes(10).toNanos();
-    private static final long TELL_AGAIN_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long NOTIFY_AGAIN_NANOS = Duration.ofMillis(20).toNanos();
 
     enum Kind {
-        /** It cannot be reached: expected while it is down. */
+        /** The peer is unreachable, which is expected while it is down. */
         UNREACHABLE,
-        /** It is reached, and must not be linked: somebody has to mend something. */
+        /** This side refused the link. An operator may have to fix the configuration. */
         REFUSED,
-        /** As that, and it is the other side that refuses. */
+        /** The other side refused the link. */
         REFUSED_THERE
     }
 
     private record Subject(Kind kind, @Nullable PeerId peer) {}
 
-    private static final class Past {
+    private static final class RateLimit {
         private long loggedNanos;
-        private long toldNanos;
+        private long notifiedNanos;
         private long unlogged;
         private long againNanos = LOG_AGAIN_NANOS;
     }
 
     private final PeerId self;
     private final LinkListener listener;
-    // One entry for each kind and configured peer, and for "unknown": bounded.
-    private final Map<Subject, Past> past = new HashMap<>();
+    // Bounded: one entry per kind for each configured peer and for unknown peers.
+    private final Map<Subject, RateLimit> rateLimits = new HashMap<>();
 
     LinkErrorReporter(PeerId self, LinkListener listener) {
         this.self = self;
@@ -50,17 +50,17 @@ final class LinkErrorReporter {
     }
 
     /**
-     * Says why there is no link.
+     * Reports why a link could not be established.
      *
-     * @param peer to which of the configured peers; null if that is not known
+     * @param peer the configured peer, or null if it is unknown
      */
     void report(Kind kind, @Nullable PeerId peer, String why) {
         long now = System.nanoTime();
         Subject subject = new Subject(kind, peer);
-        boolean first = !past.containsKey(subject);
-        Past it = past.computeIfAbsent(subject, any -> new Past());
-        if (first || now - it.toldNanos >= TELL_AGAIN_NANOS) {
-            it.toldNanos = now;
+        boolean first = !rateLimits.containsKey(subject);
+        RateLimit it = rateLimits.computeIfAbsent(subject, any -> new RateLimit());
+        if (first || now - it.notifiedNanos >= NOTIFY_AGAIN_NANOS) {
+            it.notifiedNanos = now;
             listener.unreachable(peer, why);
         }
         if (first || now - it.loggedNanos >= it.againNanos) {
@@ -73,9 +73,9 @@ final class LinkErrorReporter {
         }
     }
 
-    /** A link to {@code peer} is up: what comes next is news. */
+    /** Resets the rate limit for a peer whose link came up. */
     void forget(PeerId peer) {
-        past.keySet().removeIf(subject -> peer.equals(subject.peer));
+        rateLimits.keySet().removeIf(subject -> peer.equals(subject.peer));
     }
 
     private void log(Kind kind, String why, long unlogged) {

@@ -137,8 +137,8 @@ public final class NettyTransport implements Transport {
         } catch (ExecutionException e) {
             throw new StartException(
                     "Peer " + own.peer() + " cannot listen on " + host + ":" + port
-                            + ": the host name could not be looked up. Correct peers(...), or set the listen address with "
-                            + "NettyTransport.builder().bindHost(\"0.0.0.0\")",
+                            + ": the host name could not be looked up. Correct peers(...), or set the listen address"
+                            + " with NettyTransport.builder().bindHost(\"0.0.0.0\")",
                     e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -13,8 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to reach a peer: look its name up, connect, say hello, hear its hello, say "ready". Each step has a time limit. Ends with a link, or is
- * reported to its {@link PeerConnector} as ended. Confined to the event loop.
+ * One attempt to connect to a peer: resolve its name, connect, send a hello, receive its hello, send "ready". Each step
+ * has a timeout. The attempt either yields a link or reports its end to the {@link PeerConnector}. Confined to the
+ * event loop.
  */
 final class OutboundHandshake implements Phase {
     private final NettyEndpoint endpoint;
@@ -41,7 +42,7 @@ final class OutboundHandshake implements Phase {
                     if (!ended && failure != null) {
                         unknown(failure);
                     } else if (!ended) {
-                        // A name may have several addresses of which one works: each attempt takes the next.
+                        // Only one of a name's addresses may work, so each attempt tries the next.
                         connect(found[attempt % found.length]);
                     }
                 }));
@@ -50,19 +51,15 @@ final class OutboundHandshake implements Phase {
     private void unknown(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        fail(
-                cause instanceof UnknownHostException
-                        ? "its host name is unknown"
-                        : "looking its name up failed: " + cause);
+        fail(cause instanceof UnknownHostException ? "its host name is unknown" : "its name lookup failed: " + cause);
     }
 
     private void connect(InetAddress host) {
         limit("no connection could be made");
         ChannelFuture future = endpoint.connect(new InetSocketAddress(host, address.port()), this);
         if (future.isDone() && !future.isSuccess()) {
-            // There is no socket to be had, for want of file descriptors perhaps. What there is of a channel belongs to
-            // no
-            // event loop, and cannot even be closed.
+            // No socket could be created, perhaps for lack of file descriptors. The channel has no event loop, so it
+            // cannot be closed.
             fail(reason(future.cause()));
             return;
         }
@@ -83,7 +80,7 @@ final class OutboundHandshake implements Phase {
 
     private static String reason(Throwable failure) {
         String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
-        return isRefusal(failure) ? "connection refused, nothing listens there" : message;
+        return isRefusal(failure) ? "connection refused, no process is listening on that port" : message;
     }
 
     private static boolean isRefusal(Throwable failure) {
@@ -99,7 +96,7 @@ final class OutboundHandshake implements Phase {
         connected.send(HelloCodec.encode(hello, endpoint.nextHelloNumber()));
     }
 
-    /** Whether the other side may have seen this attempt. */
+    /** Returns whether this side has sent its hello. */
     boolean saidHello() {
         return connection != null;
     }
@@ -123,12 +120,12 @@ final class OutboundHandshake implements Phase {
             return;
         }
         if (!frame.hasHello()) {
-            throw new MalformedFrameException("A frame " + frame.getBodyCase() + " came before the hello");
+            throw new MalformedFrameException("Frame " + frame.getBodyCase() + " arrived before the hello");
         }
         Hello theirs = HelloCodec.decode(frame.getHello());
         String why = theirs.peer().equals(connector.peer)
                 ? Hello.whyNotLinked(own, theirs)
-                : "peer " + own.peer() + " expected peer " + connector.peer + " at this address, and found peer "
+                : "peer " + own.peer() + " expected peer " + connector.peer + " at this address, but found peer "
                         + theirs.peer() + ". Correct peers(...)";
         if (why != null) {
             refuse(Wire.Refusal.Kind.MISMATCH, why);
@@ -138,7 +135,7 @@ final class OutboundHandshake implements Phase {
                 .setReady(Wire.Ready.getDefaultInstance())
                 .build());
         if (ended) {
-            return; // The connection was lost with this very frame.
+            return; // Sending the frame failed and closed the connection.
         }
         end();
         endpoint.linkUp(connector, own, theirs, frame.getHello().getNumber(), open);
@@ -174,13 +171,14 @@ final class OutboundHandshake implements Phase {
     @Override
     public void lost(String why) {
         fail("the connection was lost during the handshake: " + why);
-        // Also if the handshake had ended well, and there was no memory for the link: else nobody would dial any more.
+        // Needed even after a successful handshake: if creating the link ran out of memory, nothing else would
+        // reconnect.
         connector.onOutboundEnded(this);
     }
 
     @Override
     public void malformed(MalformedFrameException why) {
-        fail("it does not keep to the protocol. " + why.getMessage());
+        fail("it violated the protocol. " + why.getMessage());
     }
 
     private void limit(String otherwise) {
@@ -194,7 +192,7 @@ final class OutboundHandshake implements Phase {
     private void fail(String why) {
         if (!ended) {
             abandon();
-            // First: whatever becomes of the complaint, there is another attempt.
+            // Schedule the next attempt first, in case reporting throws.
             connector.onOutboundEnded(this);
             endpoint.complain(
                     LinkErrorReporter.Kind.UNREACHABLE, connector.peer, name() + " cannot be reached: " + why);
@@ -205,7 +203,7 @@ final class OutboundHandshake implements Phase {
         return "peer " + connector.peer + " at " + address.hostAndPort();
     }
 
-    /** Gives up; the neighbour is not told. */
+    /** Aborts the attempt without notifying the connector. */
     void abandon() {
         end();
         if (connection != null) {

@@ -10,20 +10,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an endpoint knows of one other peer: the link, or the attempts to make one. Here stand the rules by which two sides that both dial come to
- * exactly one connection:
+ * Manages the link to one other peer, and the attempts to establish it. Confined to the event loop.
+ *
+ * <p>Both sides connect. These rules leave exactly one connection:
  *
  * <ul>
- *   <li>Of two unfinished handshakes the one dialled by the higher id goes on.
- *   <li>A hello means "I have no link to you". So it ends a link with the same process, unless it is older than that link.
- *   <li>A hello of another process ends a link only if the process behind that no longer answers; else it is the newcomer that is refused.
+ *   <li>Of two concurrent handshakes, the one started by the higher id continues.
+ *   <li>A hello means that its sender has no link. It therefore breaks an existing link to the same process, unless the
+ *       hello is older than that link.
+ *   <li>A hello from a different process breaks the link only if the old process no longer responds. Otherwise the new
+ *       process is refused.
  * </ul>
- *
- * Confined to the event loop.
  */
 final class PeerConnector {
-    /** After this time a link was a good one, and its loss is no reason to be slow with the next. */
-    private static final long GOOD_LINK_NANOS = TimeUnit.SECONDS.toNanos(5);
+    /** A link that lasted this long was stable, so losing it resets the backoff. */
+    private static final long STABLE_LINK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     final PeerId peer;
     private final NettyEndpoint endpoint;
@@ -42,7 +43,7 @@ final class PeerConnector {
         this.backoff = backoff;
     }
 
-    // ---- Dialling
+    // ---- Outbound connections
 
     void dial() {
         redial = null;
@@ -65,9 +66,9 @@ final class PeerConnector {
         }
     }
 
-    // ---- Being dialled
+    // ---- Inbound connections
 
-    /** A hello has come that fits. */
+    /** Handles an inbound hello that passed validation. */
     void onInbound(InboundHandshake caller) {
         Link old = link;
         if (old == null) {
@@ -76,31 +77,31 @@ final class PeerConnector {
             if (caller.helloNumber() <= old.helloNumber) {
                 caller.refuse(Wire.Refusal.Kind.CROSSED, "this hello is older than the link");
             } else {
-                old.breakAs(LinkLoss.RESET, "peer " + peer + " has lost it and makes a new one");
+                old.breakAs(LinkLoss.RESET, "peer " + peer + " has lost the link and is reconnecting");
                 decide(caller);
             }
         } else {
             old.ping(timeoutNanos(), alive -> {
                 if (caller.isEnded()) {
-                    // It did not wait. That nobody takes its place leaves the old link to the watch for silence.
+                    // The new process gave up. Leave the old link to the idle check.
                     return;
                 }
                 if (alive) {
                     caller.refuse(Wire.Refusal.Kind.SECOND_PROCESS, secondProcess(old, caller));
                 } else {
-                    old.breakAs(LinkLoss.REPLACED, "a new process of peer " + peer + " has taken its place");
-                    // The link may have gone down before, and somebody else may have come in between.
+                    old.breakAs(LinkLoss.REPLACED, "a new process of peer " + peer + " has replaced the old one");
+                    // The old link may have gone down earlier, and another may have come up since.
                     if (link == null) {
                         decide(caller);
                     } else {
-                        caller.refuse(Wire.Refusal.Kind.CROSSED, "another link was made meanwhile");
+                        caller.refuse(Wire.Refusal.Kind.CROSSED, "another link was established first");
                     }
                 }
             });
         }
     }
 
-    /** As long as this peer bears a leader's silence; and no longer than a newcomer waits for its answer. */
+    /** Returns the ping timeout: the follower timeout, capped so that the new process's handshake does not expire. */
     private long timeoutNanos() {
         return Math.min(
                 endpoint.hello().followerTimeout().toNanos(),
@@ -118,7 +119,7 @@ final class PeerConnector {
         if (own != null) {
             if (own.saidHello() && endpoint.self().compareTo(peer) > 0) {
                 caller.refuse(
-                        Wire.Refusal.Kind.CROSSED, "both have dialled, and the handshake of the higher id goes on");
+                        Wire.Refusal.Kind.CROSSED, "both sides connected; the connection from the higher id is kept");
                 return;
             }
             dialling = null;
@@ -159,7 +160,7 @@ final class PeerConnector {
             redial = null;
         }
         if (dialling != null) {
-            // Its connection has become the link, or is no longer needed.
+            // Its connection has become the link or is no longer needed.
             dialling = null;
         }
         link = up;
@@ -180,7 +181,7 @@ final class PeerConnector {
     }
 
     void linkDown(Link down, LinkLoss loss, String why) {
-        if (System.nanoTime() - down.upSinceNanos >= GOOD_LINK_NANOS) {
+        if (System.nanoTime() - down.upSinceNanos >= STABLE_LINK_NANOS) {
             backoff.reset();
         }
         if (link == down) {
@@ -190,7 +191,7 @@ final class PeerConnector {
         endpoint.linkDown(down, loss, why);
     }
 
-    /** The endpoint closes. */
+    /** Called when the endpoint closes. */
     void close() {
         if (redial != null) {
             redial.cancel(false);

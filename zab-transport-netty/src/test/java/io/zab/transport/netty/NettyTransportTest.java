@@ -289,7 +289,7 @@ class NettyTransportTest {
 
             two.next(
                     LinkEvent.Unreachable.class,
-                    event -> event.peer() == 1 && String.valueOf(event.why()).contains("and found peer 3"));
+                    event -> event.peer() == 1 && String.valueOf(event.why()).contains("but found peer 3"));
             assertThat(two.linked(1)).isFalse();
         }
     }

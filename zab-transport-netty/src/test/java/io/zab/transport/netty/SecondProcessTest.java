@@ -184,7 +184,7 @@ class SecondProcessTest {
 
             again.link(hello, 2);
 
-            assertThat(two.next(LinkEvent.Down.class).detail()).contains("has lost it");
+            assertThat(two.next(LinkEvent.Down.class).detail()).contains("has lost the link");
             two.next(LinkEvent.Up.class);
         }
     }
