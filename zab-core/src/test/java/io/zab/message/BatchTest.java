@@ -41,8 +41,8 @@ class BatchTest {
         return bytes;
     }
 
-    /** As {@link Batch} would compute it: to show what lies behind the checksum. */
-    private static byte[] sealed(byte[] bytes) {
+    /** Recomputes the checksum, so that a test reaches the validation after the checksum check. */
+    private static byte[] withChecksum(byte[] bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes, 0, 4);
         crc.update(bytes, 8, bytes.length - 8);
@@ -59,7 +59,7 @@ class BatchTest {
     }
 
     @Test
-    void readsBackWhatWasBuilt() {
+    void batchRoundTrips() {
         byte[] bytes = bytesOf(batch());
         byte[] within = new byte[bytes.length + 20];
         System.arraycopy(bytes, 0, within, 7, bytes.length);
@@ -85,8 +85,8 @@ class BatchTest {
     }
 
     @Test
-    void refusesABatchOfWhichAnyByteHasChanged() {
-        // An epoch record may follow any zxid of an earlier epoch: only the checksum tells that it is not this one.
+    void rejectsBatchWithAnyFlippedBit() {
+        // An epoch record may follow any zxid of an earlier epoch, so only the checksum detects a change to that field.
         Batch epoch = record(PREVIOUS, Zxid.of(4, 0), RecordKind.EPOCH, text(""));
         for (byte[] intact : List.of(bytesOf(batch()), bytesOf(epoch))) {
             for (int i = 0; i < intact.length; i++) {
@@ -100,23 +100,23 @@ class BatchTest {
     }
 
     @Test
-    void refusesABatchThatIsCutOffAnywhere() {
+    void rejectsTruncatedBatch() {
         byte[] intact = bytesOf(batch());
         for (int length = 0; length < intact.length; length++) {
             refused(Arrays.copyOf(intact, length));
         }
     }
 
-    /** With the checksum in order, too: what a peer sends must never make more of this process fail than one link. */
+    /** Even with a valid checksum, bytes from a peer must at worst fail one link. */
     @Test
-    void refusesOrReadsWhateverStandsBehindAValidChecksum() {
+    void decodesOrRejectsAnyContentWithValidChecksum() {
         byte[] intact = bytesOf(batch());
         for (int i = 0; i < intact.length; i++) {
             for (int value : new int[] {0, 1, 2, 3, 0x7F, 0x80, 0xFF}) {
                 byte[] changed = intact.clone();
                 changed[i] = (byte) value;
                 try {
-                    Batch read = Batch.read(sealed(changed), 0, changed.length);
+                    Batch read = Batch.read(withChecksum(changed), 0, changed.length);
                     read.forEach(record -> {});
                     assertThat(read.previous().isFollowedBy(read.first())).isTrue();
                 } catch (MalformedBatchException expected) {
@@ -127,7 +127,7 @@ class BatchTest {
     }
 
     @Test
-    void refusesAnEpochRecordInTheMiddleOfAnEpochAndAnythingElseAtItsBeginning() {
+    void allowsEpochRecordExactlyAtCounterZero() {
         refused(bytesOf(record(PREVIOUS, FIRST, RecordKind.EPOCH, text(""))));
         refused(bytesOf(record(PREVIOUS, Zxid.of(4, 0), RecordKind.VOID, text(""))));
         byte[] right = bytesOf(record(PREVIOUS, Zxid.of(4, 0), RecordKind.EPOCH, text("")));
@@ -135,7 +135,7 @@ class BatchTest {
     }
 
     @Test
-    void refusesPayloadsThatTheProtocolCouldNotRead() {
+    void rejectsMalformedProtocolPayloads() {
         refused(bytesOf(record(PREVIOUS, FIRST, RecordKind.SEAL, text("short"))));
         refused(bytesOf(record(
                 PREVIOUS,
@@ -158,7 +158,7 @@ class BatchTest {
     }
 
     @Test
-    void refusesARecordOfTheLeaderAmongOthers() {
+    void rejectsLeaderRecordThatSharesABatch() {
         ByteBuffer two = ByteBuffer.allocate(2 * RequestBlock.sizeOf(0));
         Records.put(two, RecordKind.VOID, 0, 1, 1, 1, text(""));
         Records.put(two, RecordKind.EPOCH, 0, 0, 0, 0, text(""));
@@ -171,11 +171,11 @@ class BatchTest {
     void refusesUnknownKinds() {
         byte[] bytes = bytesOf(batch());
         bytes[Batch.HEADER_BYTES] = 17;
-        refused(sealed(bytes));
+        refused(withChecksum(bytes));
     }
 
     @Test
-    void cannotBeBuiltWhereItDoesNotFollow() {
+    void builderRejectsGapAndEmptyBatch() {
         assertThatThrownBy(() -> new BatchBuilder(PREVIOUS, Zxid.of(3, 8), 0, 0))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> new BatchBuilder(PREVIOUS, FIRST, 0, 0).build())
@@ -183,13 +183,13 @@ class BatchTest {
     }
 
     @Test
-    void aBuilderTellsHowLongTheBatchWillBe() {
+    void builderReportsFinalLength() {
         BatchBuilder builder = new BatchBuilder(PREVIOUS, FIRST, 0, 0).add(requests());
         assertThat(builder.lengthBytes()).isEqualTo(builder.build().lengthBytes());
         assertThat(builder.count()).isEqualTo(3);
     }
 
-    // ---- blocks of requests
+    // ---- request blocks
 
     @Test
     void aBlockMayHoldOnlyRequestsOfThePeerThatForwardsIt() {
@@ -212,7 +212,7 @@ class BatchTest {
     }
 
     @Test
-    void aBlockThatIsCutOffOrCountsWrongIsRefused() {
+    void rejectsTruncatedOrMiscountedBlock() {
         ByteBuffer body = requests().body();
         for (int length = 0; length < body.remaining(); length++) {
             RequestBlock cut = new RequestBlock(3, body.slice(0, length));
@@ -225,7 +225,7 @@ class BatchTest {
     }
 
     @Test
-    void aBlockOfWhichAnyByteHasChangedIsReadOrRefusedButNothingElse() {
+    void acceptsOrRejectsBlockWithAnyFlippedBit() {
         byte[] intact = new byte[requests().lengthBytes()];
         requests().body().get(intact);
         for (int i = 0; i < intact.length; i++) {
@@ -251,12 +251,12 @@ class BatchTest {
     }
 
     @Test
-    void aConfigurationReadsBackAsItWas() {
+    void configurationRoundTrips() {
         assertThat(Configuration.decode(configuration().encode())).isEqualTo(configuration());
     }
 
     @Test
-    void aConfigurationThatIsCutOffLongerOrOtherwiseWrongIsRefused() {
+    void rejectsMalformedConfiguration() {
         ByteBuffer encoded = configuration().encode();
         for (int length = 0; length < encoded.remaining(); length++) {
             ByteBuffer cut = encoded.slice(0, length);
@@ -279,7 +279,7 @@ class BatchTest {
     }
 
     @Test
-    void aConfigurationOfWhichAnyByteHasChangedIsReadOrRefusedButNothingElse() {
+    void decodesOrRejectsConfigurationWithAnyFlippedBit() {
         ByteBuffer encoded = configuration().encode();
         for (int i = 0; i < encoded.remaining(); i++) {
             for (int bit = 0; bit < 8; bit++) {

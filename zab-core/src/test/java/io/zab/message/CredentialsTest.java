@@ -17,7 +17,8 @@ class CredentialsTest {
         "1:5, 1, 1, 1:5, 0, 9", // then priority
         "1:5, 0, 9, 1:5, 0, 1", // then the id
     })
-    void theGreaterWins(String last, int priority, int peer, String otherLast, int otherPriority, int otherPeer) {
+    void ranksByZxidThenPriorityThenId(
+            String last, int priority, int peer, String otherLast, int otherPriority, int otherPeer) {
         Credentials better = new Credentials(Zxid.parse(last), priority, PeerId.of(peer));
         Credentials worse = new Credentials(Zxid.parse(otherLast), otherPriority, PeerId.of(otherPeer));
         assertThat(better).isGreaterThan(worse);

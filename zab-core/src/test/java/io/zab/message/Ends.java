@@ -3,7 +3,7 @@ package io.zab.message;
 import io.zab.Zxid;
 import java.util.Arrays;
 
-/** Epoch ends as tests write them: {@code 0:0 1:5 2:3#7}, where 7 is the leadership of epoch 2. */
+/** Parses the test notation for epoch ends: {@code 0:0 1:5 2:3#7}, where 7 is the leadership id of epoch 2. */
 public final class Ends {
     private Ends() {}
 

@@ -12,7 +12,7 @@ class HistoryRangeTest {
         "0:0, 0:0 1:5, 0:0, false",
         "0:0, 0:0 1:5, 1:5, false",
         "0:0, 0:0 1:5, 1:6, true",
-        // what stands in the snapshot is taken for the same
+        // records in the snapshot are assumed to match
         "1:7, 1:9 2:3, 1:5, false",
         "1:7, 1:9 2:3, 1:7, false",
         "1:7, 1:9 2:3, 1:8, false",
@@ -20,16 +20,16 @@ class HistoryRangeTest {
         "1:7, 1:9 2:3, 2:0, false",
         "1:7, 1:9 2:3, 2:4, true",
         "1:7, 1:9 2:3, 3:0, true",
-        // nothing but a snapshot
+        // only a snapshot
         "2:2, 2:2, 2:2, false",
         "2:2, 2:2, 2:3, true",
-        // of another beginning of the same epoch, if that is known of both
+        // the same epoch from a different leader process, if both leadership ids are known
         "0:0, 0:0 1:9#7, 1:5#7, false",
         "0:0, 0:0 1:9#7, 1:5#8, true",
         "0:0, 0:0 1:9#7, 1:5, false",
         "0:0, 0:0 1:9, 1:5#8, false",
         "2:3, 1:9#7 2:5#8, 1:5#6, true",
-        // before the base, but not before all that is known
+        // before the base, but within the listed epochs
         "7:9, 5:9 7:12, 6:2, true",
         "7:9, 5:9 7:12, 5:12, true",
         "7:9, 5:9 7:12, 5:3, false",
@@ -37,7 +37,7 @@ class HistoryRangeTest {
         // an epoch that this history does not know
         "1:9, 1:9 3:0, 2:0, true",
     })
-    void lacksWhatItsEndsContradictOrDoNotCover(String base, String ends, String committed, boolean lacking) {
+    void lacksConflictingAndUncoveredPositions(String base, String ends, String committed, boolean lacking) {
         HistoryRange range = new HistoryRange(Zxid.parse(base), Ends.parse(ends));
         assertThat(range.lacks(Ends.place(committed))).isEqualTo(lacking);
     }

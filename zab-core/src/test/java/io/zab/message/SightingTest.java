@@ -7,7 +7,7 @@ import io.zab.Zxid;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** When a directory shows less than was seen of it. */
+/** When an observation shows that a directory was rolled back. */
 class SightingTest {
     private static final Sighting NONE = Sighting.none(PeerId.of(2), new StorageId(new UUID(7, 2)));
 
@@ -16,20 +16,20 @@ class SightingTest {
     }
 
     @Test
-    void nothingIsMissedOfADirectoryOfWhichNothingWasSeen() {
+    void emptyObservationShowsNoRollback() {
         assertThat(NONE.exceeds(0, Zxid.NONE)).isFalse();
     }
 
     @Test
-    void aPromiseIsMissed() {
+    void detectsLostAcceptedEpoch() {
         Sighting seen = NONE.promised(4);
         assertThat(seen.exceeds(3, z("3:9"))).isTrue();
         assertThat(seen.exceeds(4, Zxid.NONE)).isFalse();
-        assertThat(seen.promised(2)).as("a promise never goes back").isEqualTo(seen);
+        assertThat(seen.promised(2)).as("the accepted epoch never decreases").isEqualTo(seen);
     }
 
     @Test
-    void recordsOfTheEpochThatIsStillPromisedAreMissed() {
+    void detectsLostRecordsOfAcceptedEpoch() {
         Sighting seen = NONE.holding(4, z("4:17"));
         assertThat(seen.exceeds(4, z("4:16"))).isTrue();
         assertThat(seen.exceeds(4, z("3:20"))).isTrue();
@@ -37,25 +37,27 @@ class SightingTest {
     }
 
     @Test
-    void afterALaterPromiseALogMayHaveBeenCut() {
+    void allowsShorterLogAfterLaterAcceptedEpoch() {
         assertThat(NONE.holding(4, z("4:17")).exceeds(5, z("4:16"))).isFalse();
     }
 
     @Test
-    void whatWasHeldInALaterEpochReplacesWhatWasHeldInAnEarlierOne() {
+    void laterAcknowledgementReplacesEarlierEpochs() {
         Sighting seen = NONE.holding(4, z("4:17")).holding(5, z("4:10"));
         assertThat(seen.exceeds(5, z("4:10"))).isFalse();
         assertThat(seen.exceeds(5, z("4:9"))).isTrue();
-        assertThat(seen.holding(4, z("4:18"))).as("of an epoch that is over").isEqualTo(seen);
+        assertThat(seen.holding(4, z("4:18")))
+                .as("an acknowledgement from an earlier epoch is ignored")
+                .isEqualTo(seen);
     }
 
     @Test
-    void toHoldAnythingOfAnEpochIsToHavePromisedIt() {
+    void acknowledgementImpliesAcceptedEpoch() {
         assertThat(NONE.holding(4, z("3:9")).exceeds(3, z("3:9"))).isTrue();
     }
 
     @Test
-    void twoSightingsAreMoreThanEachOfThem() {
+    void mergeKeepsMaximumOfBothObservations() {
         Sighting promised = NONE.promised(6);
         Sighting holding = NONE.holding(4, z("4:17"));
         assertThat(promised.and(holding)).isEqualTo(holding.and(promised));
@@ -64,7 +66,7 @@ class SightingTest {
     }
 
     @Test
-    void ofWhatItMayHaveDoneLaterNothingIsSaid() {
+    void beforeExcludesObservationsFromThatEpochOn() {
         Sighting seen = NONE.holding(3, z("3:5")).promised(7);
         assertThat(seen.before(5)).isEqualTo(NONE.holding(3, z("3:5")));
         assertThat(seen.before(8)).isEqualTo(seen);
@@ -74,7 +76,7 @@ class SightingTest {
     }
 
     @Test
-    void whatWasForgottenOnceStaysForgotten() {
+    void rollbackMarkIsPermanent() {
         Sighting forgetful = NONE.holding(3, z("3:5")).forgetful();
         assertThat(forgetful.isForgetful()).isTrue();
         assertThat(forgetful.exceeds(9, z("9:0"))).isTrue();

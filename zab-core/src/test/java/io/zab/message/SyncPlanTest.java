@@ -14,7 +14,10 @@ class SyncPlanTest {
         return new HistoryRange(Zxid.parse(parts[0]), Ends.parse(parts[1]));
     }
 
-    /** Base and ends of the sender, base and ends of the receiver, what the receiver knows committed, the epoch. */
+    /**
+     * Columns: the sender's base and ends, the receiver's base and ends, its known commits, the epoch, the plan, a
+     * label.
+     */
     @ParameterizedTest(name = "{5}: {0} to {1}")
     @CsvSource({
         // 1: nothing is missing
@@ -23,34 +26,35 @@ class SyncPlanTest {
         "0:0 | 0:0 1:5 2:0, 0:0 | 0:0 1:5, 1:5, 2, DIFF 1:5, row 2",
         "0:0 | 0:0 1:5 2:0, 0:0 | 0:0 1:2, 1:2, 2, DIFF 1:2, row 2 within an epoch",
         "1:3 | 1:5 2:0, 0:0 | 0:0 1:3, 0:0, 2, DIFF 1:3, row 2 exactly at the base",
-        // 3: only a cut, as in an adoption
+        // 3: only a truncation, as in an adoption
         "0:0 | 0:0 1:5, 0:0 | 0:0 1:8, 1:5, 2, TRUNC 1:5, row 3",
-        // 4: a cut, then more; the cut is exactly where they part
-        "0:0 | 0:0 1:5 2:2, 0:0 | 0:0 1:8, 1:5, 2, TRUNC 1:5, row 4 (trace 7.4)",
-        "0:0 | 0:0 1:9 3:1, 0:0 | 0:0 1:9 2:0, 1:9, 3, TRUNC 1:9, row 4 (trace 7.3)",
+        // 4: a truncation exactly where the histories diverge, then records
+        "0:0 | 0:0 1:5 2:2, 0:0 | 0:0 1:8, 1:5, 2, TRUNC 1:5, row 4 with an uncommitted tail",
+        "0:0 | 0:0 1:9 3:1, 0:0 | 0:0 1:9 2:0, 1:9, 3, TRUNC 1:9, row 4 with an orphan epoch",
         "0:0 | 0:0 2:1, 0:0 | 0:0 1:4, 0:0, 2, TRUNC 0:0, row 4 to the very beginning",
-        // 5: the common place is before what can be read
+        // 5: the common position is no longer readable
         "4:8 | 4:9 5:0, 0:0 | 0:0 1:5, 1:5, 5, SNAP, row 5 not found",
         "4:8 | 4:9 5:0, 0:0 | 0:0 1:5 4:3, 4:3, 5, SNAP, row 5 before the base",
         // 7: an empty log
         "0:0 | 0:0 1:5 2:0, 0:0 | 0:0, 0:0, 2, DIFF 0:0, row 7 as row 2",
         "1:2 | 1:5 2:0, 0:0 | 0:0, 0:0, 2, SNAP, row 7 as row 5",
-        // 8: it knows as committed what the sender does not have
-        "0:0 | 0:0 1:5 2:0, 0:0 | 0:0 1:8, 1:6, 2, IMPOSSIBLE, row 8 behind the common place",
-        "0:0 | 0:0 1:5 2:0, 2:1 | 2:1, 2:1, 2, IMPOSSIBLE, row 8 behind the end",
-        "0:0 | 0:0 1:5 2:3, 0:0 | 0:0 1:5, 2:2, 3, DIFF 1:5, not row 8: it was told of what it does not hold but the sender does",
-        "0:0 | 0:0 1:5 2:3, 0:0 | 0:0 1:5, 2:4, 3, IMPOSSIBLE, row 8 of what it was told",
-        "0:0 | 0:0 1:5 2:3, 0:0 | 0:0 1:7, 1:6 2:2, 3, IMPOSSIBLE, row 8 of its own though it was told of a later one",
-        "2:3 | 2:3, 0:0 | 0:0 1:5, 2:2, 3, SNAP, what it was told of is covered by the snapshot",
-        "0:0 | 0:0 1:5 3:4, 2:7 | 1:5 2:7, 3:2, 3, IMPOSSIBLE, row 8 of its base, though it was told of a later commit",
-        // 9: it comes from a later epoch
+        // 8: the receiver knows of a commit that the sender lacks
+        "0:0 | 0:0 1:5 2:0, 0:0 | 0:0 1:8, 1:6, 2, IMPOSSIBLE, row 8 after the common position",
+        "0:0 | 0:0 1:5 2:0, 2:1 | 2:1, 2:1, 2, IMPOSSIBLE, row 8 after the end",
+        "0:0 | 0:0 1:5 2:3, 0:0 | 0:0 1:5, 2:2, 3, DIFF 1:5, not row 8: the sender holds the reported commit",
+        "0:0 | 0:0 1:5 2:3, 0:0 | 0:0 1:5, 2:4, 3, IMPOSSIBLE, row 8 for a reported commit",
+        "0:0 | 0:0 1:5 2:3, 0:0 | 0:0 1:7, 1:6 2:2, 3, IMPOSSIBLE, row 8 for its own commit despite a later reported one",
+        "2:3 | 2:3, 0:0 | 0:0 1:5, 2:2, 3, SNAP, the snapshot covers the reported commit",
+        "0:0 | 0:0 1:5 3:4, 2:7 | 1:5 2:7, 3:2, 3, IMPOSSIBLE, row 8 for its base despite a later reported commit",
+        // 9: the receiver is in a later epoch
         "0:0 | 0:0 1:5 2:0, 0:0 | 0:0 1:5 3:0, 1:5, 2, IMPOSSIBLE, row 9",
-        // 11: an epoch that both know was begun twice; their zxids say nothing
-        "0:0 | 0:0 1:5#7 2:0#8, 0:0 | 0:0 1:5#7, 1:5, 2, DIFF 1:5, row 11 of one leadership",
+        // 11: a shared epoch was started twice, so zxids cannot be compared
+        "0:0 | 0:0 1:5#7 2:0#8, 0:0 | 0:0 1:5#7, 1:5, 2, DIFF 1:5, row 11 with the same leadership id",
         "0:0 | 0:0 1:5#7 2:0#8, 0:0 | 0:0 1:5#9, 0:0, 2, IMPOSSIBLE, row 11 though the ends are the same",
-        "0:0 | 0:0 1:5#7 2:0#8, 0:0 | 0:0 1:5#7 2:4#9, 1:5, 2, IMPOSSIBLE, row 11 though it could be cut",
+        "0:0 | 0:0 1:5#7 2:0#8, 0:0 | 0:0 1:5#7 2:4#9, 1:5, 2, IMPOSSIBLE, row 11 though it could be truncated",
     })
-    void followsTheTable(String sender, String receiver, String knownCommits, long epoch, String expected, String row) {
+    void choosesPlanAccordingToProtocolTable(
+            String sender, String receiver, String knownCommits, long epoch, String expected, String row) {
         List<Place> known = Stream.of(knownCommits.split(" ")).map(Ends::place).toList();
         SyncPlan plan = SyncPlan.between(range(sender), range(receiver), known, epoch);
         String text = plan instanceof SyncPlan.Diff diff

@@ -38,11 +38,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever a peer or the network may send, the core answers, drops with a reason, or ends a session; it never throws. */
+/** The protocol handles any message, drops it with a reason, or ends the session. It does not throw. */
 class AnythingFromOutsideTest {
     private static final TreeSet<PeerId> HEARD = new TreeSet<>(List.of(PeerId.of(1), PeerId.of(3)));
 
-    /** A peer in some role and phase, and the session and epoch that peer 3 has with it. */
+    /** A peer in some role and phase, with the session and epoch that it shares with peer 3. */
     private record Stage(OnePeer peer, long session, long epoch) {}
 
     private static OnePeer fresh(int self) {
@@ -94,7 +94,7 @@ class AnythingFromOutsideTest {
         });
     }
 
-    /** One of each kind, of this session. A new kind of message fails here until it has its word. */
+    /** One message of each type for this session. A new message type fails the tests until it is added here. */
     private static List<Message> samples(OnePeer peer, long session, long epoch) {
         Zxid last = peer.peer.status().last();
         RequestBlock block = new RequestBlock.Builder(64)
@@ -130,7 +130,7 @@ class AnythingFromOutsideTest {
     }
 
     @Test
-    void theSamplesHoldEveryKindOfMessage() {
+    void samplesCoverEveryMessageType() {
         assertThat(samples(fresh(1), 1, 1))
                 .extracting(Object::getClass)
                 .containsExactlyInAnyOrderElementsOf(
@@ -141,7 +141,7 @@ class AnythingFromOutsideTest {
         return List.copyOf(STAGES.keySet());
     }
 
-    /** Which messages mean something where; every other one is dropped with a reason. */
+    /** The messages that each stage handles. All others must be dropped with a reason. */
     private static final Map<String, List<String>> TAKEN = Map.of(
             "looking", List.of("Notify", "LinkPing", "Forgotten"),
             "following, no epoch yet", List.of("Notify", "LinkPing", "Forgotten", "NewEpoch", "Reject"),
@@ -222,7 +222,7 @@ class AnythingFromOutsideTest {
 
     @ParameterizedTest
     @MethodSource("stages")
-    void eachRoleTakesWhatIsMeantForItAndDropsTheRestWithAReason(String name) {
+    void eachRoleHandlesItsMessagesAndDropsOthersWithAReason(String name) {
         List<String> taken = new ArrayList<>();
         int kinds = samples(fresh(1), 1, 1).size();
         for (int i = 0; i < kinds; i++) {
@@ -239,7 +239,7 @@ class AnythingFromOutsideTest {
 
     @ParameterizedTest
     @MethodSource("stages")
-    void nothingOfAnotherSessionOrEpochIsTaken(String name) {
+    void dropsMessagesOfOtherSessionsAndEpochs(String name) {
         int kinds = samples(fresh(1), 1, 1).size();
         for (int i = 0; i < kinds; i++) {
             for (long[] other : new long[][] {{1, 0}, {0, 1}, {0, -1}, {-1, 0}}) {
@@ -257,28 +257,28 @@ class AnythingFromOutsideTest {
         }
     }
 
-    // ---- nonsense
+    // ---- fuzzing
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void nonsenseInAnyOrderNeverMakesItThrow(int block) {
+    void randomMessagesCauseNoUnexpectedException(int block) {
         for (int seed = block * 1000; seed < block * 1000 + 50; seed++) {
-            Nonsense nonsense = new Nonsense(new SplittableRandom(seed), seed % 3 == 0);
+            Fuzzer fuzzer = new Fuzzer(new SplittableRandom(seed), seed % 3 == 0);
             try {
                 for (int i = 0; i < 400; i++) {
-                    nonsense.step();
+                    fuzzer.step();
                 }
             } catch (InvariantBrokenException e) {
-                // The one thing that must stop a peer: an order to forget what it knows to be committed.
+                // The only input that must stop a peer is a request to truncate committed records.
                 assertThat(e).as("seed %s", seed).hasMessageContaining("which is committed");
             } catch (RuntimeException | Error e) {
-                throw new AssertionError("seed " + seed + ": " + e + " after " + nonsense.lastMessage, e);
+                throw new AssertionError("seed " + seed + ": " + e + " after " + fuzzer.lastMessage, e);
             }
         }
     }
 
-    /** Peers that say anything, though with numbers near the right ones, so that much of it is believed. */
-    private static final class Nonsense {
+    /** Generates random messages with nearly correct values, so that the peer accepts many of them. */
+    private static final class Fuzzer {
         private final SplittableRandom random;
         private final OnePeer peer;
         private final boolean[] up = new boolean[4];
@@ -286,7 +286,7 @@ class AnythingFromOutsideTest {
         private long session = 1;
         private long applied;
 
-        Nonsense(SplittableRandom random, boolean virgin) {
+        Fuzzer(SplittableRandom random, boolean virgin) {
             this.random = random;
             peer = virgin ? new OnePeer(1, 3, Recovered.empty(OnePeer.storage(1))) : fresh(1);
         }
@@ -411,7 +411,9 @@ class AnythingFromOutsideTest {
                     : new Promise(Math.max(1, epoch() & 0xFFFFFFFFFFL), PeerId.of(1 + random.nextInt(3)));
         }
 
-        /** Seldom: whoever believes one of them stops, and there is nothing more to see. */
+        /**
+         * Rarely non-empty, because a peer that believes a rollback report stops and ends the useful part of the run.
+         */
         private List<Sighting> sightings() {
             if (random.nextInt(20) > 0) {
                 return List.of();

@@ -44,7 +44,7 @@ class ApplierTest implements Applier.Sink {
         applier.apply(new BatchBuilder(at, at.plus(1), 7, 0).add(block).build(), this);
     }
 
-    private Zxid born(int peer, BootId boot) {
+    private Zxid register(int peer, BootId boot) {
         ByteBuffer payload = ByteBuffer.allocate(16)
                 .putLong(boot.value().getMostSignificantBits())
                 .putLong(boot.value().getLeastSignificantBits())
@@ -66,71 +66,71 @@ class ApplierTest implements Applier.Sink {
     }
 
     @Test
-    void theNextRequestOfTheProcessThatCountsHasItsEffectAndCompletesHere() {
+    void appliesAndCompletesNextRequestOfCurrentIncarnation() {
         begin();
-        Zxid life = born(1, boot(1));
-        transaction(1, life, 1, "a");
-        transaction(1, life, 2, "b");
+        Zxid incarnation = register(1, boot(1));
+        transaction(1, incarnation, 1, "a");
+        transaction(1, incarnation, 2, "b");
         assertThat(effects).containsExactly("3:a", "3:b");
         assertThat(completed).containsExactly("1@1:2=a", "2@1:3=b");
-        assertThat(applier.own()).isEqualTo(new PeerEntry(PeerId.of(1), life, boot(1), 2));
+        assertThat(applier.own()).isEqualTo(new PeerEntry(PeerId.of(1), incarnation, boot(1), 2));
     }
 
     @Test
-    void whatCameAlreadyOrTooEarlyHasNoEffect() {
+    void ignoresDuplicateAndOutOfOrderRequests() {
         begin();
-        Zxid life = born(2, boot(2));
-        transaction(2, life, 1, "a");
-        transaction(2, life, 1, "a again");
-        transaction(2, life, 3, "too early");
-        transaction(2, life, 2, "b");
-        transaction(2, life, 1, "a at last");
+        Zxid incarnation = register(2, boot(2));
+        transaction(2, incarnation, 1, "a");
+        transaction(2, incarnation, 1, "a again");
+        transaction(2, incarnation, 3, "too early");
+        transaction(2, incarnation, 2, "b");
+        transaction(2, incarnation, 1, "a at last");
         assertThat(effects).containsExactly("3:a", "3:b");
         assertThat(applier.dropped()).isEqualTo(3);
         assertThat(completed).isEmpty();
     }
 
     @Test
-    void nothingOfAnEarlierLifeHasAnEffect() {
+    void ignoresRequestsOfEarlierIncarnation() {
         begin();
-        Zxid first = born(2, boot(2));
+        Zxid first = register(2, boot(2));
         transaction(2, first, 1, "a");
-        Zxid second = born(2, boot(22));
-        transaction(2, first, 2, "of the dead");
-        transaction(2, first, 1, "of the dead, with the number that is next");
+        Zxid second = register(2, boot(22));
+        transaction(2, first, 2, "from the old process");
+        transaction(2, first, 1, "from the old process, with the next sequence number");
         transaction(2, second, 1, "b");
-        transaction(3, Zxid.of(1, 1), 1, "never born");
+        transaction(3, Zxid.of(1, 1), 1, "never registered");
         assertThat(effects).containsExactly("3:a", "3:b");
     }
 
     @Test
-    void aSecondBirthOfTheSameProcessChangesNothing() {
+    void ignoresRepeatedRegistrationOfSameProcess() {
         begin();
-        Zxid life = born(1, boot(1));
-        transaction(1, life, 1, "a");
-        born(1, boot(1));
-        transaction(1, life, 2, "b");
+        Zxid incarnation = register(1, boot(1));
+        transaction(1, incarnation, 1, "a");
+        register(1, boot(1));
+        transaction(1, incarnation, 2, "b");
         assertThat(effects).containsExactly("3:a", "3:b");
-        assertThat(applier.own()).isEqualTo(new PeerEntry(PeerId.of(1), life, boot(1), 2));
+        assertThat(applier.own()).isEqualTo(new PeerEntry(PeerId.of(1), incarnation, boot(1), 2));
     }
 
     @Test
-    void aVoidUsesUpItsSequenceAndHasNoEffect() {
+    void noOpRecordConsumesItsSequenceNumber() {
         begin();
-        Zxid life = born(1, boot(1));
+        Zxid incarnation = register(1, boot(1));
         apply(new RequestBlock.Builder(64)
-                .add(RecordKind.VOID, 0, 1, life.value(), 1, ByteBuffer.allocate(0))
-                .add(RecordKind.TRANSACTION, 0, 1, life.value(), 2, OnePeer.bytes("b"))
+                .add(RecordKind.VOID, 0, 1, incarnation.value(), 1, ByteBuffer.allocate(0))
+                .add(RecordKind.TRANSACTION, 0, 1, incarnation.value(), 2, OnePeer.bytes("b"))
                 .build());
         assertThat(effects).containsExactly("0:b");
         assertThat(completed).containsExactly("2@1:3=b");
     }
 
     @Test
-    void aRequestOfThisPeersEarlierProcessCompletesNothingHere() {
+    void doesNotCompleteRequestOfOwnEarlierProcess() {
         begin();
-        Zxid life = born(1, boot(11));
-        transaction(1, life, 1, "a");
+        Zxid incarnation = register(1, boot(11));
+        transaction(1, incarnation, 1, "a");
         assertThat(effects).containsExactly("3:a");
         assertThat(completed).isEmpty();
     }
@@ -146,9 +146,9 @@ class ApplierTest implements Applier.Sink {
         assertThat(header.configurations()).singleElement().matches(entry -> entry.sealed());
     }
 
-    /** Also of epochs that it has not seen itself, but an earlier snapshot has (rule B10). */
+    /** This includes epochs known only from an earlier snapshot (rule B10). */
     @Test
-    void aSnapshotTellsWhoLedTheEpochsBeforeIt() {
+    void snapshotHeaderKeepsLeadershipIdsOfEarlierEpochs() {
         Applier again = new Applier(
                 PeerId.of(1),
                 boot(1),
@@ -171,17 +171,17 @@ class ApplierTest implements Applier.Sink {
     }
 
     @Test
-    void aSnapshotCarriesTheTableSoThatNothingIsAppliedTwiceBehindIt() {
+    void deduplicatesRequestsAcrossSnapshot() {
         begin();
         applier.apply(HistoryTest.seal("1:0", "1:1", "1:0"), this);
-        Zxid life = born(1, boot(1));
-        transaction(1, life, 1, "a");
+        Zxid incarnation = register(1, boot(1));
+        transaction(1, incarnation, 1, "a");
         Applier other = new Applier(PeerId.of(1), boot(1), applier.snapshotHeader());
         assertThat(other.own()).isEqualTo(applier.own());
         other.apply(
                 new BatchBuilder(applier.applied(), applier.applied().plus(1), 0, 0)
                         .add(new RequestBlock.Builder(64)
-                                .add(RecordKind.TRANSACTION, 0, 1, life.value(), 1, OnePeer.bytes("a again"))
+                                .add(RecordKind.TRANSACTION, 0, 1, incarnation.value(), 1, OnePeer.bytes("a again"))
                                 .build())
                         .build(),
                 this);
@@ -189,7 +189,7 @@ class ApplierTest implements Applier.Sink {
     }
 
     @Test
-    void aGapIsABugOfOurOwn() {
+    void gapBetweenBatchesBreaksInvariant() {
         begin();
         assertThatThrownBy(() -> applier.apply(OnePeer.batch("1:3", "1:4", "x"), this))
                 .isInstanceOf(InvariantBrokenException.class);

@@ -25,18 +25,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Rule B10: a data directory was put back from an older copy while nobody ran who remembers that an epoch was led before; its zxids are then those of two
- * histories, and only the leadership in each record tells them apart.
+ * Rule B10. After a rollback that no running peer can detect, an epoch may be started twice. The two histories then
+ * share zxids and differ only in their leadership ids.
  */
 class BegunTwiceTest {
-    /** Peer 1 of five, whose log ends in epoch 1, which a process of leadership 7 has led. */
+    /** Peer 1 of five. Its log ends in epoch 1, which has leadership id 7. */
     private final OnePeer leader = new OnePeer(1, 5, formed(1, 5, promise(1, 1), "1:5#7"));
 
     private static Message.AckEpoch ack(int session, String knownCommit, String... ends) {
         return new Message.AckEpoch(session, 2, range(ends), Ends.place(knownCommit));
     }
 
-    private void isRefusedInWords(int peer) {
+    private void assertRejectedWithReason(int peer) {
         assertThat(leader.sentTo(peer, Message.Reject.class)).singleElement().satisfies(reject -> {
             assertThat(reject.reason()).isEqualTo(Message.Rejection.FOREIGN_HISTORY);
             assertThat(reject.why()).contains("started twice", "older copy", "delete neither data directory");
@@ -44,24 +44,24 @@ class BegunTwiceTest {
     }
 
     @Test
-    void whoHasOtherRecordsOfAnEpochIsRefusedInWordsAndDoesNotCount() {
+    void rejectsConflictingFollowerAndExcludesItFromQuorum() {
         leader.leading(2, 3).receive(2, ack(2, "0:0", "1:5#7")).receive(3, ack(3, "0:0", "1:5#8"));
-        isRefusedInWords(3);
+        assertRejectedWithReason(3);
         assertThat(leader.ops).as("no epoch begins with two of five").hasSize(1);
     }
 
-    /** Its log ends later, but to adopt it would mix the two. */
+    /** The follower's log is longer, but adopting it would mix the two histories. */
     @Test
-    void norIsItsHistoryAdopted() {
+    void doesNotAdoptConflictingHistory() {
         leader.leading(2, 3, 4).receive(3, ack(3, "0:0", "1:9#8"));
         leader.receive(2, ack(2, "0:0", "1:5#7")).receive(4, ack(4, "0:0", "1:5#7"));
-        isRefusedInWords(3);
+        assertRejectedWithReason(3);
         assertThat(leader.sent(Message.Pull.class)).isEmpty();
     }
 
-    /** What it knows to be committed has the zxid of another record here. */
+    /** The reported commit has the zxid of a different record in the leader's log. */
     @Test
-    void norIsAnythingHeardOfWhatItKnowsToBeCommitted() {
+    void ignoresCommitReportedByConflictingFollower() {
         leader.leading(2, 3, 4)
                 .receive(4, ack(4, "1:8#8", "1:9#8"))
                 .receive(2, ack(2, "0:0", "1:5#7"))
@@ -70,9 +70,9 @@ class BegunTwiceTest {
         assertThat(leader.ops).as("the epoch begins").hasSize(2);
     }
 
-    /** Else the majority that agrees would stop as soon as the other history comes back. */
+    /** Otherwise the returning conflicting history would stop a majority that agrees. */
     @Test
-    void norIsItsWordTakenOfWhoseDirectoryIsOlder() {
+    void ignoresRollbackReportFromConflictingFollower() {
         leader.established(range("1:5#7"), 2, 3).linkUp(4).receive(4, info(4, promise(1, 1), "1:5"));
         leader.receive(
                 4,
@@ -83,26 +83,25 @@ class BegunTwiceTest {
                         Place.NONE,
                         Place.NONE,
                         List.of(Sighting.none(PeerId.of(2), storage(2)).forgetful())));
-        isRefusedInWords(4);
+        assertRejectedWithReason(4);
         assertThat(leader.sentTo(2, Message.Reject.class)).isEmpty();
     }
 
-    /** It has promised this very epoch to this very peer, which has not asked for that yet: an earlier process has, whose directory was put back since. */
+    /** This process has not offered the epoch yet, so an earlier process did before its directory was rolled back. */
     @Test
-    void anEpochThatSomebodyHasPromisedToThisPeerBeforeIsNotBegunAgain() {
+    void abandonsEpochAlreadyAcceptedFromItsEarlierProcess() {
         leader.leading(2, 3).linkUp(4).receive(4, info(4, promise(2, 1), "1:5"));
         assertThat(leader.reasons).last().isEqualTo(Reason.HIGHER_EPOCH_PROMISED);
     }
 
-    /** Whoever has promised it to this process comes back with the same promise. */
     @Test
-    void whoeverWasAskedForThePromiseMayComeBackWithIt() {
+    void followerMayRejoinWithEpochAcceptedFromThisProcess() {
         leader.leading(2, 3, 4).linkDown(2).linkUp(2).receive(2, info(22, promise(2, 1), "1:5"));
         assertThat(leader.role()).isEqualTo(Role.LEADING);
     }
 
-    /** Peer 4, with a commit that the others lack. */
-    private void tellsThatPeer2HasForgotten() {
+    /** Peer 4 reports the rollback, along with a commit that the others lack. */
+    private void reportRollbackOfPeer2() {
         leader.receive(
                 4,
                 new Message.AckEpoch(
@@ -114,30 +113,30 @@ class BegunTwiceTest {
                         List.of(Sighting.none(PeerId.of(2), storage(2)).forgetful())));
     }
 
-    /** It knows a commit that the majority has gone on without: for what it has seen of peer 2 before that the majority does not end. */
+    /** The reporter knows of a commit that the majority lacks. Its report about peer 2 must not stop that majority. */
     @Test
-    void norOfWhoeverCannotFollowTheHistoryThatIsServed() {
+    void establishedLeaderIgnoresRollbackReportFromPeerThatCannotFollow() {
         leader.established(range("1:5#7"), 2, 3).linkUp(4).receive(4, info(4, promise(1, 1), "1:9"));
-        tellsThatPeer2HasForgotten();
+        reportRollbackOfPeer2();
         assertThat(leader.sentTo(4, Message.Reject.class))
                 .singleElement()
                 .matches(reject -> reject.reason() == Message.Rejection.FOREIGN_HISTORY);
         assertThat(leader.sentTo(2, Message.Reject.class)).isEmpty();
     }
 
-    /** Nobody relies on that history yet: the epoch record is only written, and no quorum holds it. */
+    /** No client relies on the history yet, because no quorum holds the epoch record. */
     @Test
-    void butTakenIsTheWordOfWhoeverCouldNotFollowAHistoryThatIsNotServedYet() {
+    void prospectiveLeaderUsesRollbackReportFromPeerThatCannotFollow() {
         leader.leading(2, 3, 4).receive(2, ack(2, "0:0", "1:5#7")).receive(3, ack(3, "0:0", "1:5#7"));
         assertThat(leader.durable().ops).as("the epoch begins").hasSize(2);
-        tellsThatPeer2HasForgotten();
+        reportRollbackOfPeer2();
         assertThat(leader.sentTo(2, Message.Reject.class))
                 .singleElement()
                 .matches(reject -> reject.reason() == Message.Rejection.ROLLED_BACK);
     }
 
     @Test
-    void aCommitOfAnotherBeginningIsNotLearntFromAVote() {
+    void ignoresCommitOfConflictingHistoryInVote() {
         leader.linkUp(2).receive(2, knowing("1:4#8"));
         assertThat(leader.peer.status().committed()).isEqualTo(Zxid.of(1, 0));
         leader.receive(2, knowing("1:4#7"));
@@ -149,16 +148,16 @@ class BegunTwiceTest {
         return new Message.Notify(none.state(), none.own(), null, false, none.heard(), null, 0, Ends.place(committed));
     }
 
-    /** An earlier process of the leader led it, and its directory has forgotten that. Nothing is lost as long as no second history of that epoch begins. */
+    /** An earlier process of the leader led it before a rollback. Nothing is lost unless the epoch is started again. */
     @Test
-    void anEpochOfWhichSomebodyHasRecordsIsNotBegunAgain() {
+    void abandonsEpochOfWhichFollowerHasRecords() {
         leader.leading(2, 3).linkUp(4).receive(4, info(4, promise(2, 1), "2:7"));
         assertThat(leader.reasons).last().isEqualTo(Reason.HIGHER_EPOCH_PROMISED);
-        assertThat(leader.ops).as("its promise").hasSize(1);
+        assertThat(leader.ops).as("only the accepted epoch is stored").hasSize(1);
     }
 
     @Test
-    void norIfOneThatDoesNotCountHasThem() {
+    void choosesEpochAboveLearnersRecords() {
         leader.linkUp(4, storage(44)).linkUp(2).linkUp(3).peer.declareCandidate();
         leader.round(1).receive(4, info(4, promise(2, 1), "2:7"));
         leader.receive(2, info(2, promise(1, 1), "1:5")).receive(3, info(3, promise(1, 1), "1:5"));
@@ -166,7 +165,7 @@ class BegunTwiceTest {
     }
 
     @Test
-    void norIfItHasOnlyPromisedThemToThisPeer() {
+    void choosesEpochAboveOneThatLearnerAcceptedFromThisPeer() {
         leader.linkUp(4, storage(44)).linkUp(2).linkUp(3).peer.declareCandidate();
         leader.round(1).receive(4, info(4, promise(2, 1), "1:5"));
         leader.receive(2, info(2, promise(1, 1), "1:5")).receive(3, info(3, promise(1, 1), "1:5"));
@@ -174,24 +173,26 @@ class BegunTwiceTest {
     }
 
     @Test
-    void whoHasOtherRecordsOfAnEpochThatHasBegunIsRefused() {
+    void rejectsFollowerWithConflictingRecordsOfCurrentEpoch() {
         leader.established(range("1:5#7"), 2, 3).linkUp(4).receive(4, info(4, promise(2, 1), "2:7"));
         leader.receive(4, ack(4, "0:0", "1:5#7", "2:7#8"));
-        isRefusedInWords(4);
+        assertRejectedWithReason(4);
     }
 
     @Test
-    void notWhoHasThemFromThisLeader() {
+    void acceptsFollowerWithThisLeadersRecordsOfCurrentEpoch() {
         leader.established(range("1:5#7"), 2, 3).linkDown(2).linkUp(2).receive(2, info(8, promise(2, 1), "2:0"));
         leader.receive(2, ack(8, "0:0", "1:5#7", "2:0#" + boot(1).leadership()));
         assertThat(leader.sent(Message.Reject.class)).isEmpty();
         assertThat(leader.sentTo(2, Message.Sync.class)).last().matches(sync -> sync.session() == 8);
     }
 
-    /** The others may have one history, and serve: so it does not stand again while just they are here. */
+    /**
+     * The others may share a history and be able to serve, so the peer stays suspended while only they are connected.
+     */
     @Test
-    void whoIsElectedForAHistoryThatTheOthersCannotTakeMakesRoom() {
-        leader.whoseReadsBringNothing().leading(2, 3);
+    void suspendsCandidacyWhenItsHistoryConflictsWithTheOthers() {
+        leader.withEmptyReads().leading(2, 3);
         leader.receive(2, ack(2, "0:0", "1:3#8")).receive(3, ack(3, "0:0", "1:3#8"));
         leader.receive(2, leader.notify(2, PeerState.LOOKING, "1:3", null, null, 0));
         leader.receive(3, leader.notify(3, PeerState.LOOKING, "1:3", null, null, 0));
@@ -203,9 +204,12 @@ class BegunTwiceTest {
         assertThat(leader.sent(Message.Notify.class)).last().matches(notify -> !notify.candidate());
     }
 
-    /** It has led, was refused by others and has adopted since: what it heard of them must not keep those from leading who agree with it. */
+    /**
+     * The reporter heard of the commit while leading and has since adopted another history. The stale report must not
+     * block the peers that now share its history.
+     */
     @Test
-    void norIsAnythingHeardThatContradictsTheTellersOwnHistory() {
+    void ignoresCommitThatConflictsWithReportersOwnHistory() {
         leader.leading(2, 3, 4)
                 .receive(4, ack(4, "1:9#8", "1:5#7"))
                 .receive(2, ack(2, "0:0", "1:5#7"))
@@ -216,7 +220,7 @@ class BegunTwiceTest {
     // ---- the follower
 
     @Test
-    void recordsOfAnotherBeginningAreNeverAppended() {
+    void followerNeverAppendsConflictingRecords() {
         OnePeer follower = new OnePeer(2, 3, formed(2, 3, promise(1, 1), "1:5#7"));
         long session = follower.followingIn(1, 2);
         follower.receive(1, new Message.Sync(session, 2, new SyncPlan.Diff(Zxid.of(1, 5)), null));
@@ -229,7 +233,7 @@ class BegunTwiceTest {
 
     /** Its leader leads the epoch a second time, and tells of a commit before it has compared the two histories. */
     @Test
-    void norIsACommitTakenBeforeTheHistoriesAreOne() {
+    void followerIgnoresCommitPointBeforeSyncPlan() {
         OnePeer follower = new OnePeer(2, 3, formed(2, 3, promise(2, 1), "1:5#7", "2:7#8"));
         long session = follower.followingIn(1, 2);
         follower.receive(1, new Message.Heartbeat(session, 2, 1, Zxid.of(2, 5), 0, 0));
@@ -240,7 +244,7 @@ class BegunTwiceTest {
     }
 
     @Test
-    void noCommitIsToldBeforeTheHistoriesAreOne() {
+    void leaderSendsNoCommitPointBeforeSyncPlan() {
         leader.leading(2, 3, 4).receive(2, ack(2, "1:4#7", "1:5#7")).pass(200, 2, 3, 4);
         assertThat(leader.peer.status().committed()).isEqualTo(Zxid.of(1, 4));
         assertThat(leader.sent(Message.Heartbeat.class))
@@ -249,7 +253,7 @@ class BegunTwiceTest {
     }
 
     @Test
-    void whoIsRefusedSaysWhy() {
+    void rejectedFollowerShowsReasonInStatus() {
         OnePeer follower = new OnePeer(2, 3, formed(2, 3, promise(1, 1), "1:5#7"));
         long session = follower.followingIn(1, 2);
         follower.receive(

@@ -17,14 +17,14 @@ import io.zab.message.Recovered;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Empty directories that were made in place of damaged ones are no sign of a new cluster. */
+/** Empty directories that replace quarantined ones must not be taken for a new cluster. */
 class DamagedDirectoriesTest {
     private static Recovered inPlaceOfDamaged(int id) {
         Recovered empty = Recovered.empty(OnePeer.storage(id));
         return new Recovered(empty.storage(), empty.promise(), null, empty.range(), List.of(), Zxid.NONE, 1);
     }
 
-    /** Peer 3 leads, all follow and have promised, and it would form the cluster now. */
+    /** Peer 3 leads and all peers have accepted its epoch, so it is about to bootstrap the cluster. */
     private static OnePeer leads(Recovered own, boolean first, boolean second) {
         OnePeer leader = new OnePeer(3, 3, own);
         look(leader.linkUp(1).linkUp(2));
@@ -56,24 +56,24 @@ class DamagedDirectoriesTest {
     }
 
     @Test
-    void noClusterIsFormedWithSuchADirectoryOfAFollower() {
+    void refusesBootstrapIfFollowerHasQuarantinedData() {
         refuses(leads(Recovered.empty(OnePeer.storage(3)), true, false), "[1]");
     }
 
     @Test
-    void norWithTheLeadersOwn() {
+    void refusesBootstrapIfLeaderHasQuarantinedData() {
         refuses(leads(inPlaceOfDamaged(3), false, true), "[2, 3]");
     }
 
     @Test
-    void norWithAllOfThem() {
+    void refusesBootstrapIfAllPeersHaveQuarantinedData() {
         refuses(leads(inPlaceOfDamaged(3), true, true), "[1, 2, 3]");
     }
 
-    /** Whoever was asked to delete a directory sees that it was done: the next attempt comes by itself, and none before it. */
+    /** The next attempt starts automatically once the operator has deleted a directory, and not before. */
     @Test
-    void itIsNotTriedAgainBeforeOneOfTheDirectoriesIsAnother() {
-        OnePeer leader = leads(Recovered.empty(OnePeer.storage(3)), true, false).whoseReadsBringNothing();
+    void retriesBootstrapOnlyAfterADirectoryChanges() {
+        OnePeer leader = leads(Recovered.empty(OnePeer.storage(3)), true, false).withEmptyReads();
         look(leader);
         long tried = leader.peer.status().promisedEpoch();
         leader.pass(60_000, 1, 2);
@@ -93,9 +93,11 @@ class DamagedDirectoriesTest {
         assertThat(leader.ops).hasSize(2);
     }
 
-    /** Rule B3 decides by the storage ids then: what a majority acknowledged, one of that majority holds. */
+    /**
+     * Rule B3 then decides by storage ids: a majority of the directories includes one with every acknowledged record.
+     */
     @Test
-    void aFormingRecordOfWhichAMajorityIsLeftGoesOnWithSuchADirectory() {
+    void resumesBootstrapDespiteQuarantineIfMajorityOfDirectoriesRemains() {
         Recovered forming = new Recovered(
                 OnePeer.storage(3),
                 promise(1, 3),
@@ -107,14 +109,14 @@ class DamagedDirectoriesTest {
     }
 
     @Test
-    void aFollowerTellsItsLeader() {
+    void followerReportsQuarantineToLeader() {
         OnePeer follower = new OnePeer(1, 3, inPlaceOfDamaged(1));
         follower.linkUp(3).receive(3, follower.notify(3, PeerState.LEADING_ESTABLISHED, "2:3", null, 3, 2));
         assertThat(follower.only(Message.FollowerInfo.class).replacesDamaged()).isTrue();
     }
 
     @Test
-    void onesOwnIsToldWhileNobodyHasData() {
+    void statusExplainsOwnQuarantineWhileNoPeerHasData() {
         OnePeer alone = new OnePeer(1, 3, inPlaceOfDamaged(1));
         assertThat(alone.peer.status().missing()).contains("This peer's directory was corrupt", "quarantine");
         alone.linkUp(PeerId.of(2).value());

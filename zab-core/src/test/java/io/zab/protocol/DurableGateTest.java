@@ -21,7 +21,7 @@ class DurableGateTest {
     }
 
     @Test
-    void nothingLeavesBeforeWhatItSpeaksOfIsDurable() {
+    void holdsMessageUntilItsOperationIsDurable() {
         gate.hold(3, TWO, 7, ack(3));
         gate.durableThrough(2);
         assertThat(left).isEmpty();
@@ -30,14 +30,14 @@ class DurableGateTest {
     }
 
     @Test
-    void whatIsDurableAlreadyLeavesAtOnce() {
+    void releasesMessageAtOnceIfAlreadyDurable() {
         gate.durableThrough(3);
         gate.hold(3, TWO, 7, ack(3));
         assertThat(left).hasSize(1);
     }
 
     @Test
-    void ofSeveralAcksThatOneSyncFreesOnlyTheLastIsSent() {
+    void sendsOnlyLastAckReleasedByOneFsync() {
         gate.hold(1, TWO, 7, ack(1));
         gate.hold(2, TWO, 7, ack(2));
         gate.hold(3, TWO, 7, ack(3));
@@ -48,7 +48,7 @@ class DurableGateTest {
     }
 
     @Test
-    void ofOtherMessagesNoneIsLeftOutAndTheOrderStays() {
+    void releasesAllOtherMessagesInOrder() {
         Message.NewEpoch offer = new Message.NewEpoch(1, 4);
         gate.hold(1, TWO, 7, ack(1));
         gate.hold(1, THREE, 8, ack(1));
@@ -59,7 +59,7 @@ class DurableGateTest {
     }
 
     @Test
-    void whatARoleWantedToSayDiesWithIt() {
+    void clearDiscardsHeldMessages() {
         gate.hold(1, TWO, 7, ack(1));
         gate.clear();
         gate.durableThrough(1);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Elections over whole and partial meshes of five. */
+/** Elections among five fully or partially connected peers. */
 class ElectionTest {
     private final LocalCluster cluster = new LocalCluster(5);
 
@@ -23,7 +23,7 @@ class ElectionTest {
         return cluster.leader().peer.status().epoch();
     }
 
-    /** Leaves only the links that are named, as "1-2". */
+    /** Keeps only the named links, written as "1-2". */
     private void leave(String... links) {
         Set<String> kept = Set.of(links);
         for (int a = 1; a <= 5; a++) {
@@ -45,14 +45,14 @@ class ElectionTest {
         }
     }
 
-    /** Everything that was submitted before is applied everywhere. */
+    /** Proposes a request at that peer and waits until it is applied there. */
     private void write(int at) {
         LocalCluster.TextRequest request = cluster.node(at).propose("at " + at);
         cluster.until(() -> request.result instanceof Zxid);
     }
 
     @Test
-    void theDeathOfALeaderCostsNoTimer() {
+    void failoverAfterLeaderCrashWaitsForNoTimeout() {
         cluster.until(cluster::allReady);
         write(1);
         long before = cluster.now();
@@ -64,7 +64,7 @@ class ElectionTest {
     }
 
     @Test
-    void inAStarOnlyTheHubCanLeadAndDoes() {
+    void hubLeadsInStarTopology() {
         cluster.until(cluster::allReady);
         write(3);
         leave("1-2", "1-3", "1-4", "1-5");
@@ -75,13 +75,13 @@ class ElectionTest {
         long epoch = cluster.node(1).peer.status().epoch();
         cluster.rounds(5000);
         assertThat(cluster.node(1).peer.status().epoch())
-                .as("and goes on leading")
+                .as("the hub keeps leading")
                 .isEqualTo(epoch);
     }
 
-    /** The leaves have what the hub never got: it takes that over, since nobody else could lead. */
+    /** Only the hub can lead, so it must adopt the records that only the leaves have. */
     @Test
-    void aHubWithAnOlderHistoryAdoptsTheBetterOneOfItsLeaves() {
+    void hubAdoptsNewerHistoryFromLeaves() {
         cluster.until(cluster::allReady);
         cluster.isolate(1);
         for (int i = 0; i < 5; i++) {
@@ -98,7 +98,7 @@ class ElectionTest {
     }
 
     @Test
-    void inAChainOneOfTheInnerPeersLeadsAndItsEndsDisturbNobody() {
+    void innerPeerLeadsStablyInChainTopology() {
         cluster.until(cluster::allReady);
         leave("1-2", "2-3", "3-4", "4-5");
         cluster.until(() -> cluster.leader() != null && cluster.leader().id.value() != 5 && role(5) != Role.LEADING);
@@ -113,7 +113,7 @@ class ElectionTest {
     }
 
     @Test
-    void aPeerCutOffFromTheLeaderAloneWaitsWithoutDisturbingAnyone() {
+    void peerCutOffOnlyFromLeaderCausesNoElection() {
         cluster.until(cluster::allReady);
         long epoch = epoch();
         cluster.disconnect(PeerId.of(1), PeerId.of(5));
@@ -125,7 +125,7 @@ class ElectionTest {
         assertThat(epoch()).isEqualTo(epoch);
     }
 
-    /** It comes back to a leader that has nothing new to send. */
+    /** The follower returns to a leader that has no new records to send. */
     @Test
     void aFollowerThatLostItsLinkIsReadyAgainInAnIdleCluster() {
         cluster.until(cluster::allReady);
@@ -138,7 +138,7 @@ class ElectionTest {
     }
 
     @Test
-    void withoutAQuorumNobodyPromisesAnything() {
+    void noEpochIsAcceptedWithoutQuorum() {
         cluster.until(cluster::allReady);
         long promised = cluster.node(1).peer.status().promisedEpoch();
         leave("1-2", "3-4");
@@ -153,7 +153,7 @@ class ElectionTest {
     }
 
     @Test
-    void requestsOfEveryPeerSurviveAnyNumberOfChangesOfTheLeaderInOrder() {
+    void requestsKeepTheirOrderAcrossLeaderChanges() {
         cluster.until(cluster::allReady);
         List<LocalCluster.TextRequest> requests = new ArrayList<>();
         for (int round = 0; round < 8; round++) {

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 class FollowingTest {
     private static final Zxid NONE = Zxid.NONE;
 
-    /** Its log ends at 2:3 (epoch 1 ended at 1:5); it promised epoch 2 to peer 3. */
+    /** Its log ends at 2:3, epoch 1 ended at 1:5, and it has accepted epoch 2 from peer 3. */
     private final OnePeer peer = new OnePeer(1, 3, formed(1, 3, promise(2, 3), "1:5", "2:3"));
 
     @Test
-    void introducesItselfWithItsPromiseAndFormationOnTheLeadersOwnWord() {
+    void sendsFollowerInfoWhenLeaderAnnouncesItself() {
         peer.linkUp(3).receive(3, peer.notify(3, PeerState.LEADING_ESTABLISHED, "2:3", null, 3, 2));
 
         assertThat(peer.role()).isEqualTo(Role.FOLLOWING);
@@ -34,7 +34,7 @@ class FollowingTest {
     }
 
     @Test
-    void acknowledgesAnEpochOnlyOnceItsPromiseIsDurable() {
+    void acknowledgesEpochOnlyOnceAcceptanceIsDurable() {
         peer.linkUp(3).receive(3, peer.notify(3, PeerState.LEADING_ESTABLISHED, "2:3", null, 3, 4));
         long session = peer.only(Message.FollowerInfo.class).session();
         peer.receive(3, new Message.NewEpoch(session, 4));
@@ -48,7 +48,7 @@ class FollowingTest {
     }
 
     @Test
-    void aRepeatedOfferOfTheSameLeaderNeedsNoSecondPromise() {
+    void repeatedOfferFromSameLeaderNeedsNoWrite() {
         peer.followingIn(3, 2);
         assertThat(peer.ops).isEmpty();
         assertThat(peer.only(Message.AckEpoch.class).epoch()).isEqualTo(2);
@@ -56,7 +56,7 @@ class FollowingTest {
     }
 
     @Test
-    void refusesAnEpochThatItPromisedToAnotherLeader() {
+    void rejectsEpochAcceptedFromAnotherLeader() {
         OnePeer other = new OnePeer(1, 3, formed(1, 3, promise(4, 2), "1:5"));
         other.followingIn(3, 4);
         assertThat(other.only(Message.Reject.class).reason()).isEqualTo(Message.Rejection.EPOCH_TOO_OLD);
@@ -81,9 +81,9 @@ class FollowingTest {
         assertThat(peer.sent(Message.Ack.class)).last().isEqualTo(new Message.Ack(session, 2, Zxid.of(2, 5)));
     }
 
-    /** Without it a follower that comes back to a leader with nothing new to send would never be told that it may serve. */
+    /** Otherwise a follower that returns to an idle leader would never receive {@code UpToDate}. */
     @Test
-    void acknowledgesWhatItHasWhenThePlanBringsNothing() {
+    void acknowledgesLogEndAfterEmptyDiff() {
         long session = peer.followingIn(3, 2);
         peer.receive(3, new Message.Sync(session, 2, new SyncPlan.Diff(Zxid.of(2, 3)), null))
                 .durable();
@@ -92,7 +92,7 @@ class FollowingTest {
     }
 
     @Test
-    void acknowledgesACutOnlyOnceItIsDurable() {
+    void acknowledgesTruncationOnlyOnceDurable() {
         long session = peer.followingIn(3, 4);
         peer.receive(3, new Message.Sync(session, 4, new SyncPlan.Trunc(Zxid.of(1, 5)), null));
         assertThat(peer.ops).endsWith(new StoreOp.Truncate(Zxid.of(1, 5), Zxid.of(1, 0)));
@@ -106,7 +106,9 @@ class FollowingTest {
         long session = peer.followingIn(3, 4);
         peer.receive(3, new Message.Heartbeat(session, 4, 1, Zxid.of(2, 3), 0, 0))
                 .round(1);
-        assertThat(peer.peer.status().committed()).as("what the seal proves").isEqualTo(Zxid.of(1, 0));
+        assertThat(peer.peer.status().committed())
+                .as("only the commit proven by the seal")
+                .isEqualTo(Zxid.of(1, 0));
 
         peer.receive(3, new Message.Sync(session, 4, new SyncPlan.Diff(Zxid.of(2, 3)), null));
         peer.receive(3, new Message.Records(session, 4, batch("2:3", "4:0"), Zxid.of(9, 9), 0));
@@ -115,7 +117,7 @@ class FollowingTest {
     }
 
     @Test
-    void stopsRatherThanCutWhatItKnowsToBeCommitted() {
+    void stopsInsteadOfTruncatingCommittedRecords() {
         peer.linkUp(2).receive(2, peer.knowing(2, "2:3", "2:3"));
         long session = peer.followingIn(3, 2);
         assertThatThrownBy(() -> peer.receive(3, new Message.Sync(session, 2, new SyncPlan.Trunc(Zxid.of(1, 5)), null)))
@@ -131,7 +133,7 @@ class FollowingTest {
     }
 
     @Test
-    void nothingOfAnEarlierSessionIsTakenForThePresent() {
+    void dropsMessagesOfEarlierSession() {
         long first = peer.followingIn(3, 2);
         peer.receive(3, peer.notify(3, PeerState.LOOKING, "2:3", null, null, 0));
         peer.sent.clear();
@@ -146,7 +148,7 @@ class FollowingTest {
     }
 
     @Test
-    void whatARoleHeldBackForTheDiskNeverLeavesAfterTheRoleHasEnded() {
+    void discardsHeldAcksWhenRoleEnds() {
         long session = peer.followingIn(3, 2);
         peer.receive(3, new Message.Sync(session, 2, new SyncPlan.Diff(Zxid.of(2, 3)), null))
                 .durable();
@@ -157,9 +159,9 @@ class FollowingTest {
         assertThat(peer.sent(Message.Ack.class)).isEmpty();
     }
 
-    /** Links live on pings, so a leader that has lost the session would keep its follower waiting for ever. */
+    /** Pings keep the link alive, so a leader that has dropped the session could keep its follower waiting forever. */
     @Test
-    void leavesALeaderThatHasForgottenItsSession() {
+    void leavesLeaderThatDroppedItsSession() {
         peer.followingIn(3, 2);
         for (int i = 0; i < 150; i++) {
             peer.receive(
@@ -172,9 +174,9 @@ class FollowingTest {
         assertThat(peer.marks).contains(Mark.LEADER_SILENT);
     }
 
-    /** Its notification names the epoch, its refusal comes before one is offered: both have to skip the same thing. */
+    /** The rejection arrives before any offer, so the follower must skip the epoch named in the notification. */
     @Test
-    void aRefusedFollowerDoesNotComeBackAtOnce() {
+    void rejectedFollowerDoesNotRetryAtOnce() {
         peer.linkUp(3).receive(3, peer.notify(3, PeerState.LEADING_ESTABLISHED, "2:3", null, 3, 2));
         for (int i = 0; i < 50; i++) {
             peer.sentTo(3, Message.FollowerInfo.class).stream()
@@ -188,7 +190,7 @@ class FollowingTest {
     }
 
     @Test
-    void anAbsurdEpochIsRefusedOnceNotWithoutEnd() {
+    void rejectsImplausibleEpochWithoutRetryLoop() {
         peer.linkUp(3).receive(3, peer.notify(3, PeerState.LEADING_ESTABLISHED, "2:3", null, 3, 2));
         for (int i = 0; i < 50; i++) {
             peer.sentTo(3, Message.FollowerInfo.class).stream()
@@ -200,9 +202,9 @@ class FollowingTest {
         assertThat(peer.reasons).last().isEqualTo(Reason.PROTOCOL_VIOLATION);
     }
 
-    /** The leader fell back to the election and leads again at once: that is no reason to wait. */
+    /** The leader returned to the election and won again at once, which is no reason to skip it. */
     @Test
-    void followsALeaderAgainThatDidNotLeadForAMoment() {
+    void rejoinsLeaderThatWasBrieflyLooking() {
         peer.linkUp(3).linkUp(2);
         peer.receive(3, peer.notify(3, PeerState.LOOKING, "2:3", 3, null, 0));
         peer.receive(3, peer.notify(3, PeerState.LEADING_PROSPECTIVE, "2:3", null, 3, 0));
@@ -213,7 +215,7 @@ class FollowingTest {
         assertThat(peer.sentTo(3, Message.FollowerInfo.class)).hasSize(2);
     }
 
-    /** It may have been bound by a configuration that this log does not hold yet: without following it, this peer would never get that. */
+    /** A configuration that this log lacks may register the leader. This peer can only get it by following. */
     @Test
     void followsAnEstablishedLeaderWhoseDirectoryItDoesNotKnowYet() {
         peer.linkUp(3, OnePeer.storage(33));
@@ -226,7 +228,7 @@ class FollowingTest {
     }
 
     @Test
-    void somebodyElseWhoLooksDoesNotDisturbIt() {
+    void keepsFollowingWhenAnotherPeerIsLooking() {
         peer.followingIn(3, 2);
         peer.linkUp(2)
                 .receive(2, peer.notify(2, PeerState.LOOKING, "9:9", 2, null, 0))
@@ -234,9 +236,9 @@ class FollowingTest {
         assertThat(peer.role()).isEqualTo(Role.FOLLOWING);
     }
 
-    /** A snapshot that outruns the disk would pile up in memory. */
+    /** Otherwise a snapshot that arrives faster than the disk writes would pile up in memory. */
     @Test
-    void confirmsAPieceOfASnapshotOnlyOnceItsDiskHasIt() {
+    void acknowledgesSnapshotChunkOnlyOnceWritten() {
         long session = peer.followingIn(3, 4);
         peer.receive(3, new Message.Sync(session, 4, new SyncPlan.Snap(), HistoryTest.header("4:7", 3)));
         peer.receive(3, new Message.SnapshotChunk(session, 4, Zxid.of(4, 7), 0, OnePeer.bytes("abc"), false));
@@ -258,7 +260,7 @@ class FollowingTest {
     }
 
     @Test
-    void asksTheStoreToRemoveASnapshotOfItsOwnThatTheLeadersHasOvertaken() {
+    void discardsOwnSnapshotSupersededByLeaders() {
         long session = peer.followingIn(3, 4);
         peer.receive(3, new Message.Sync(session, 4, new SyncPlan.Snap(), HistoryTest.header("4:7", 3)));
         peer.receive(3, new Message.SnapshotChunk(session, 4, Zxid.of(4, 7), 0, OnePeer.bytes("abc"), true));
@@ -269,14 +271,14 @@ class FollowingTest {
     }
 
     @Test
-    void refusesASnapshotOfAnEpochThatItDidNotPromise() {
+    void rejectsSnapshotFromLaterEpoch() {
         long session = peer.followingIn(3, 4);
         peer.receive(3, new Message.Sync(session, 4, new SyncPlan.Snap(), HistoryTest.header("5:7", 3)));
         assertThat(peer.reasons).endsWith(Reason.PROTOCOL_VIOLATION);
     }
 
     @Test
-    void aHandOverBringsTheLastCommitPointAndEndsTheSession() {
+    void handOverAdvancesCommitPointAndEndsSession() {
         long session = peer.followingIn(3, 3);
         peer.receive(3, new Message.Sync(session, 3, new SyncPlan.Diff(Zxid.of(2, 3)), null));
         peer.receive(3, new Message.Records(session, 3, batch("2:3", "3:0"), Zxid.NONE, 0))

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Settings that are not what the cluster was formed with; {@link OnePeer} has payloads of at most 1 MiB. */
+/** Settings that differ from those of the bootstrap. {@link OnePeer} uses a payload limit of 1 MiB. */
 class FormedWithTest {
     private static final Zxid AT = Zxid.of(1, 0);
     private static final Zxid SEAL = Zxid.of(1, 1);
@@ -49,7 +49,7 @@ class FormedWithTest {
     }
 
     @Test
-    void theSameSettingsAreNoContradiction() {
+    void acceptsMatchingSettings() {
         assertThat(FormedWith.contradiction(settings(3, 1 << 20), sealed())).isNull();
     }
 
@@ -58,28 +58,28 @@ class FormedWithTest {
         "1000, Records committed by other peers may be too large",
         "2000000, Records committed by this peer could be too large"
     })
-    void anotherPayloadLimitIsOneAndTheSentenceSaysWhatToSet(int limit, String why) {
+    void reportsDifferentPayloadLimitAndTheValueToSet(int limit, String why) {
         assertThat(FormedWith.contradiction(settings(3, limit), sealed()))
                 .contains("1048576 bytes, here payloadBytesMax is " + limit, why, "set payloadBytesMax(1048576)");
     }
 
     @Test
-    void anotherListOfPeersIsOne() {
+    void reportsDifferentPeerList() {
         assertThat(FormedWith.contradiction(settings(4, 1 << 20), sealed()))
                 .isEqualTo("the cluster was formed by the peers [1, 2, 3], here peers(...) lists [1, 2, 3, 4]. List the"
                         + " original peers");
     }
 
-    /** The next forming record has whatever is set then. */
+    /** The next bootstrap attempt uses the current settings. */
     @Test
-    void whatWasNeverSealedSettlesNothing() {
+    void ignoresUnsealedConfiguration() {
         assertThat(FormedWith.contradiction(
                         settings(3, 1000), List.of(new ConfigurationEntry(AT, OnePeer.configuration(3), null))))
                 .isNull();
     }
 
     @Test
-    void aPeerThatLearnsItStops() {
+    void peerStopsWhenMismatchingConfigurationIsSealed() {
         OnePeer peer = new OnePeer(1, 3, Recovered.empty(OnePeer.storage(1)));
         long session = peer.followingIn(3, 2);
         peer.receive(3, new Message.Sync(session, 2, new SyncPlan.Diff(Zxid.NONE), null));
@@ -95,7 +95,7 @@ class FormedWithTest {
     }
 
     @Test
-    void onesOwnConfigurationStopsNobody() {
+    void peerKeepsRunningWithMatchingConfiguration() {
         OnePeer peer = new OnePeer(1, 3, formed(1, 3, promise(2, 3), "1:5"));
         peer.followingIn(3, 3);
         peer.round(1);

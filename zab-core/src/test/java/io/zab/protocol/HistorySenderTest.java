@@ -23,7 +23,7 @@ import io.zab.message.SyncPlan;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A leader whose log starts at 1:4 and ends at 1:9 brings followers to it; the tests play its disk. */
+/** Synchronises followers to a leader whose log runs from 1:4 to 1:9. The tests answer its disk reads. */
 class HistorySenderTest {
     private static final SnapshotHeader HEADER = HistoryTest.header("1:6", 3);
     private static final PeerSettings.Limits LIMITS =
@@ -61,7 +61,7 @@ class HistorySenderTest {
     }
 
     @Test
-    void readsFromDiskWhatMemoryNoLongerHolds() {
+    void readsUncachedBatchesFromDisk() {
         established();
         follower(range("1:7"));
         assertThat(peer.sentTo(2, Message.Sync.class))
@@ -72,7 +72,7 @@ class HistorySenderTest {
     }
 
     @Test
-    void hasNoMoreUnderWayThanTheWindow() {
+    void limitsBytesInFlightToWindow() {
         established();
         follower(range("1:7"));
         peer.answer(new ReadResult.Batches(List.of(batch("1:7", "1:8", "x".repeat(200)))));
@@ -85,18 +85,18 @@ class HistorySenderTest {
     }
 
     @Test
-    void sendsASnapshotInPiecesThatAreConfirmedThenTheLogFromThere() {
+    void sendsSnapshotInAcknowledgedChunksThenLog() {
         established();
         follower(range("1:2"));
         assertThat(peer.reads.values()).containsExactly(new ReadOp.OpenSnapshot());
         peer.answer(new ReadResult.SnapshotOpened(HEADER, 1700));
         assertThat(peer.sentTo(2, Message.Sync.class))
                 .containsExactly(new Message.Sync(2, 2, new SyncPlan.Snap(), HEADER));
-        assertThat(peer.reads).as("the disk answers them all between two syncs").hasSize(16);
+        assertThat(peer.reads).as("the whole window is requested at once").hasSize(16);
         for (int i = 0; i < 16; i++) {
             peer.answer(new ReadResult.SnapshotBytes(OnePeer.bytes("x".repeat(100))));
         }
-        assertThat(peer.reads).as("sixteen pieces are under way").isEmpty();
+        assertThat(peer.reads).as("sixteen chunks are in flight").isEmpty();
         peer.receive(2, new Message.ChunkReceived(2, 2, Zxid.of(1, 6), 100)).round(1);
         peer.answer(new ReadResult.SnapshotBytes(OnePeer.bytes("x".repeat(100))));
         assertThat(peer.sentTo(2, Message.SnapshotChunk.class))
@@ -107,7 +107,7 @@ class HistorySenderTest {
                 .containsExactly(new ReadOp.CloseSnapshot(Zxid.of(1, 6)), new ReadOp.ReadLog(Zxid.of(1, 6), 300));
     }
 
-    /** The application of this peer takes snapshots meanwhile. */
+    /** Publishes these local snapshots and returns the position after which the log is kept. */
     private Zxid logKeptAfterPublishing(String... snapshots) {
         for (String snapshot : snapshots) {
             peer.peer.snapshotWritten(Zxid.parse(snapshot));
@@ -115,9 +115,9 @@ class HistorySenderTest {
         return ((StoreOp.PublishSnapshot) peer.ops.get(peer.ops.size() - 1)).keepFrom();
     }
 
-    /** Else each long snapshot would end where the log no longer begins, and another one would follow. */
+    /** Otherwise the log would be compacted during every long snapshot transfer, forcing another transfer. */
     @Test
-    void keepsTheLogBehindASnapshotThatIsUnderWay() {
+    void retainsLogDuringSnapshotTransfer() {
         established();
         follower(range("1:2"));
         peer.answer(new ReadResult.SnapshotOpened(HEADER, 1700));
@@ -125,9 +125,9 @@ class HistorySenderTest {
         assertThat(peer.marks).contains(Mark.LOG_KEPT_FOR_ANOTHER);
     }
 
-    /** Before the next snapshot: there may be no room for that as long as the log is there. */
+    /** This must not wait for the next snapshot, which may not fit on the disk until the log is deleted. */
     @Test
-    void andCutsItOnceThatOneHasWhatItNeeds() {
+    void compactsRetainedLogOnceNoFollowerNeedsIt() {
         established();
         follower(range("1:2"));
         peer.answer(new ReadResult.SnapshotOpened(HEADER, 1700));
@@ -141,16 +141,16 @@ class HistorySenderTest {
     }
 
     @Test
-    void notWhenTheSessionHasEnded() {
+    void retainsNoLogForEndedSession() {
         established();
         follower(range("1:2"));
         peer.answer(new ReadResult.SnapshotOpened(HEADER, 1700)).linkDown(2);
         assertThat(logKeptAfterPublishing("1:8", "1:9")).isEqualTo(Zxid.of(1, 8));
     }
 
-    /** Whoever takes a snapshot more slowly than the log grows never catches up, and must not fill this disk. */
+    /** A follower that is slower than the log grows never catches up and must not fill the leader's disk. */
     @Test
-    void norForEver() {
+    void limitsLogRetainedForSlowFollower() {
         established();
         follower(range("1:2"));
         peer.answer(new ReadResult.SnapshotOpened(HEADER, 1700));
@@ -191,7 +191,7 @@ class HistorySenderTest {
     }
 
     @Test
-    void everyRecordGoesOnceInOrderThoughProposalsFlowWhileItSynchronises() {
+    void sendsEachRecordOnceInOrderWhileProposalsContinue() {
         established();
         follower(range("1:7"));
         peer.answer(new ReadResult.Batches(List.of(batch("1:7", "1:8", "x", "y"))));
@@ -211,9 +211,9 @@ class HistorySenderTest {
                 .round(1);
     }
 
-    /** They are no part of the window, and on a slow link they would pile up. */
+    /** These messages do not count against the window and would pile up on a slow link. */
     @Test
-    void tellsOneThatAcknowledgesNothingOnlySoManyCommitPoints() {
+    void limitsCommitOnlyMessagesBetweenAcks() {
         established();
         follower(range("1:9"));
         peer.receive(2, new Message.Ack(2, 2, Zxid.of(2, 0)));
@@ -221,23 +221,25 @@ class HistorySenderTest {
             forward(i);
             peer.receive(1, new Message.Ack(1, 2, Zxid.of(2, i))).durable().round(1);
         }
-        assertThat(told()).isEqualTo(32);
+        assertThat(commitOnlyMessages()).isEqualTo(32);
         peer.receive(2, new Message.Ack(2, 2, Zxid.of(2, 1))).round(1);
         forward(201);
         peer.receive(1, new Message.Ack(1, 2, Zxid.of(2, 201))).durable().round(1);
-        assertThat(told()).as("once it has acknowledged something").isGreaterThan(32);
+        assertThat(commitOnlyMessages())
+                .as("once it has acknowledged something")
+                .isGreaterThan(32);
     }
 
-    private long told() {
+    private long commitOnlyMessages() {
         return peer.sentTo(2, Message.Records.class).stream()
                 .filter(records -> records.batch() == null)
                 .count();
     }
 
-    // ---- the feed of the application
+    // ---- apply feed
 
     @Test
-    void theApplicationGetsWhatIsCommittedFromTheSnapshotOnAndNoMoreThanAWindow() {
+    void appliesCommittedBatchesStartingAfterSnapshot() {
         peer.peer.restored(Zxid.of(1, 6), null);
         peer.established(range("1:9"), 1).durable();
         assertThat(peer.reads.values()).containsExactly(new ReadOp.ReadLog(Zxid.of(1, 6), 1000));

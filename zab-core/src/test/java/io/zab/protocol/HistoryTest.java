@@ -28,7 +28,7 @@ class HistoryTest {
     private final OnePeer effects = new OnePeer(1, 3, Recovered.empty(OnePeer.storage(1)));
     private final History history = new History(Recovered.empty(OnePeer.storage(1)), effects, 1 << 20);
 
-    /** The header of a snapshot of a formed cluster of {@code size}. */
+    /** The snapshot header of a bootstrapped cluster with {@code size} peers. */
     static SnapshotHeader header(String zxid, int size) {
         Zxid at = Zxid.parse(zxid);
         return new SnapshotHeader(
@@ -70,13 +70,13 @@ class HistoryTest {
     }
 
     @Test
-    void aBatchThatDoesNotContinueTheLogIsABugOfOurOwn() {
+    void nonContiguousBatchBreaksInvariant() {
         append(batch("0:0", "1:0"));
         assertThatThrownBy(() -> append(batch("1:1", "1:2", "x"))).isInstanceOf(InvariantBrokenException.class);
     }
 
     @Test
-    void isDurableAsFarAsTheDiskSays() {
+    void durablePositionFollowsCompletedOperations() {
         append(batch("0:0", "1:0"), batch("1:0", "1:1", "a"));
         assertThat(history.durable()).isEqualTo(Zxid.NONE);
         history.onStored(1, 0);
@@ -88,9 +88,9 @@ class HistoryTest {
         assertThat(history.undurableBytes()).isZero();
     }
 
-    /** A completion of what was cut must not vouch for the records that took its place (etcd #1690). */
+    /** A write of truncated records must not make the records that replaced them look durable (etcd #1690). */
     @Test
-    void theLateCompletionOfRecordsThatWereCutSaysNothingOfTheirSuccessors() {
+    void lateCompletionOfTruncatedRecordsDoesNotAdvanceDurablePosition() {
         append(batch("0:0", "1:0"), batch("1:0", "1:1", "a", "b", "c"));
         history.truncate(Zxid.of(1, 0), 0);
         append(batch("1:0", "2:0"));
@@ -103,7 +103,7 @@ class HistoryTest {
     }
 
     @Test
-    void aCutForgetsEndsAndCachedBatchesBehindIt() {
+    void truncationDropsLaterEpochEndsAndCachedBatches() {
         append(batch("0:0", "1:0"), batch("1:0", "1:1", "a"), batch("1:1", "2:0"), batch("2:0", "2:1", "b"));
         long generation = history.generation();
         history.truncate(Zxid.of(1, 1), 0);
@@ -115,14 +115,14 @@ class HistoryTest {
     }
 
     @Test
-    void neverCutsWhatIsCommitted() {
+    void neverTruncatesCommittedRecords() {
         append(batch("0:0", "1:0"), batch("1:0", "1:1", "a"));
         history.learnCommit(Zxid.of(1, 1));
         assertThatThrownBy(() -> history.truncate(Zxid.of(1, 0), 0)).isInstanceOf(InvariantBrokenException.class);
     }
 
     @Test
-    void aCommitPointBeyondTheLogCountsUpToItsEndAndNeverGoesBack() {
+    void commitPointIsCappedAtLogEndAndNeverDecreases() {
         append(batch("0:0", "1:0"));
         assertThat(history.learnCommit(Zxid.of(7, 7))).isTrue();
         assertThat(history.committed()).isEqualTo(Zxid.of(1, 0));
@@ -131,7 +131,7 @@ class HistoryTest {
     }
 
     @Test
-    void aSealThatIsCutOffNoLongerSeals() {
+    void truncatingSealUnsealsConfiguration() {
         append(forming("0:0", "1:0", 3), seal("1:0", "1:1", "1:0"));
         assertThat(history.configurations()).singleElement().matches(ConfigurationEntry::sealed);
         history.truncate(Zxid.of(1, 0), 0);
@@ -139,16 +139,16 @@ class HistoryTest {
     }
 
     @Test
-    void aConfigurationThatIsCutOffIsForgotten() {
+    void truncationRemovesConfiguration() {
         append(forming("0:0", "1:0", 3));
         history.truncate(Zxid.NONE, 0);
         assertThat(history.configurations()).isEmpty();
         assertThat(effects.marks).contains(Mark.CONFIGURATION_CUT);
     }
 
-    /** Somebody who was being synchronised had the seal, but had not been told of a commit yet. */
+    /** A follower can receive a seal during synchronisation before it receives any commit point. */
     @Test
-    void whatASealProvesIsKnownAfterItIsCutOffAlsoIfNobodyHadTold() {
+    void truncationKeepsCommitPointProvenBySeal() {
         append(forming("0:0", "1:0", 3), batch("1:0", "1:1", "a"), seal("1:1", "1:2", "1:0"));
 
         history.truncate(Zxid.of(1, 1), 0);
@@ -158,10 +158,12 @@ class HistoryTest {
     }
 
     /**
-     * Two directories were lost one after the other, and the first was bound anew. Its new one alone held the seal of that, until the next leader cut that off: after one more restart nobody knew that it counts, and the two that were left waited for ever (seed 621116272165).
+     * Two directories are lost in turn, and the first peer is promoted with a new one. Only that directory holds the
+     * seal, and the next leader truncates it. If a restart then lost the commit point, no peer would know of the
+     * promotion, and the remaining two would wait forever.
      */
     @Test
-    void whoeverHasSeenASealKnowsWhatItProvedAlsoAfterACutAndARestart() {
+    void promotionSurvivesTruncationOfSealAndRestart() {
         append(forming("0:0", "1:0", 3), seal("1:0", "1:1", "1:0"), rebinding("1:1", "1:2", 7));
         history.learnCommit(Zxid.of(1, 2));
         append(seal("1:2", "1:3", "1:2"));
@@ -188,7 +190,7 @@ class HistoryTest {
         assertThat(membership.counts(PeerId.of(3), OnePeer.storage(7))).isTrue();
     }
 
-    /** Peer 3 has another directory. */
+    /** A configuration in which peer 3 has a different directory. */
     private static Configuration rebound(int storage) {
         TreeMap<PeerId, StorageId> voters = new TreeMap<>(configuration(3).voters());
         voters.put(PeerId.of(3), OnePeer.storage(storage));
@@ -222,7 +224,7 @@ class HistoryTest {
     }
 
     @Test
-    void aPublishedSnapshotMovesTheBaseToTheOneBefore() {
+    void publishingMovesBaseToPreviousSnapshot() {
         append(batch("0:0", "1:0"), batch("1:0", "1:1", "a"), batch("1:1", "2:0"), batch("2:0", "2:1", "b"));
         history.learnCommit(Zxid.of(2, 1));
         history.publish(Zxid.of(2, 0), Zxid.NONE, 0);
@@ -234,7 +236,7 @@ class HistoryTest {
     }
 
     @Test
-    void keepsOnlySoManyBytesInMemory() {
+    void cacheSizeIsBounded() {
         History small = new History(Recovered.empty(OnePeer.storage(1)), effects, 200);
         small.append(batch("0:0", "1:0"), 0);
         for (int i = 0; i < 10; i++) {
@@ -245,16 +247,16 @@ class HistoryTest {
     }
 
     @Test
-    void theMembershipIsAskedAnewWhenAConfigurationIsKnownCommitted() {
+    void committingConfigurationChangesMembershipVersion() {
         append(forming("0:0", "1:0", 3));
         long version = history.membershipVersion();
         history.learnCommit(Zxid.of(1, 0));
         assertThat(history.membershipVersion()).isGreaterThan(version);
     }
 
-    /** Each attempt to form a cluster leaves a record, and only a seal that can no longer be cut makes them useless. */
+    /** Each bootstrap attempt leaves a configuration. They are obsolete only once a seal can no longer be truncated. */
     @Test
-    void forgetsTheConfigurationsBeforeASealOnceThatIsCommitted() {
+    void dropsOlderConfigurationsOnceSealIsCommitted() {
         append(forming("0:0", "1:0", 3), forming("1:0", "2:0", 3), seal("2:0", "2:1", "2:0"));
         history.learnCommit(Zxid.of(2, 0));
         assertThat(history.configurations()).hasSize(2);

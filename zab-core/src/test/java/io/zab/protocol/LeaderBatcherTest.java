@@ -48,7 +48,7 @@ class LeaderBatcherTest {
     }
 
     @Test
-    void packsWhatWaitsIntoOneBatch() {
+    void packsWaitingRequestsIntoOneBatch() {
         forward(1, 2, 10);
         forward(2, 3, 10);
         peer.round(1);
@@ -56,7 +56,7 @@ class LeaderBatcherTest {
     }
 
     @Test
-    void aBatchClosesAtItsLimitsAndALongerRecordStandsAlone() {
+    void closesBatchAtLimitsAndIsolatesOversizedRecord() {
         forward(1, 1, 600);
         forward(2, 1, 600);
         forward(1, 1, 2000);
@@ -71,7 +71,7 @@ class LeaderBatcherTest {
     }
 
     @Test
-    void onePeersManySmallRequestsDoNotKeepAnothersLargeOnesWaiting() {
+    void smallRequestsDoNotStarveLargeRequestOfAnotherPeer() {
         for (int i = 0; i < 20; i++) {
             forward(1, 2, 60);
         }
@@ -100,7 +100,7 @@ class LeaderBatcherTest {
     }
 
     @Test
-    void takesNoMoreWhileTooMuchIsNotDurableHere() {
+    void pausesWhileTooManyBytesAreNotDurable() {
         for (int i = 0; i < 10; i++) {
             forward(1, 1, 800);
         }
@@ -110,9 +110,9 @@ class LeaderBatcherTest {
         assertThat(proposed()).hasSize(8);
     }
 
-    /** The limit past which it steps down is a second. */
+    /** The disk stall limit is one second. */
     @Test
-    void takesNoMoreWhileItsDiskIsHalfAsLateAsItMayBe() {
+    void pausesAtHalfTheDiskStallLimit() {
         forward(1, 1, 100);
         peer.round(1);
         assertThat(proposed()).hasSize(1);
@@ -125,7 +125,7 @@ class LeaderBatcherTest {
     }
 
     @Test
-    void takesNoMoreWhileTooMuchIsNotCommitted() {
+    void pausesWhileTooManyBytesAreUncommitted() {
         for (int i = 0; i < 10; i++) {
             forward(1, 1, 800);
         }
@@ -136,7 +136,7 @@ class LeaderBatcherTest {
     }
 
     @Test
-    void grantsCreditForWhatItHasPacked() {
+    void grantsCreditForBatchedRequests() {
         forward(1, 1, 800);
         peer.sent.clear();
         peer.round(1);

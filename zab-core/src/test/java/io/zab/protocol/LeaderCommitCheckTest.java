@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Rule B9: no epoch begins without what its leader was told is committed, even if nobody knows who has forgotten it. */
+/** Rule B9: no epoch starts without a record that was reported as committed, even if no rollback was detected. */
 class LeaderCommitCheckTest {
     private static Zxid z(String zxid) {
         return Zxid.parse(zxid);
@@ -38,8 +38,8 @@ class LeaderCommitCheckTest {
                 : new Message.AckEpoch(session, epoch, range, known);
     }
 
-    /** Peer 1 of five, whose log ends at {@code end}, leads, and is linked with 2 to {@code last}. */
-    private static OnePeer standingBeside(String end, int last) {
+    /** Peer 1 of five leads, with its log ending at {@code end} and links to peers 2 to {@code last}. */
+    private static OnePeer leaderLinkedTo(String end, int last) {
         OnePeer leader = new OnePeer(1, 5, formed(1, 5, promise(1, 1), end));
         for (int follower = 2; follower <= last; follower++) {
             leader.linkUp(follower);
@@ -48,9 +48,12 @@ class LeaderCommitCheckTest {
         return leader.round(1);
     }
 
-    /** Peer 1 of five, whose log ends at {@code end}, is about to lead epoch 3; 2 and 3 have promised epoch 2 to peer 5, and 2 has gone on in it. */
+    /**
+     * Peer 1 of five, with its log ending at {@code end}, is about to lead epoch 3. Peers 2 and 3 have accepted epoch 2
+     * from peer 5, and peer 2 has records of it.
+     */
     private static OnePeer besideALaterHistory(String end) {
-        return standingBeside(end, 4)
+        return leaderLinkedTo(end, 4)
                 .receive(2, info(2, promise(2, 5), "2:3"))
                 .receive(3, info(3, promise(2, 5), "1:6"))
                 .receive(4, info(4, promise(1, 1), "1:9"))
@@ -78,15 +81,15 @@ class LeaderCommitCheckTest {
 
     private static void beginsNoEpoch(OnePeer leader) {
         assertThat(leader.reasons).last().isEqualTo(Reason.COMMIT_MISSING);
-        assertThat(leader.ops).as("a promise, and nothing else").hasOnlyElementsOfType(StoreOp.SavePromise.class);
+        assertThat(leader.ops).as("only the accepted epoch is stored").hasOnlyElementsOfType(StoreOp.SavePromise.class);
     }
 
-    // ---- told before
+    // ---- commits reported in an earlier attempt
 
-    private final OnePeer leader = new OnePeer(1, 5, formed(1, 5, promise(1, 1), "1:5")).whoseReadsBringNothing();
+    private final OnePeer leader = new OnePeer(1, 5, formed(1, 5, promise(1, 1), "1:5")).withEmptyReads();
 
-    /** Peer 3 tells this leader that 1:9 is committed, and is gone before it could bring it. */
-    private void isToldOfACommitAndLooks() {
+    /** Peer 3 reports 1:9 as committed and disconnects before the leader can adopt its history. */
+    private void receiveCommitReportAndStepDown() {
         for (int follower = 2; follower <= 4; follower++) {
             leader.linkUp(follower);
         }
@@ -101,14 +104,14 @@ class LeaderCommitCheckTest {
         assertThat(leader.reasons).last().isEqualTo(Reason.FOLLOWER_AHEAD);
     }
 
-    /** Both look now, and say where their logs end. */
+    /** Peers 2 and 4 announce that they are looking, with their log ends. */
     private void look() {
         leader.receive(2, leader.notify(2, PeerState.LOOKING, "1:5", null, null, 0))
                 .receive(4, leader.notify(4, PeerState.LOOKING, "1:5", null, null, 0));
     }
 
-    /** Peer 3, which has come back, has not promised yet. */
-    private void leadsBesideOneWhoShowsIt() {
+    /** Leads again. Peer 3 has returned but has not accepted the epoch yet. */
+    private void leadWithHolderJoined() {
         leader.durable().peer.declareCandidate();
         leader.round(1);
         for (int id = 2; id <= 4; id++) {
@@ -128,10 +131,10 @@ class LeaderCommitCheckTest {
                 .receive(4, ack(session, epoch, range("1:5"), "0:0"));
     }
 
-    /** Whoever else held it may have been rolled back, and have promised since: it looks as if it never had it. */
+    /** Another holder of the record may have been rolled back and have hidden that by accepting a later epoch. */
     @Test
-    void noEpochBeginsWithoutIt() {
-        isToldOfACommitAndLooks();
+    void startsNoEpochWithoutReportedCommit() {
+        receiveCommitReportAndStepDown();
         leadsAgain(12, 3);
         beginsNoEpoch(leader);
         assertThat(leader.peer.status().missing())
@@ -140,8 +143,8 @@ class LeaderCommitCheckTest {
     }
 
     @Test
-    void itBeginsWithOneWhoBringsIt() {
-        isToldOfACommitAndLooks();
+    void adoptsHistoryThatHasReportedCommit() {
+        receiveCommitReportAndStepDown();
         leader.linkUp(3);
         leader.durable().peer.declareCandidate();
         leader.round(1)
@@ -153,33 +156,33 @@ class LeaderCommitCheckTest {
         assertThat(leader.sentTo(3, Message.Pull.class)).isNotEmpty();
     }
 
-    private boolean stands() {
-        return stands(leader);
+    private boolean isCandidate() {
+        return isCandidate(leader);
     }
 
-    private static boolean stands(OnePeer leader) {
+    private static boolean isCandidate(OnePeer leader) {
         List<Message.Notify> said = leader.sent(Message.Notify.class);
         return said.get(said.size() - 1).candidate();
     }
 
-    /** Each attempt raises the epoch; after some days whoever holds it would be too far behind to be let in. */
+    /** Each attempt raises the epoch. After some days the record's holder would be too far behind to rejoin. */
     @Test
-    void whoGaveUpDoesNotStandAgainBeforeSomebodyElseComes() {
-        isToldOfACommitAndLooks();
+    void staysSuspendedUntilAnotherPeerConnects() {
+        receiveCommitReportAndStepDown();
         leadsAgain(12, 3);
         look();
         leader.pass(60_000, 2, 4);
         assertThat(leader.peer.status().promisedEpoch()).isEqualTo(3);
-        assertThat(stands()).isFalse();
+        assertThat(isCandidate()).isFalse();
         leader.linkUp(3).receive(3, leader.notify(3, PeerState.LOOKING, "1:9", null, null, 0));
         leader.round(1);
-        assertThat(stands()).isTrue();
+        assertThat(isCandidate()).isTrue();
     }
 
-    /** It may be the one that holds it, slower than the others, and in touch with nobody but this peer, so that it cannot lead itself. */
+    /** The holder may be slow, and connected only to this peer, so that it cannot lead itself. */
     @Test
-    void oneThatLooksWithALogThatMayHoldItIsAwaited() {
-        isToldOfACommitAndLooks();
+    void waitsForLookingPeerThatMayHoldCommit() {
+        receiveCommitReportAndStepDown();
         leader.linkUp(3).receive(3, leader.notify(3, PeerState.LOOKING, "1:9", null, null, 0));
         leadsAgain(12, 3);
         leader.receive(3, info(13, promise(2, 1), "1:9")).receive(3, ack(13, 3, range("1:9"), "1:9"));
@@ -187,8 +190,8 @@ class LeaderCommitCheckTest {
     }
 
     @Test
-    void ifItNeverComesPeopleAreToldWhatIsMissing() {
-        isToldOfACommitAndLooks();
+    void stepsDownForMissingCommitIfAwaitedPeerNeverJoins() {
+        receiveCommitReportAndStepDown();
         leader.linkUp(3).receive(3, leader.notify(3, PeerState.LOOKING, "1:9", null, null, 0));
         leadsAgain(12, 3);
         leader.pass(1_200, 2, 3, 4);
@@ -196,10 +199,10 @@ class LeaderCommitCheckTest {
     }
 
     @Test
-    void oneThatPromisedWithAnEmptyDirectoryAndIsBackWithItsOwnIsAwaited() {
-        isToldOfACommitAndLooks();
+    void waitsForPeerThatReturnsWithItsOriginalDirectory() {
+        receiveCommitReportAndStepDown();
         leader.linkUp(3, OnePeer.storage(33));
-        leadsBesideOneWhoShowsIt();
+        leadWithHolderJoined();
         leader.receive(3, ack(12, 3, range(), "0:0"));
         leader.linkUp(3).receive(3, leader.notify(3, PeerState.LOOKING, "1:9", null, null, 0));
         leader.receive(2, ack(12, 3, range("1:5"), "0:0")).receive(4, ack(12, 3, range("1:5"), "0:0"));
@@ -207,19 +210,19 @@ class LeaderCommitCheckTest {
     }
 
     @Test
-    void oneThatLooksWithALogThatLacksItIsNoReasonToTryAgain() {
-        isToldOfACommitAndLooks();
+    void staysSuspendedIfLookingPeerLacksCommit() {
+        receiveCommitReportAndStepDown();
         leader.linkUp(3).receive(3, leader.notify(3, PeerState.LOOKING, "1:5", null, null, 0));
         leadsAgain(12, 3);
         look();
         leader.pass(5_000, 2, 3, 4);
-        assertThat(stands()).isFalse();
+        assertThat(isCandidate()).isFalse();
     }
 
-    /** The link was made while one of the two had no formation yet. */
+    /** The link came up while one of the two peers had no cluster identity yet. */
     @Test
-    void oneOfAnotherFormationIsNoReasonToTryAgain() {
-        isToldOfACommitAndLooks();
+    void staysSuspendedDespitePeerOfAnotherCluster() {
+        receiveCommitReportAndStepDown();
         leader.linkUp(3).receive(3, leader.notify(3, PeerState.FOLLOWING, "1:9", null, 1, 0));
         look();
         leader.durable().peer.declareCandidate();
@@ -230,66 +233,68 @@ class LeaderCommitCheckTest {
         leader.receive(2, ack(12, 3, range("1:5"), "0:0")).receive(4, ack(12, 3, range("1:5"), "0:0"));
         beginsNoEpoch(leader);
         leader.pass(5_000, 2, 3, 4);
-        assertThat(stands()).isFalse();
+        assertThat(isCandidate()).isFalse();
     }
 
     @Test
-    void oneThatWasThereAndFollowedAnotherIsSomebodyElse() {
-        isToldOfACommitAndLooks();
+    void resumesCandidacyIfConnectedPeerFollowedAnotherLeader() {
+        receiveCommitReportAndStepDown();
         leader.linkUp(3).receive(3, leader.notify(3, PeerState.FOLLOWING, "1:9", null, 5, 0));
         leadsAgain(12, 3);
         assertThat(leader.reasons).last().isEqualTo(Reason.COMMIT_MISSING);
         look();
         leader.pass(5_000, 2, 3, 4);
-        assertThat(stands()).isTrue();
+        assertThat(isCandidate()).isTrue();
     }
 
     @Test
-    void norBeforeOneOfThemHasAnotherLog() {
-        isToldOfACommitAndLooks();
+    void resumesCandidacyWhenAPeersLogChanges() {
+        receiveCommitReportAndStepDown();
         leadsAgain(12, 3);
         look();
         leader.pass(5_000, 2, 4);
-        assertThat(stands()).isFalse();
+        assertThat(isCandidate()).isFalse();
         leader.receive(2, leader.notify(2, PeerState.LOOKING, "1:9", null, null, 0))
                 .round(1);
-        assertThat(stands()).isTrue();
+        assertThat(isCandidate()).isTrue();
     }
 
-    /** Whoever ranks first and lacks it stood in the way. */
+    /** The peer with the newest history lacked the record and was the obstacle. */
     @Test
-    void whoGaveUpStandsAgainWhenOneOfThemHasGone() {
-        OnePeer leader = besideALaterHistory("1:9").whoseReadsBringNothing();
+    void resumesCandidacyWhenAPeerDisconnects() {
+        OnePeer leader = besideALaterHistory("1:9").withEmptyReads();
         allFollow(leader, "1:6");
         leader.receive(2, ack(2, 3, range("1:6", "2:3"), "1:5")).receive(3, ack(3, 3, range("1:6"), "1:5"));
         leader.receive(4, ack(4, 3, range("1:6"), "1:9"));
         beginsNoEpoch(leader);
         allLook(leader, "1:6");
         leader.pass(5_000, 2, 3, 4);
-        assertThat(leader.sent(Message.Notify.class)).last().matches(said -> !said.candidate(), "not with all of them");
+        assertThat(leader.sent(Message.Notify.class))
+                .last()
+                .matches(said -> !said.candidate(), "not a candidate while all are connected");
         leader.linkDown(2).pass(5_000, 3, 4);
-        assertThat(leader.role()).as("of 5 with 3 and 4").isEqualTo(Role.LOOKING);
+        assertThat(leader.role()).as("with only peers 3 and 4 connected").isEqualTo(Role.LOOKING);
         assertThat(leader.sent(Message.Notify.class)).last().matches(Message.Notify::candidate);
     }
 
-    /** Something that nobody thought of may have changed; so rarely the epochs last. */
+    /** An untracked condition may have changed. Retries this rare do not exhaust the epochs. */
     @Test
-    void inTheEndItIsTriedAgainInAnyCase() {
-        isToldOfACommitAndLooks();
+    void suspensionEventuallyExpires() {
+        receiveCommitReportAndStepDown();
         leadsAgain(12, 3);
         look();
         leader.pass(590 * 1_000, 2, 4);
-        assertThat(stands()).isFalse();
+        assertThat(isCandidate()).isFalse();
         leader.pass(10 * 1_000, 2, 4);
-        assertThat(stands()).isTrue();
+        assertThat(isCandidate()).isTrue();
     }
 
-    /** It may be slower than the others, and in touch with nobody but this peer, so that it cannot lead itself. */
+    /** The holder may be slow, and connected only to this peer, so that it cannot lead itself. */
     @Test
-    void whoHasShownALogThatMayHoldItIsAwaited() {
-        isToldOfACommitAndLooks();
+    void waitsForFollowerThatMayHoldCommit() {
+        receiveCommitReportAndStepDown();
         leader.linkUp(3);
-        leadsBesideOneWhoShowsIt();
+        leadWithHolderJoined();
         leader.receive(2, ack(12, 3, range("1:5"), "0:0")).receive(4, ack(12, 3, range("1:5"), "0:0"));
         assertThat(leader.role()).isEqualTo(Role.LEADING);
         assertThat(leader.peer.status().last()).isEqualTo(z("1:5"));
@@ -297,30 +302,30 @@ class LeaderCommitCheckTest {
         assertThat(leader.sentTo(3, Message.Pull.class)).last().matches(pull -> pull.epoch() == 3);
     }
 
-    /** What it brings would not be the best history of those who count. */
+    /** A learner's history is never adopted. */
     @Test
-    void oneThatDoesNotCountIsNotAwaited() {
-        isToldOfACommitAndLooks();
+    void doesNotWaitForLearner() {
+        receiveCommitReportAndStepDown();
         leader.linkUp(3, storage(33));
-        leadsBesideOneWhoShowsIt();
+        leadWithHolderJoined();
         leader.receive(2, ack(12, 3, range("1:5"), "0:0")).receive(4, ack(12, 3, range("1:5"), "0:0"));
         assertThat(leader.reasons).last().isEqualTo(Reason.COMMIT_MISSING);
     }
 
     @Test
-    void norIsOneWhoseDirectoryWasFoundToBeOlder() {
-        isToldOfACommitAndLooks();
+    void doesNotWaitForRolledBackPeer() {
+        receiveCommitReportAndStepDown();
         leader.linkUp(3);
-        leadsBesideOneWhoShowsIt();
+        leadWithHolderJoined();
         Sighting older = Sighting.none(PeerId.of(3), storage(3)).forgetful();
         leader.receive(2, new Message.AckEpoch(12, 3, range("1:5"), new Place(z("0:0"), 0), Place.NONE, List.of(older)))
                 .receive(4, ack(12, 3, range("1:5"), "0:0"));
         assertThat(leader.reasons).last().isEqualTo(Reason.COMMIT_MISSING);
     }
 
-    /** By the history that it brings others may count, who hold what is missing. */
+    /** The adopted history may make other peers, which hold the missing record, voting members. */
     @Test
-    void aHistoryThatLacksItIsAdoptedIfThatCutsOffNothing() {
+    void adoptsHistoryWithoutCommitIfNothingIsTruncated() {
         OnePeer leader = besideALaterHistory("1:6").linkDown(2);
         leader.receive(4, ack(4, 3, range("1:8"), "1:9")).receive(3, ack(3, 3, range("1:6"), "1:5"));
         assertThat(leader.sentTo(4, Message.Pull.class)).hasSize(1);
@@ -333,7 +338,7 @@ class LeaderCommitCheckTest {
     // ---- the last copy
 
     @Test
-    void aHistoryThatLacksItIsNotAdoptedSinceThatCutsOffWhatIsHere() {
+    void refusesToTruncateForHistoryWithoutCommit() {
         OnePeer leader = besideALaterHistory("1:8");
         leader.receive(4, ack(4, 3, range("1:9"), "1:9")).receive(2, ack(2, 3, range("1:6", "2:3"), "1:5"));
         assertThat(leader.sentTo(2, Message.Pull.class)).isEmpty();
@@ -344,7 +349,7 @@ class LeaderCommitCheckTest {
     }
 
     @Test
-    void norIsItWhenTheWordComesWhileItIsAdopted() {
+    void abortsAdoptionOnLateCommitReport() {
         OnePeer leader = besideALaterHistory("1:9");
         leader.receive(2, ack(2, 3, range("1:6", "2:3"), "1:5")).receive(3, ack(3, 3, range("1:6"), "1:5"));
         assertThat(leader.sentTo(2, Message.Pull.class)).hasSize(1);
@@ -353,9 +358,9 @@ class LeaderCommitCheckTest {
         beginsNoEpoch(leader);
     }
 
-    /** Which of the two is lost was decided when the later one went on; its holder is told so. */
+    /** The earlier history was lost when the later one committed. Its holder is rejected with a reason. */
     @Test
-    void ofTwoHistoriesWithCommitsTheLaterCounts() {
+    void laterOfTwoHistoriesWithCommitsWins() {
         OnePeer leader = besideALaterHistory("1:6");
         leader.receive(4, ack(4, 3, range("1:9"), "1:9")).receive(2, ack(2, 3, range("1:6", "2:3"), "2:3"));
         leader.receive(2, new Message.Sync(2, 3, new SyncPlan.Diff(z("1:6")), null));
@@ -369,24 +374,24 @@ class LeaderCommitCheckTest {
         });
     }
 
-    /** Else the epoch would begin, and end at once. */
+    /** Otherwise the epoch would start and fail immediately. */
     @Test
-    void noEpochBeginsWithTheHelpOfWhoeverHoldsTheEarlierOne() {
+    void excludesHolderOfEarlierHistoryFromQuorum() {
         OnePeer leader = new OnePeer(1, 5, formed(1, 5, promise(2, 5), "1:6", "2:3")).leading(2, 3, 4);
         leader.receive(2, ack(2, 3, range("1:6", "2:3"), "2:3")).receive(4, ack(4, 3, range("1:9"), "1:9"));
         assertThat(leader.sentTo(4, Message.Reject.class))
                 .singleElement()
                 .satisfies(reject -> assertThat(reject.why())
                         .contains("it knows 1:9 to be committed", "delete neither data directory"));
-        assertThat(leader.ops).as("a promise, and nothing else").hasOnlyElementsOfType(StoreOp.SavePromise.class);
+        assertThat(leader.ops).as("only the accepted epoch is stored").hasOnlyElementsOfType(StoreOp.SavePromise.class);
         leader.receive(3, ack(3, 3, range("1:6"), "0:0"));
         assertThat(leader.ops).as("the epoch begins with three of five").hasSize(2);
     }
 
-    /** This peer holds the earlier one itself: it makes room for whoever holds the later one, and does not stand again while all are as they are. */
+    /** The leader holds the earlier history itself. It steps down and stays suspended while nothing changes. */
     @Test
-    void whatThisPeerKnowsToBeCommittedIsNotCutOffForALaterHistory() {
-        OnePeer leader = besideALaterHistory("1:9").whoseReadsBringNothing();
+    void neverTruncatesOwnCommitsForLaterHistory() {
+        OnePeer leader = besideALaterHistory("1:9").withEmptyReads();
         allFollow(leader, "1:9");
         leader.receive(4, ack(4, 3, range("1:9"), "1:8")).receive(2, ack(2, 3, range("1:6", "2:3"), "2:3"));
         assertThat(leader.sentTo(2, Message.Pull.class)).isEmpty();
@@ -397,13 +402,13 @@ class LeaderCommitCheckTest {
                         "Peers [1, 4] hold it, and peers [2] have continued without it");
         allLook(leader, "1:9");
         leader.pass(5_000, 2, 3, 4);
-        assertThat(stands(leader)).isFalse();
+        assertThat(isCandidate(leader)).isFalse();
     }
 
-    /** Its log ranks below the one that lacks it: nothing that it brings would change which one is the best. */
+    /** That peer's log is older than the one that lacks the record, so it cannot change which history is newest. */
     @Test
-    void norIsAnybodyAwaitedWhoseHistoryRanksBelowIt() {
-        OnePeer leader = standingBeside("1:8", 4);
+    void doesNotWaitForPeerWithOlderHistory() {
+        OnePeer leader = leaderLinkedTo("1:8", 4);
         leader.receive(2, info(2, promise(2, 5), "2:3"))
                 .receive(3, info(3, promise(2, 5), "1:6"))
                 .receive(4, info(4, promise(2, 5), "2:1"))
@@ -413,10 +418,10 @@ class LeaderCommitCheckTest {
         beginsNoEpoch(leader);
     }
 
-    /** With a later log it may bring it, and rank first. */
+    /** The awaited peer may have both the record and the newest history. */
     @Test
-    void norIsItWhileSomebodyWithAnEvenLaterHistoryIsAwaited() {
-        OnePeer leader = standingBeside("1:8", 4);
+    void defersAdoptionWhilePeerWithNewerHistoryIsAwaited() {
+        OnePeer leader = leaderLinkedTo("1:8", 4);
         leader.receive(2, info(2, promise(2, 5), "2:3"))
                 .receive(3, info(3, promise(2, 5), "1:6"))
                 .receive(4, info(4, promise(2, 5), "2:4"))
@@ -429,8 +434,8 @@ class LeaderCommitCheckTest {
     }
 
     @Test
-    void norIsItWhenTheWordComesWhileItIsAdoptedAndSomebodyIsAwaited() {
-        OnePeer leader = standingBeside("1:8", 5);
+    void abortsAdoptionOnLateCommitReportEvenIfAPeerIsAwaited() {
+        OnePeer leader = leaderLinkedTo("1:8", 5);
         leader.receive(2, info(2, promise(2, 5), "2:3"))
                 .receive(3, info(3, promise(2, 5), "1:6"))
                 .receive(4, info(4, promise(1, 1), "1:8"))
@@ -443,10 +448,10 @@ class LeaderCommitCheckTest {
         beginsNoEpoch(leader);
     }
 
-    /** Whoever tells of it holds it, counts, and ranks above the one that is being adopted: it leads, or is adopted next. */
+    /** The reporter holds the record, is a voting member and has the newest history, so the next attempt succeeds. */
     @Test
-    void whoComesWithItAndABetterHistoryThanTheOneThatIsBeingAdoptedIsNotSaidToCountForNothing() {
-        OnePeer leader = standingBeside("1:8", 5);
+    void stepsDownAsFollowerAheadIfHolderJoinsDuringAdoption() {
+        OnePeer leader = leaderLinkedTo("1:8", 5);
         leader.receive(2, info(2, promise(2, 5), "2:3"))
                 .receive(3, info(3, promise(2, 5), "1:6"))
                 .receive(5, info(5, promise(2, 5), "2:6"))
@@ -455,25 +460,25 @@ class LeaderCommitCheckTest {
         assertThat(leader.sentTo(2, Message.Pull.class)).hasSize(1);
         leader.receive(5, ack(5, 3, range("1:6", "2:6"), "2:5"));
         assertThat(leader.reasons).last().isEqualTo(Reason.FOLLOWER_AHEAD);
-        assertThat(leader.ops).as("a promise, and nothing else").hasOnlyElementsOfType(StoreOp.SavePromise.class);
+        assertThat(leader.ops).as("only the accepted epoch is stored").hasOnlyElementsOfType(StoreOp.SavePromise.class);
         assertThat(leader.peer.status().missing()).doesNotContain("are not voting members");
     }
 
-    /** Nobody is left who might bring it. */
+    /** No remaining peer can supply the record. */
     @Test
-    void whoIsAwaitedAndLeavesIsAwaitedNoMore() {
-        isToldOfACommitAndLooks();
+    void stopsWaitingForPeerThatDisconnects() {
+        receiveCommitReportAndStepDown();
         leader.linkUp(3);
-        leadsBesideOneWhoShowsIt();
+        leadWithHolderJoined();
         leader.receive(2, ack(12, 3, range("1:5"), "0:0")).receive(4, ack(12, 3, range("1:5"), "0:0"));
         leader.linkDown(3).round(1);
         assertThat(leader.reasons).last().isEqualTo(Reason.COMMIT_MISSING);
         assertThat(leader.peer.status().missing()).contains("1:9 is known to be committed");
     }
 
-    /** The copy that was here has been cut off before anybody told of it. */
+    /** The local copy was truncated before the commit was reported. */
     @Test
-    void nobodyIsSaidToHoldWhatHasBeenCutOff() {
+    void statusDoesNotListHolderOfTruncatedRecord() {
         OnePeer leader = besideALaterHistory("1:9");
         leader.receive(2, ack(2, 3, range("1:6", "2:3"), "1:5")).receive(3, ack(3, 3, range("1:6"), "1:5"));
         leader.receive(2, new Message.Sync(2, 3, new SyncPlan.Trunc(z("1:6")), null));
@@ -485,10 +490,10 @@ class LeaderCommitCheckTest {
         assertThat(leader.peer.status().missing()).doesNotContain("[1]");
     }
 
-    // ---- who hears of it
+    // ---- how followers pass on commits
 
-    /** The first session's end, and the beginning of one with the next leader, of epoch 3. */
-    private static Message.AckEpoch toldToTheNextLeader(OnePeer follower) {
+    /** Ends the first session, joins the leader of epoch 3 and returns the {@code AckEpoch} sent to it. */
+    private static Message.AckEpoch ackEpochForNextLeader(OnePeer follower) {
         follower.linkDown(1).linkUp(3).round(1);
         follower.receive(3, follower.notify(3, PeerState.LEADING_ESTABLISHED, "3:0", null, 3, 3));
         Message.FollowerInfo second = follower.sent(Message.FollowerInfo.class).get(1);
@@ -497,24 +502,24 @@ class LeaderCommitCheckTest {
     }
 
     @Test
-    void aFollowerTellsTheNextLeaderWhatItWasToldIsCommittedAndItsLogLacks() {
+    void followerReportsCommitItsLogLacksToNextLeader() {
         OnePeer follower = new OnePeer(2, 3, formed(2, 3, promise(1, 1), "1:5"));
         long session = follower.followingIn(1, 2);
         follower.receive(1, new Message.Heartbeat(session, 2, 1, z("1:7"), 0, 0));
-        assertThat(toldToTheNextLeader(follower).heardCommit()).isEqualTo(Ends.place("1:7"));
+        assertThat(ackEpochForNextLeader(follower).heardCommit()).isEqualTo(Ends.place("1:7"));
     }
 
-    /** Its log holds 1:9 without the epoch record behind it, and so may be cut; but that 1:9 is committed is true whatever its own log holds. */
+    /** The log holds 1:9 but not the epoch record, so it may be truncated. 1:9 is committed regardless. */
     @Test
-    void andWhatItsLogHoldsAndMayYetBeCutOff() {
+    void followerReportsCommitItMayStillTruncateToNextLeader() {
         OnePeer follower = new OnePeer(2, 3, formed(2, 3, promise(1, 1), "1:9"));
         long session = follower.followingIn(1, 2);
         follower.receive(1, new Message.Heartbeat(session, 2, 1, z("1:9"), 0, 0));
-        assertThat(toldToTheNextLeader(follower).heardCommit()).isEqualTo(Ends.place("1:9"));
+        assertThat(ackEpochForNextLeader(follower).heardCommit()).isEqualTo(Ends.place("1:9"));
     }
 
     @Test
-    void whatIsCommittedInAnotherFormationSaysNothing() {
+    void tracksCommitsPerClusterIdentity() {
         RollbackTracker rollbackTracker = new RollbackTracker((peer, storage) -> true);
         FormationId one = new FormationId(new UUID(1, 1));
         FormationId other = new FormationId(new UUID(2, 2));

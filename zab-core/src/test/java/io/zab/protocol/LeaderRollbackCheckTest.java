@@ -24,9 +24,9 @@ import io.zab.message.StoreOp;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Rule B9: a directory that is older than somebody who counts has seen it is noticed, and counts for nothing. */
+/** Rule B9: a directory that holds less than a voting member has observed is detected and excluded from quorums. */
 class LeaderRollbackCheckTest {
-    /** Peer 1 of five; its directory has promised epoch 1 to itself, and its log ends at 1:5. */
+    /** Peer 1 of five. It has accepted epoch 1 from itself, and its log ends at 1:5. */
     private final OnePeer leader = new OnePeer(1, 5, formed(1, 5, promise(1, 1), "1:5"));
 
     private static Zxid z(String zxid) {
@@ -47,14 +47,14 @@ class LeaderRollbackCheckTest {
                 .toList();
     }
 
-    // ---- whoever it is told by, as soon as there is a link
+    // ---- reports sent when a link comes up
 
     private static Message.Forgotten forgotten(int peer) {
-        return new Message.Forgotten(of(peer, storage(peer)).holding(2, z("2:7")), "put back");
+        return new Message.Forgotten(of(peer, storage(peer)).holding(2, z("2:7")), "rolled back");
     }
 
     @Test
-    void whoMeetsADirectoryThatIsOlderThanItWasSaysSoAtOnceAndEachTime() {
+    void reportsRollbackOnEveryConnect() {
         hasAcknowledged();
         assertThat(leader.sent(Message.Forgotten.class)).isEmpty();
         for (int times = 1; times <= 2; times++) {
@@ -66,9 +66,9 @@ class LeaderRollbackCheckTest {
         }
     }
 
-    /** Whatever it has promised since: it is about to lead, and nobody has been answered yet. */
+    /** The peer has accepted a new epoch and is about to lead, but has not answered any client yet. */
     @Test
-    void whoHearsThatOfItsOwnDirectoryStops() {
+    void stopsOnReportOfOwnRollback() {
         leader.leading(2, 3).linkUp(4).receive(4, forgotten(1));
         assertThat(leader.ops).last().isInstanceOf(StoreOp.Condemn.class);
         assertThat(leader.reasons).last().isEqualTo(Reason.ROLLED_BACK);
@@ -76,29 +76,29 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void notIfItsDirectoryHeldAsMuch() {
+    void ignoresForgottenThatProvesNoOwnRollback() {
         leader.linkUp(4).receive(4, new Message.Forgotten(of(1, storage(1)).holding(1, z("1:5")), "no"));
         leader.receive(4, forgotten(2))
                 .receive(4, new Message.Forgotten(of(1, storage(11)).forgetful(), "no"));
         assertThat(leader.role()).isEqualTo(Role.LOOKING);
     }
 
-    /** Others rely on what was committed with it since then; one that was away does not end that. */
+    /** Others rely on what it has committed since, so a report from a returning peer must not stop it. */
     @Test
-    void norOnceItHasServed() {
+    void ignoresForgottenAfterServing() {
         leader.established(range("1:5"), 2, 3).linkUp(4).receive(4, forgotten(1));
         assertThat(leader.role()).isEqualTo(Role.LEADING);
     }
 
-    // ---- what the leader has seen itself
+    // ---- the leader's own observations
 
-    /** Peer 2 has acknowledged 2:0 to this leader, and its session ends with its link. */
+    /** Peer 2 acknowledges 2:0 to this leader, and then its link goes down and comes back. */
     private void hasAcknowledged() {
         leader.established(range("1:5"), 2, 3).linkDown(2).linkUp(2);
     }
 
     @Test
-    void aFollowerThatHasForgottenItsPromiseIsRefusedWithWords() {
+    void rejectsFollowerThatLostAcceptedEpoch() {
         hasAcknowledged();
         leader.receive(2, info(8, promise(1, 1), "1:5"));
         assertThat(rejectsTo(2)).singleElement().satisfies(reject -> {
@@ -121,33 +121,33 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void theLeadersStatusSaysThatItDoesNotCount() {
+    void statusShowsRolledBackFollowerAsNonVoting() {
         hasAcknowledged();
         assertThat(statusOf(2).counts()).isTrue();
         leader.receive(2, info(8, promise(1, 1), "1:5"));
         assertThat(statusOf(2).connected()).isTrue();
         assertThat(statusOf(2).counts()).isFalse();
         leader.linkDown(2).linkUp(2);
-        assertThat(statusOf(2).counts()).as("before it asks again").isFalse();
+        assertThat(statusOf(2).counts()).as("before it opens a new session").isFalse();
     }
 
     @Test
-    void theLeadersStatusSaysThatAnUnboundDirectoryDoesNotCountBeforeItAsks() {
+    void statusShowsUnregisteredDirectoryAsNonVotingBeforeItJoins() {
         hasAcknowledged();
         leader.linkDown(2).linkUp(2, storage(22));
         assertThat(statusOf(2).counts()).isFalse();
     }
 
     @Test
-    void soIsOneThatHasForgottenWhatItAcknowledged() {
+    void rejectsFollowerThatLostAcknowledgedRecords() {
         hasAcknowledged();
         leader.receive(2, info(8, promise(2, 1), "1:5"));
         assertThat(rejectsTo(2)).hasSize(1);
     }
 
-    /** It has not heard of the refusal, and a promise that it gave since would hide what it has forgotten (seed 831353467887). */
+    /** The follower may have missed the rejection, and a later accepted epoch would hide the rollback. */
     @Test
-    void oneThatWasRefusedIsRefusedAgainWhateverItHasPromisedSince() {
+    void rejectsRolledBackFollowerAgainAfterItAcceptsLaterEpoch() {
         hasAcknowledged();
         leader.receive(2, info(8, promise(2, 1), "1:5"));
         leader.receive(2, info(9, promise(3, 2), "1:5"));
@@ -158,18 +158,18 @@ class LeaderRollbackCheckTest {
         return new Opening(storage(peer), OnePeer.boot(boot), promise(promise, 1), z(last));
     }
 
-    /** By the time it asks, it has promised an epoch to somebody else, and shows no less than it ever did. */
+    /** By the time it joins, the follower has accepted a later epoch from another leader, which hides the rollback. */
     @Test
-    void oneWhoseNextProcessHasFoundLessIsRefusedWhateverItShowsLater() {
+    void rejectsFollowerWhoseStartupStateShowedRollback() {
         hasAcknowledged();
         leader.linkDown(2).linkUp(2, opening(2, 12, 1, "1:5"));
         leader.receive(2, info(8, promise(3, 2), "1:5"));
         assertThat(rejectsTo(2)).hasSize(1);
     }
 
-    /** Somebody has started a second process with that id, in an empty directory of its own, and ended it again. */
+    /** A second process with the same id and an empty directory ran briefly. */
     @Test
-    void norIsOneWhoseIdAnotherProcessHadForAWhile() {
+    void admitsFollowerAfterAnotherProcessUsedItsId() {
         leader.linkUp(2, opening(2, 12, 1, "1:5")).established(range("1:5"), 3, 4);
         leader.receive(2, info(2, promise(1, 1), "1:5")).receive(2, ack(2, 2));
         leader.receive(2, new Message.Ack(2, 2, z("2:0"))).linkDown(2).linkUp(2, opening(22, 13, 0, "0:0"));
@@ -177,9 +177,9 @@ class LeaderRollbackCheckTest {
         assertThat(rejectsTo(2)).isEmpty();
     }
 
-    /** What a process found when it began is less than what it holds now. */
+    /** A process's startup state is normally less than its current state. */
     @Test
-    void oneWhoseProcessIsStillTheSameIsNot() {
+    void admitsSameProcessDespiteOlderStartupState() {
         leader.linkUp(2, opening(2, 12, 1, "1:5")).established(range("1:5"), 3, 4);
         leader.receive(2, info(2, promise(1, 1), "1:5")).receive(2, ack(2, 2));
         leader.receive(2, new Message.Ack(2, 2, z("2:0"))).linkDown(2).linkUp(2, opening(2, 12, 1, "1:5"));
@@ -188,7 +188,7 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void oneThatHasForgottenNothingIsNot() {
+    void admitsFollowerThatLostNothing() {
         hasAcknowledged();
         leader.receive(2, info(8, promise(2, 1), "2:0"));
         assertThat(rejectsTo(2)).isEmpty();
@@ -196,16 +196,16 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void anEmptyDirectoryInItsPlaceIsNot() {
+    void admitsFollowerWithNewEmptyDirectory() {
         hasAcknowledged();
         leader.linkDown(2).linkUp(2, storage(22)).receive(2, info(8, Promise.NONE, "0:0"));
         assertThat(rejectsTo(2)).isEmpty();
         assertThat(leader.sentTo(2, Message.NewEpoch.class)).hasSize(2);
     }
 
-    /** It had taken the offer, and crashed before its promise was durable: it has told that to nobody. */
+    /** The follower crashed before its acceptance was durable, so it never acknowledged the epoch. */
     @Test
-    void oneThatWasOfferedAnEpochAndHasNotPromisedItIsNot() {
+    void admitsFollowerThatNeverAcceptedOfferedEpoch() {
         leader.leading(2, 3);
         leader.linkDown(2).linkUp(2);
         leader.receive(2, info(8, Promise.NONE, "0:0"));
@@ -213,9 +213,9 @@ class LeaderRollbackCheckTest {
         assertThat(leader.marks).contains(Mark.ASKED_WHILE_LOOKING);
     }
 
-    /** The leader of 7, whoever that is, may have cut what it held in epoch 2. */
+    /** The leader of epoch 7 may have truncated the follower's records of epoch 2. */
     @Test
-    void oneThatHasPromisedALaterEpochMayHoldLess() {
+    void admitsShorterLogAfterLaterAcceptedEpoch() {
         hasAcknowledged();
         leader.receive(3, leader.notify(3, PeerState.LEADING_ESTABLISHED, "3:0", null, 3, 3));
         assertThat(leader.role()).isEqualTo(Role.LOOKING);
@@ -225,9 +225,9 @@ class LeaderRollbackCheckTest {
         assertThat(rejectsTo(2)).isEmpty();
     }
 
-    // ---- what those tell who have promised the epoch
+    // ---- observations reported in AckEpoch
 
-    /** Peers 2 to 4 come to this one, which leads epoch 2; the directory of 2 shows no promise at all. */
+    /** Peers 2 to 4 join this leader of epoch 2. Peer 2 reports no accepted epoch. */
     private void leads() {
         for (int follower = 2; follower <= 4; follower++) {
             leader.linkUp(follower);
@@ -240,17 +240,17 @@ class LeaderRollbackCheckTest {
         leader.durable();
     }
 
-    /** This peer leads epoch 2 with 2, 3 and 4; 2 has promised, with a directory of which nobody has said anything yet. */
-    private void leadsWithOneWhoHasPromised() {
+    /** As {@link #leads}, and peer 2 accepts the epoch before any report about it arrives. */
+    private void leadAndLetPeer2Accept() {
         leads();
         leader.receive(2, ack(2, 2));
         assertThat(leader.sentTo(2, Message.Sync.class))
-                .as("no quorum has promised")
+                .as("no quorum has accepted the epoch")
                 .isEmpty();
     }
 
     @Test
-    void oneThatHasShownLessThanAnotherHasSeenIsExpelledAndItsPromiseDoesNotCount() {
+    void expelsReportedFollowerAndIgnoresItsAcceptance() {
         leads();
         leader.receive(2, ack(2, 2));
         leader.receive(3, ack(3, 2, of(2, storage(2)).promised(1)));
@@ -259,12 +259,12 @@ class LeaderRollbackCheckTest {
                 .as("1 and 3 are no quorum of five, so no epoch record is made")
                 .hasSize(1);
         leader.receive(4, ack(4, 2));
-        assertThat(leader.ops).as("1, 3 and 4 are").hasSize(2);
+        assertThat(leader.ops).as("1, 3 and 4 are a quorum").hasSize(2);
         assertThat(leader.marks).contains(Mark.ROLL_BACK_TOLD);
     }
 
     @Test
-    void whoPromisesAfterTheOthersHaveToldIsFoundOutAsWell() {
+    void detectsRollbackReportedBeforeFollowerAccepts() {
         leads();
         leader.receive(3, ack(3, 2, of(2, storage(2)).promised(1)));
         leader.receive(2, ack(2, 2));
@@ -272,9 +272,9 @@ class LeaderRollbackCheckTest {
         assertThat(leader.ops).hasSize(1);
     }
 
-    /** Its promise counted for nothing, but its session went on, and so did its acknowledgements (seed 361795400739). */
+    /** Ignoring its acceptance is not enough: in an open session its acknowledgements would still be counted. */
     @Test
-    void whoWasFoundOutByAnotherLeaderIsExpelledByThisOneToo() {
+    void expelsFollowerDetectedByAnotherLeader() {
         leads();
         leader.receive(3, ack(3, 2, of(2, storage(2)).forgetful())).receive(4, ack(4, 2));
         assertThat(leader.ops).as("1, 3 and 4 are a quorum").hasSize(2);
@@ -285,7 +285,7 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void alsoIfWhoeverToldHasLeftAndComeBackInTheMeantime() {
+    void rejectsRolledBackFollowerAfterReporterReconnects() {
         leads();
         leader.receive(3, ack(3, 2, of(2, storage(2)).forgetful()));
         leader.linkDown(3).linkUp(3).receive(3, info(8, promise(2, 1), "1:5"));
@@ -294,24 +294,24 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void aDirectoryThatIsFoundOutInASessionThatHasEndedDoesNotCountEither() {
-        leadsWithOneWhoHasPromised();
+    void ignoresAcceptanceOfRolledBackFollowerAfterItsSessionEnds() {
+        leadAndLetPeer2Accept();
         leader.linkDown(2);
         leader.receive(3, ack(3, 2, of(2, storage(2)).promised(1)));
         assertThat(leader.ops).hasSize(1);
     }
 
-    /** By the promise of this epoch it has caught up with what it had promised: nothing that it shows now would tell. */
+    /** Having accepted this epoch, the follower no longer shows any sign of the rollback. */
     @Test
-    void whoWasFoundOutIsRefusedWhenItComesBack() {
-        leadsWithOneWhoHasPromised();
+    void rejectsExpelledFollowerWhenItRejoins() {
+        leadAndLetPeer2Accept();
         leader.receive(3, ack(3, 2, of(2, storage(2)).promised(1)));
         leader.linkDown(2).linkUp(2).receive(2, info(8, promise(2, 1), "1:5"));
         assertThat(rejectsTo(2)).extracting(Message.Reject::session).containsExactly(2L, 8L);
     }
 
     @Test
-    void anEstablishedLeaderStopsToCountIt() {
+    void establishedLeaderIgnoresAcksOfRolledBackFollower() {
         leader.established(range("1:5"), 2, 3);
         leader.linkUp(4).receive(4, info(4, promise(1, 1), "1:5"));
         leader.receive(4, ack(4, 2, of(2, storage(2)).holding(1, z("1:6"))));
@@ -325,14 +325,14 @@ class LeaderRollbackCheckTest {
         Zxid last = leader.peer.status().last();
         leader.receive(2, new Message.Ack(2, 2, last)).receive(3, new Message.Ack(3, 2, last));
         assertThat(leader.peer.status().committed())
-                .as("1 and 3 hold it, and 2 counts no more")
+                .as("1 and 3 hold it, and 2 is excluded")
                 .isNotEqualTo(last);
         leader.receive(4, new Message.Ack(4, 2, last));
         assertThat(leader.peer.status().committed()).isEqualTo(last);
     }
 
     @Test
-    void theWordOfOneWhoDoesNotCountIsNotTaken() {
+    void ignoresRollbackReportFromLearner() {
         leader.leading(2, 3).linkUp(4, storage(44)).receive(4, info(4, Promise.NONE, "0:0"));
         leader.receive(
                 4, ack(4, 2, of(2, storage(2)).forgetful(), of(1, storage(1)).forgetful()));
@@ -342,25 +342,25 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void theWordOfAnotherDirectoryOfThatPeerSaysNothing() {
+    void ignoresReportAboutPeersOtherDirectory() {
         leads();
         leader.receive(2, ack(2, 2)).receive(3, ack(3, 2, of(2, storage(22)).promised(1)));
         assertThat(rejectsTo(2)).isEmpty();
     }
 
-    /** It may have left this leader since, promised that epoch and shown it; the word of it has overtaken its own. */
+    /** The peer may have left and accepted that epoch since, so the report is not conclusive. */
     @Test
-    void ofALaterEpochNothingIsRemembered() {
+    void doesNotRememberInconclusiveReportOfLaterEpoch() {
         leads();
         leader.receive(2, ack(2, 2)).receive(3, ack(3, 2, of(2, storage(2)).promised(5)));
-        assertThat(rejectsTo(2)).as("but for now it does not count").hasSize(1);
+        assertThat(rejectsTo(2)).as("the current session is still rejected").hasSize(1);
         leader.receive(2, info(8, promise(5, 4), "1:5"));
         assertThat(rejectsTo(2)).hasSize(1);
     }
 
-    /** With its second session it shows the promise that it gave in the first, and nothing of what it had forgotten before. */
+    /** The second session reports the epoch accepted in the first, which hides the rollback. */
     @Test
-    void oneThatHasPromisedTwiceIsJudgedByWhatItShowedFirst() {
+    void checksFirstSessionOfFollowerThatAcceptedTwice() {
         leads();
         leader.receive(2, ack(2, 2)).linkDown(2).linkUp(2).receive(2, info(8, promise(2, 1), "1:5"));
         leader.receive(2, ack(8, 2)).receive(3, ack(3, 2, of(2, storage(2)).promised(1)));
@@ -368,9 +368,9 @@ class LeaderRollbackCheckTest {
         assertThat(leader.ops).hasSize(1);
     }
 
-    /** The promise that it gave in its first session was lost with the link; it was given all the same. */
+    /** The follower accepted the epoch in its first session, but the acknowledgement was lost with the link. */
     @Test
-    void oneThatWasOfferedTheEpochTwiceIsJudgedByWhatItShowedFirst() {
+    void checksFirstSessionOfFollowerOfferedEpochTwice() {
         leads();
         leader.linkDown(2).linkUp(2).receive(2, info(8, promise(2, 1), "0:0"));
         leader.receive(2, new Message.AckEpoch(8, 2, range("1:0"), Place.NONE, Place.NONE, List.of()));
@@ -379,9 +379,9 @@ class LeaderRollbackCheckTest {
         assertThat(leader.ops).hasSize(1);
     }
 
-    /** Between its two sessions it has promised an epoch below this one to somebody else: that it did not show it in the first is no roll-back. */
+    /** Between its sessions the follower accepted a lower epoch from another leader, which is not a rollback. */
     @Test
-    void whatCountsIsTheLastSessionInWhichItHadNotPromised() {
+    void checksLastSessionBeforeAcceptance() {
         leader.linkUp(2).linkUp(3).linkUp(4).peer.declareCandidate();
         leader.round(1)
                 .receive(2, info(2, promise(1, 1), "1:5"))
@@ -403,9 +403,9 @@ class LeaderRollbackCheckTest {
         assertThat(rejectsTo(2)).isEmpty();
     }
 
-    /** What another directory of the same peer showed says nothing of what this one has forgotten. */
+    /** The state of the peer's other directory says nothing about this one. */
     @Test
-    void anotherDirectoryOfThePeerIsJudgedByItsOwnSession() {
+    void checksEachDirectoryAgainstItsOwnSession() {
         leader.linkUp(2).linkUp(3).linkUp(4).peer.declareCandidate();
         leader.round(1)
                 .receive(2, info(2, promise(1, 1), "1:5"))
@@ -429,7 +429,7 @@ class LeaderRollbackCheckTest {
 
     // ---- the leader's own directory
 
-    private void condemned() {
+    private void assertStoppedAsRolledBack() {
         assertThat(leader.role()).isEqualTo(Role.STOPPED);
         assertThat(leader.reasons).last().isEqualTo(Reason.ROLLED_BACK);
         assertThat(leader.ops)
@@ -441,40 +441,40 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void aLeaderThatLearnsThatItsOwnDirectoryIsOlderStops() {
+    void prospectiveLeaderStopsOnOwnRollback() {
         leader.leading(2, 3);
         leader.propose("a");
         leader.receive(2, ack(2, 2, of(1, storage(1)).holding(1, z("1:6"))));
-        condemned();
-        assertThat(leader.settled).as("whoever waits is told").hasSize(1);
+        assertStoppedAsRolledBack();
+        assertThat(leader.settled).as("the pending request is completed").hasSize(1);
         assertThat(leader.marks).contains(Mark.OWN_ROLL_BACK_TOLD);
     }
 
     @Test
-    void soDoesOneThatIsEstablished() {
+    void establishedLeaderStopsOnOwnRollback() {
         leader.established(range("1:5"), 2, 3);
         leader.linkUp(4).receive(4, info(4, promise(1, 1), "1:5"));
         leader.receive(4, ack(4, 2, of(1, storage(1)).forgetful()));
-        condemned();
+        assertStoppedAsRolledBack();
     }
 
-    /** Whoever was offered this epoch in an earlier session has seen this leader promise it, and says so. */
+    /** A follower that was offered this epoch in an earlier session reports that the leader has accepted it. */
     @Test
-    void itsOwnOfferIsNoSignOfThat() {
+    void leaderDoesNotTakeItsOwnOfferForRollback() {
         leader.leading(2, 3, 4);
         leader.linkDown(2).linkUp(2).receive(2, info(8, promise(1, 1), "1:5"));
         leader.receive(2, ack(8, 2, of(1, storage(1)).promised(2)));
         assertThat(leader.role()).isEqualTo(Role.LEADING);
         leader.receive(3, ack(3, 2));
-        assertThat(leader.ops).as("it goes on").hasSize(2);
+        assertThat(leader.ops).as("the epoch begins").hasSize(2);
     }
 
-    /** Of another peer's later epoch, which it did not promise since it leads. */
+    /** The reported epoch is later than the leader's own, so it cannot have accepted it since it began to lead. */
     @Test
-    void butALaterPromiseIs() {
+    void leaderStopsIfObservedWithLaterAcceptedEpoch() {
         leader.leading(2, 3, 4);
         leader.receive(2, ack(2, 2, of(1, storage(1)).promised(3)));
-        condemned();
+        assertStoppedAsRolledBack();
     }
 
     // ---- the follower
@@ -486,7 +486,7 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void aFollowerShowsPromiseAndEndOfItsLog() {
+    void followerReportsAcceptedEpochAndLogEnd() {
         follower.linkUp(1).receive(1, follower.notify(1, PeerState.LEADING_ESTABLISHED, "1:5", null, 1, 2));
         Message.FollowerInfo shown = follower.only(Message.FollowerInfo.class);
         assertThat(shown.promise()).isEqualTo(promise(1, 1));
@@ -494,7 +494,7 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void oneThatIsToldSoCondemnsItsDirectoryAndStops() {
+    void followerRejectedAsRolledBackMarksDirectoryAndStops() {
         long session = follower.followingIn(1, 2);
         follower.receive(1, reject(session));
         assertThat(follower.ops).endsWith(new StoreOp.Condemn("it is older"));
@@ -502,9 +502,9 @@ class LeaderRollbackCheckTest {
         assertThat(follower.reasons).last().isEqualTo(Reason.ROLLED_BACK);
     }
 
-    /** What was said of an earlier session may speak of what has changed since. */
+    /** A rejection of an earlier session may describe a state that has since changed. */
     @Test
-    void ofAnotherSessionThatIsNotTaken() {
+    void followerIgnoresRollbackRejectionOfEarlierSession() {
         long session = follower.followingIn(1, 2);
         follower.receive(1, reject(session - 1));
         assertThat(follower.role()).isEqualTo(Role.FOLLOWING);
@@ -512,10 +512,10 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void aFollowerRemembersWhatItsLeaderHasPromisedAndTellsItTheNext() {
+    void followerReportsFormerLeadersEpochToNextLeader() {
         follower.followingIn(1, 2);
         assertThat(follower.only(Message.AckEpoch.class).witnessed())
-                .as("not to that leader, of this very offer")
+                .as("a leader's own offer is not reported back to it")
                 .isEmpty();
         follower.linkDown(1).linkUp(3).round(1);
         follower.receive(3, follower.notify(3, PeerState.LEADING_ESTABLISHED, "1:5", null, 3, 3));
@@ -526,7 +526,7 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void whoIsFoundOutWhileAPromiseWaitsForTheDiskIsToldOfWithIt() {
+    void ackEpochIncludesRollbackDetectedDuringFsync() {
         follower.followingIn(1, 2);
         follower.linkDown(1).linkUp(3).round(1);
         follower.receive(3, follower.notify(3, PeerState.LEADING_ESTABLISHED, "1:5", null, 3, 3));
@@ -535,10 +535,10 @@ class LeaderRollbackCheckTest {
 
         follower.linkUp(1, opening(1, 11, 1, "1:5"));
 
-        assertThat(told()).containsExactly(of(1, storage(1)).forgetful());
+        assertThat(reported()).containsExactly(of(1, storage(1)).forgetful());
     }
 
-    /** A later process of peer 1, which has found this promise in its directory, offers an epoch. */
+    /** A new process of peer 1, which found accepted epoch {@code found} on disk, offers {@code epoch}. */
     private void offers(int boot, long found, long epoch) {
         follower.linkDown(1).durable().linkUp(1, opening(1, boot, found, "1:5")).round(1);
         follower.receive(1, follower.notify(1, PeerState.LEADING_ESTABLISHED, "1:5", null, 1, epoch));
@@ -546,55 +546,58 @@ class LeaderRollbackCheckTest {
         follower.receive(1, new Message.NewEpoch(infos.get(infos.size() - 1).session(), epoch));
     }
 
-    /** What the follower tells the leader whose offer it has taken last, once its promise is durable. */
-    private List<Sighting> told() {
+    /** The observations in the follower's latest {@code AckEpoch}, once its acceptance is durable. */
+    private List<Sighting> reported() {
         List<Message.AckEpoch> answers = follower.durable().sent(Message.AckEpoch.class);
         return answers.get(answers.size() - 1).witnessed();
     }
 
     @Test
-    void aLeaderWhoseDirectoryHasForgottenItsPromiseIsToldSo() {
+    void followerReportsRollbackToRolledBackLeader() {
         follower.followingIn(1, 2);
         offers(11, 1, 4);
-        assertThat(told()).containsExactly(of(1, storage(1)).forgetful());
+        assertThat(reported()).containsExactly(of(1, storage(1)).forgetful());
     }
 
-    /** The answer to the first offer is lost with its link, and perhaps the leadership with it; by then the leader has shown a promise that hides what it had forgotten (seed 1080321088948). */
+    /**
+     * The first {@code AckEpoch} can be lost with its link. By then the leader has accepted an epoch that hides its
+     * rollback.
+     */
     @Test
-    void itIsToldSoUntilItHearsOfIt() {
+    void followerRepeatsRollbackReportInLaterSessions() {
         follower.followingIn(1, 2);
         offers(11, 1, 4);
         offers(11, 1, 4);
-        assertThat(told())
+        assertThat(reported())
                 .as("in its next session")
                 .containsExactly(of(1, storage(1)).forgetful());
         offers(11, 1, 5);
-        assertThat(told())
+        assertThat(reported())
                 .as("in its next leadership")
                 .containsExactly(of(1, storage(1)).forgetful());
     }
 
-    /** The directory was put back to before that promise: it would begin a second history of the epoch. */
+    /** The leader was rolled back to before that epoch and would start a second history of it. */
     @Test
-    void soIsALeaderThatOffersTheEpochOfAnEarlierProcess() {
+    void followerReportsRollbackToLeaderThatReusesEpoch() {
         follower.followingIn(1, 2);
         offers(11, 1, 2);
-        assertThat(told()).containsExactly(of(1, storage(1)).forgetful());
+        assertThat(reported()).containsExactly(of(1, storage(1)).forgetful());
     }
 
     @Test
-    void oneWhoseDirectoryHasForgottenNothingIsNot() {
+    void followerReportsNoRollbackOfIntactLeader() {
         follower.followingIn(1, 2);
         offers(11, 2, 4);
-        assertThat(told()).containsExactly(of(1, storage(1)).promised(2));
+        assertThat(reported()).containsExactly(of(1, storage(1)).promised(2));
         offers(11, 2, 4);
-        assertThat(told())
-                .as("of its own offer")
+        assertThat(reported())
+                .as("the leader's own earlier offer")
                 .containsExactly(of(1, storage(1)).promised(4));
     }
 
     @Test
-    void aLeaderRemembersWhatItsFollowersHaveShownAndTellsItTheNext() {
+    void formerLeaderReportsItsObservationsToNextLeader() {
         leader.established(range("1:5"), 2, 3);
         leader.receive(3, leader.notify(3, PeerState.LEADING_ESTABLISHED, "3:0", null, 3, 3));
         leader.durable().round(1).receive(3, leader.notify(3, PeerState.LEADING_ESTABLISHED, "3:0", null, 3, 3));
@@ -607,7 +610,7 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void aWordIsKeptAlthoughTheLeaderHasSeenALaterPromiseItself() {
+    void keepsReportAfterLeaderObservesLaterEpoch() {
         leads();
         leader.receive(2, info(8, promise(2, 1), "0:0"));
         leader.receive(3, ack(3, 2, of(2, storage(2)).promised(1)));
@@ -620,7 +623,7 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void aWordIsKeptAlthoughItsTellerHasSeenALaterPromiseSince() {
+    void keepsReportAfterReporterObservesLaterEpoch() {
         leads();
         leader.receive(2, info(8, promise(2, 1), "0:0"));
         leader.receive(3, ack(3, 2, of(2, storage(2)).promised(1)));
@@ -633,7 +636,7 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void whoWasExpelledForADoubtIsRememberedOnceItIsCertain() {
+    void remembersSuspectedRollbackOnceConfirmed() {
         leads();
         leader.receive(2, ack(2, 2)).receive(3, ack(3, 2, of(2, storage(2)).promised(5)));
         leader.receive(4, ack(4, 2, of(2, storage(2)).promised(1)));
@@ -644,7 +647,7 @@ class LeaderRollbackCheckTest {
     }
 
     @Test
-    void aWordOutlivesTheProcessOfItsTeller() {
+    void keepsReportAfterReporterRestarts() {
         OnePeer ofFive = new OnePeer(1, 5, formed(1, 5, promise(1, 1), "1:5")).leading(2, 3);
         Sighting more = Sighting.none(PeerId.of(2), OnePeer.storage(2)).holding(1, Zxid.of(1, 9));
         ofFive.receive(3, new Message.AckEpoch(3, 2, range("1:5"), Place.NONE, Place.NONE, List.of(more)));

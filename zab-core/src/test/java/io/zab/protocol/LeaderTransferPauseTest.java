@@ -13,17 +13,18 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * For how long nothing is acknowledged while leadership is handed over: in protocol time, where a message takes a millisecond and a disk none, so that no machine is too
- * slow for it. A timer that had to be waited for would show: the shortest is a heartbeat, of 100 ms.
+ * Measures how long writes pause during a leadership transfer. Time is simulated, so machine speed does not matter: a
+ * message takes one millisecond and a disk write takes none. Waiting for a timer would show, because the shortest is
+ * the 100 ms heartbeat.
  */
 class LeaderTransferPauseTest {
     private static final int ROUNDS = 21;
     private static final int AFTERWARDS_MS = 50;
     private static final long MS = 1_000_000;
 
-    private record Wish(@Nullable PeerId target) implements Transfer {}
+    private record TransferRequest(@Nullable PeerId target) implements Transfer {}
 
-    /** One request at a time at each peer, whoever leads, until the peer is closed. */
+    /** Keeps one request in flight at each peer until that peer is closed. */
     private static final class Load {
         final LocalCluster cluster;
         private final TreeMap<PeerId, LocalCluster.TextRequest> open = new TreeMap<>();
@@ -38,7 +39,7 @@ class LeaderTransferPauseTest {
             lastAt = cluster.now();
         }
 
-        /** A millisecond; what has been answered is followed by the next. */
+        /** Advances one millisecond and replaces each completed request with a new one. */
         void pass() {
             cluster.rounds(1);
             for (LocalCluster.Node node : cluster.nodes.values()) {
@@ -61,7 +62,7 @@ class LeaderTransferPauseTest {
             }
         }
 
-        /** As an application closes its node: it submits nothing more there, and the peer goes when it may. */
+        /** Closes a node as an application does: stops submitting and waits for the graceful shutdown. */
         void close(LocalCluster.Node node) {
             leaving = node;
             node.peer.leave();
@@ -81,7 +82,7 @@ class LeaderTransferPauseTest {
     }
 
     @Test
-    void writesPauseForLessThanAnyTimer() {
+    void transferPausesWritesForLessThanAnyTimer() {
         LocalCluster cluster = new LocalCluster(3);
         cluster.until(cluster::allReady);
         Load load = new Load(cluster);
@@ -91,7 +92,7 @@ class LeaderTransferPauseTest {
             assertThat(load.takeLongestMillis()).as("without a hand-over").isBetween(1L, 20L);
             LocalCluster.Node leader = cluster.leader();
             PeerId target = PeerId.of(leader.id.value() % 3 + 1);
-            leader.peer.transfer(new Wish(target));
+            leader.peer.transfer(new TransferRequest(target));
             while (leader.transferred.isEmpty()) {
                 load.pass();
             }
@@ -114,9 +115,9 @@ class LeaderTransferPauseTest {
                 .hasSize(1);
     }
 
-    /** At whatever moment between two heartbeats. */
+    /** Closes the leader at different points of the heartbeat interval. */
     @Test
-    void theyPauseNoLongerIfTheLeaderIsClosed() {
+    void closingLeaderPausesWritesForLessThanAnyTimer() {
         List<Long> pauses = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
             LocalCluster cluster = new LocalCluster(3);

@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Peer 3 leads epoch 2, established, with followers 1 and 2; its log ends with 2:0, which all hold. */
+/** Peer 3 is the established leader of epoch 2, with followers 1 and 2. All logs end at 2:0. */
 class LeaderTransferTest {
     private OnePeer peer = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"));
     private long sequence;
 
-    private record Wish(@Nullable PeerId target) implements Transfer {}
+    private record TransferRequest(@Nullable PeerId target) implements Transfer {}
 
     @BeforeEach
     void established() {
@@ -46,11 +46,11 @@ class LeaderTransferTest {
     }
 
     private OnePeer transferTo(@Nullable Integer target) {
-        peer.peer.transfer(new Wish(target == null ? null : PeerId.of(target)));
+        peer.peer.transfer(new TransferRequest(target == null ? null : PeerId.of(target)));
         return peer.round(1);
     }
 
-    /** Both followers answer heartbeats; their disks have been waiting for so long. */
+    /** Lets time pass while both followers answer heartbeats and report these disk delays. */
     private void beat(long millis, long diskWaitOf1, long diskWaitOf2) {
         for (long passed = 0; passed < millis && peer.role() == Role.LEADING; passed += 10) {
             peer.receive(1, new Message.HeartbeatAck(1, 2, 1, diskWaitOf1 * OnePeer.MS))
@@ -70,7 +70,7 @@ class LeaderTransferTest {
     // ---- to another peer
 
     @Test
-    void namesItsSuccessorToAllFollowersAtOnceIfThatHasEverything() {
+    void sendsHandOverAtOnceIfTargetIsCaughtUp() {
         transferTo(1);
         assertThat(peer.sentTo(1, Message.HandOver.class)).containsExactly(handOver(1, 1, "2:0"));
         assertThat(peer.sentTo(2, Message.HandOver.class)).containsExactly(handOver(2, 1, "2:0"));
@@ -79,7 +79,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void proposalsGoOnUntilTheSuccessorHasWhatThereWasAndThenWaitUntilAllIsCommitted() {
+    void proposesUntilTargetCatchesUpThenDrains() {
         forward("a");
         transferTo(1);
         forward("b");
@@ -95,7 +95,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void givesUpAndGoesOnIfTheSuccessorDoesNotGetEverythingInTime() {
+    void abandonsTransferIfTargetDoesNotCatchUpInTime() {
         forward("a");
         transferTo(1);
         ack(2, "2:1");
@@ -111,7 +111,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void givesUpAtOnceIfTheSuccessorGoesAway() {
+    void abandonsTransferWhenTargetDisconnects() {
         forward("a");
         transferTo(1);
         peer.linkDown(1).round(1);
@@ -120,7 +120,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void neverHandsOverToOneThatIsNotFit() {
+    void rejectsUnsuitableTargets() {
         transferTo(9);
         peer.linkDown(2);
         transferTo(2);
@@ -141,21 +141,21 @@ class LeaderTransferTest {
     }
 
     @Test
-    void aFollowerThatIsBeingSynchronisedIsNotFit() {
+    void rejectsTargetThatIsStillSynchronising() {
         peer.receive(2, OnePeer.info(2, promise(2, 3), "2:0")).durable();
         transferTo(2);
         assertThat(peer.transferred).containsExactly("2: peer 2 is still being synchronised");
     }
 
     @Test
-    void ofTheFitOnesTheOneWithTheQuickestDiskIsFittest() {
+    void prefersTargetWithFastestDisk() {
         beat(10, 40, 90);
         transferTo(null);
         assertThat(peer.sent(Message.HandOver.class).get(0).target()).isEqualTo(PeerId.of(1));
     }
 
     @Test
-    void aSecondWishForTheSameJoinsTheFirstAndOneForAnotherIsRefused() {
+    void secondRequestJoinsSameTargetAndFailsForAnother() {
         forward("a");
         transferTo(1);
         transferTo(1);
@@ -165,7 +165,7 @@ class LeaderTransferTest {
         assertThat(peer.transferred).hasSize(3);
     }
 
-    // ---- the answer
+    // ---- transfer results
 
     private void leads(int id, long epoch) {
         peer.receive(id, peer.notify(id, PeerState.LEADING_ESTABLISHED, epoch + ":0", null, id, epoch))
@@ -173,7 +173,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void isAnsweredWhenTheSuccessorIsEstablished() {
+    void transferSucceedsWhenTargetIsEstablished() {
         transferTo(1);
         assertThat(peer.transferred).isEmpty();
         leads(1, 3);
@@ -181,21 +181,21 @@ class LeaderTransferTest {
     }
 
     @Test
-    void isAnsweredWhenAnotherIsEstablishedInstead() {
+    void transferFailsWhenAnotherPeerIsEstablished() {
         transferTo(1);
         leads(2, 4);
         assertThat(peer.transferred).containsExactly("1: peer 2 leads instead of peer 1");
     }
 
     @Test
-    void isAnsweredWhenNobodyIsEstablishedInTime() {
+    void transferFailsWhenNoLeaderIsEstablishedInTime() {
         transferTo(1).pass(1400, 1, 2);
         assertThat(peer.transferred)
                 .containsExactly("1: peer 1 was named as the next leader, but was not established in time");
     }
 
     @Test
-    void isAnsweredWhenTheNodeIsClosed() {
+    void transferFailsWhenNodeIsClosed() {
         transferTo(1).peer.close(Reason.CLOSED);
         assertThat(peer.transferred).containsExactly("1: this peer stopped before peer 1 was established");
         established2();
@@ -210,7 +210,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void whoDoesNotLeadSaysWhoDoes() {
+    void transferAtNonLeaderFailsAndNamesLeader() {
         peer = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"));
         transferTo(1);
         peer.followingIn(2, 2);
@@ -221,7 +221,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void whoLeadsAlreadyIsHandedOverToAtOnce() {
+    void transferToCurrentLeaderSucceedsAtOnce() {
         transferTo(3);
         assertThat(peer.transferred).containsExactly("3 leads");
         assertThat(peer.role()).isEqualTo(Role.LEADING);
@@ -230,7 +230,7 @@ class LeaderTransferTest {
     // ---- to itself
 
     @Test
-    void aVoterThatIsLockedOutByAHigherPromiseMakesTheLeaderBeginANewEpochAtOnce() {
+    void startsNewEpochForVoterWithHigherAcceptedEpoch() {
         peer.receive(2, new Message.FollowerInfo(22, promise(7, 2), FORMATION));
         assertThat(peer.sentTo(1, Message.HandOver.class)).containsExactly(handOver(1, 3, "2:0"));
         peer.round(1);
@@ -240,9 +240,9 @@ class LeaderTransferTest {
         assertThat(peer.ops).last().isEqualTo(new StoreOp.SavePromise(promise(8, 3)));
     }
 
-    /** Whoever is locked out has no session, and so would not hear who leads next; without it there is no quorum. */
+    /** The locked-out peer has no session and would not receive {@code HandOver}, but the quorum needs it. */
     @Test
-    void thereIsAnElectionIfThoseWhoFollowAreNoQuorum() {
+    void selfTransferFallsBackToElectionWithoutFollowerQuorum() {
         peer.linkDown(1);
         peer.receive(2, new Message.FollowerInfo(22, promise(7, 2), FORMATION)).round(1);
         assertThat(peer.reasons).containsExactly(Reason.HIGHER_EPOCH_PROMISED);
@@ -298,7 +298,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void aDiskThatStallsAgainSoonPassesTheLeadershipToNobody() {
+    void noSecondTransferForStalledDiskDuringCoolDown() {
         aLeaderWithAStalledDiskHandsOverToAHealthyFollower();
         peer.durable().pass(400, 1, 2);
         peer.peer.declareCandidate();
@@ -320,10 +320,10 @@ class LeaderTransferTest {
         assertThat(peer.sent(Message.HandOver.class)).isEmpty();
     }
 
-    // ---- leaving
+    // ---- graceful shutdown
 
     @Test
-    void aLeaderThatLeavesHandsOverAndGoesWhenTheNextOneIsEstablished() {
+    void shutdownTransfersLeadershipAndWaitsForSuccessor() {
         peer.peer.leave();
         peer.round(1);
         assertThat(peer.sentTo(1, Message.HandOver.class)).hasSize(1);
@@ -336,9 +336,9 @@ class LeaderTransferTest {
         assertThat(peer.marks).contains(Mark.LEFT_TO_A_SUCCESSOR);
     }
 
-    /** Its successor did not last, and it was elected once more. */
+    /** The first successor did not last, and this peer was elected again. */
     @Test
-    void aLeaderThatLeadsOnceMoreWhileItLeavesWaitsForThatSuccessorToo() {
+    void shutdownWaitsForNewSuccessorAfterReelection() {
         peer.peer.leave();
         peer.round(1);
         leads(2, 3);
@@ -356,9 +356,8 @@ class LeaderTransferTest {
         assertThat(peer.peer.hasLeft()).isTrue();
     }
 
-    /** Seed 158837911359. */
     @Test
-    void aLeaderThatLeavesWaitsForASuccessorThatWasWishedForWhileSomethingWasUnfinished() {
+    void shutdownWaitsForRequestedSuccessorDespiteUnfinishedRead() {
         peer.barrier("unanswered", peer.now() + 20 * OnePeer.MS);
         peer.peer.leave();
         transferTo(2);
@@ -371,11 +370,11 @@ class LeaderTransferTest {
     }
 
     @Test
-    void whoHasJustHandedOverAndIsThenClosedWaitsForItsSuccessor() {
+    void shutdownJustAfterTransferWaitsForSuccessor() {
         transferTo(2);
         peer.peer.leave();
         peer.round(1);
-        assertThat(peer.peer.hasLeft()).as("its promise may be needed").isFalse();
+        assertThat(peer.peer.hasLeft()).as("its epoch acceptance may be needed").isFalse();
 
         leads(2, 3);
         peer.pass(120, 1, 2);
@@ -383,7 +382,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void whoHandedOverLongAgoLeavesAtOnce() {
+    void shutdownLongAfterTransferEndsAtOnce() {
         transferTo(2);
         leads(2, 3);
         peer.pass(1100, 1, 2);
@@ -394,7 +393,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void aLeaderThatLeavesGivesTheSuccessorOfItsSuccessorAHeartbeatToo() {
+    void shutdownRestartsHeartbeatWaitWhenSuccessorChanges() {
         peer.peer.leave();
         peer.round(1);
         leads(2, 3);
@@ -409,14 +408,14 @@ class LeaderTransferTest {
     }
 
     @Test
-    void aLeaderThatLeavesFinishesWhatWasSubmittedFirst() {
+    void leaderShutdownWaitsForRequestsBeforeTransfer() {
         peer.propose("a");
         peer.peer.leave();
         beat(480, 0, 0);
         assertThat(peer.sent(Message.HandOver.class)).isEmpty();
         beat(30, 0, 0);
         assertThat(peer.sentTo(1, Message.HandOver.class))
-                .as("nothing is ever applied here: it does not wait for that without end")
+                .as("the leader stops waiting for a request that is never applied")
                 .hasSize(1);
         peer.pass(500, 1, 2);
         assertThat(peer.peer.hasLeft()).isTrue();
@@ -424,7 +423,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void aFollowerThatLeavesWaitsForItsOwnRequestsForAsLongAsLeavingMayTake() {
+    void followerShutdownWaitsForRequestsUpToTimeLimit() {
         peer = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"));
         peer.followingIn(2, 2);
         peer.linkUp(1);
@@ -437,7 +436,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void whoReachesNoQuorumLeavesAtOnce() {
+    void shutdownWithoutQuorumEndsAtOnce() {
         peer.propose("a");
         peer.linkDown(1).linkDown(2).peer.leave();
         peer.round(1);
@@ -446,7 +445,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void aFollowerLeavesWhenNothingOfItsOwnIsOpen() {
+    void followerShutdownEndsOnceRequestsAreComplete() {
         peer = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"));
         peer.followingIn(2, 2);
         peer.linkUp(1);

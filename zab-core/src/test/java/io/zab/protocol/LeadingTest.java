@@ -33,7 +33,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class LeadingTest {
-    /** Its log ends at 1:5; it promised epoch 1 to peer 3. */
+    /** Its log ends at 1:5, and it has accepted epoch 1 from peer 3. */
     private final OnePeer peer = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"));
 
     private static Message.AckEpoch ackEpoch(int session, long epoch, String... ends) {
@@ -61,7 +61,7 @@ class LeadingTest {
     // ---- discovery
 
     @Test
-    void choosesAnEpochAboveAllPromisesOnceAQuorumIsHere() {
+    void choosesEpochAboveAllAcceptedOnceQuorumJoins() {
         peer.linkUp(1).linkUp(2).peer.declareCandidate();
         peer.round(1);
         assertThat(peer.ops).isEmpty();
@@ -70,7 +70,7 @@ class LeadingTest {
     }
 
     @Test
-    void offersTheEpochOnlyOnceItsOwnPromiseIsDurable() {
+    void offersEpochOnlyOnceOwnAcceptanceIsDurable() {
         peer.linkUp(1).linkUp(2).peer.declareCandidate();
         peer.round(1).receive(2, new Message.FollowerInfo(2, Promise.NONE, FORMATION));
         assertThat(peer.sent(Message.NewEpoch.class)).isEmpty();
@@ -81,7 +81,7 @@ class LeadingTest {
     }
 
     @Test
-    void aPeerThatDoesNotCountNeitherRaisesTheEpochNorMakesAQuorum() {
+    void learnerNeitherRaisesEpochNorCompletesQuorum() {
         peer.linkUp(1, OnePeer.storage(11)).peer.declareCandidate();
         peer.round(1).receive(1, new Message.FollowerInfo(1, promise(9, 2), FORMATION));
         assertThat(peer.ops).isEmpty();
@@ -89,9 +89,9 @@ class LeadingTest {
         assertThat(peer.ops).containsExactly(new StoreOp.SavePromise(promise(2, 3)));
     }
 
-    /** No sound log is like that, and an epoch above it might be out of reach for all others. */
+    /** No valid log looks like this, and an epoch above it could be out of reach for all other peers. */
     @Test
-    void aLogThatEndsAfterItsOwnPromiseIsRefused() {
+    void rejectsFollowerWithLogBeyondItsAcceptedEpoch() {
         peer.linkUp(1).linkUp(2).peer.declareCandidate();
         peer.round(1).receive(1, OnePeer.info(1, promise(1, 2), "900000:1"));
         assertThat(peer.sentTo(1, Message.Reject.class))
@@ -103,7 +103,7 @@ class LeadingTest {
     }
 
     @Test
-    void fixesItsHistoryOnceAQuorumHasPromised() {
+    void fixesHistoryOnceQuorumAcceptsEpoch() {
         peer.leading(1, 2);
         assertThat(peer.ops).hasSize(1);
         peer.receive(1, ackEpoch(1, 2, "1:4"));
@@ -113,7 +113,7 @@ class LeadingTest {
     }
 
     @Test
-    void asksForABetterHistoryAndFixesItOnlyOnceThatIsDurable() {
+    void adoptsNewerHistoryAndFixesItOnceDurable() {
         peer.leading(1, 2).receive(1, ackEpoch(1, 2, "1:6"));
         assertThat(peer.only(Message.Pull.class).range().last()).isEqualTo(Zxid.of(1, 5));
         assertThat(peer.ops).hasSize(1);
@@ -125,7 +125,7 @@ class LeadingTest {
     }
 
     @Test
-    void neverAdoptsFromOneWhoDoesNotCount() {
+    void neverAdoptsFromLearner() {
         peer.linkUp(1, OnePeer.storage(11)).linkUp(2).peer.declareCandidate();
         peer.round(1);
         peer.receive(1, new Message.FollowerInfo(1, Promise.NONE, FORMATION));
@@ -137,16 +137,16 @@ class LeadingTest {
     }
 
     @Test
-    void aBetterHistoryMayBeginWithASnapshot() {
+    void adoptionMayUseSnapshot() {
         peer.leading(1, 2).receive(1, ackEpoch(1, 2, "1:6"));
         peer.receive(1, new Message.Sync(1, 2, new SyncPlan.Snap(), HistoryTest.header("1:6", 3)));
         peer.receive(1, new Message.SnapshotChunk(1, 2, Zxid.of(1, 6), 0, OnePeer.bytes("s"), true));
         assertThat(peer.marks).contains(Mark.ADOPTED_SNAP);
     }
 
-    /** The adoption belongs to the session that has just been replaced: nothing more of it will come. */
+    /** The adoption belongs to the replaced session, so no more records will arrive. */
     @Test
-    void givesUpAtOnceWhenTheSourceOfAnAdoptionOpensAnotherSession() {
+    void stepsDownWhenAdoptionSourceOpensNewSession() {
         peer.leading(1, 2).receive(1, ackEpoch(1, 2, "1:6"));
         peer.receive(1, OnePeer.info(77, promise(2, 3), "1:6"));
         assertThat(peer.reasons).last().isEqualTo(Reason.FOLLOWER_AHEAD);
@@ -160,7 +160,7 @@ class LeadingTest {
         assertThat(peer.reasons).last().isEqualTo(Reason.HIGHER_EPOCH_PROMISED);
     }
 
-    /** It was paused, and its followers have gone over to another. */
+    /** The leader was paused, and its followers have joined another one. */
     @Test
     void anEstablishedLeaderGivesWayToOneOfALaterEpoch() {
         peer.established(range("1:5"), 1, 2);
@@ -170,7 +170,7 @@ class LeadingTest {
     }
 
     @Test
-    void nobodyGivesWayToALeaderOfAnEarlierEpoch() {
+    void ignoresLeaderOfEarlierEpoch() {
         peer.leading(1);
         peer.linkUp(2).receive(2, peer.notify(2, PeerState.LEADING_ESTABLISHED, "1:5", null, 2, 1));
         assertThat(peer.role()).isEqualTo(Role.LEADING);
@@ -182,21 +182,21 @@ class LeadingTest {
     }
 
     @Test
-    void givesUpAtOnceWhenTooFewAreLeft() {
+    void stepsDownAtOnceWhenRemainingPeersAreNoQuorum() {
         peer.leading(1).linkDown(1);
         assertThat(peer.reasons).last().isEqualTo(Reason.VOTERS_LEFT);
         assertThat(peer.marks).contains(Mark.VOTERS_LEFT);
     }
 
     @Test
-    void givesUpWhenNobodyPromisesInTime() {
-        peer.whoseReadsBringNothing().leading(1, 2).pass(1200, 1, 2);
+    void stepsDownWhenNoQuorumAcceptsInTime() {
+        peer.withEmptyReads().leading(1, 2).pass(1200, 1, 2);
         assertThat(peer.reasons).contains(Reason.DISCOVERY_TIMEOUT);
         assertThat(peer.marks).contains(Mark.DISCOVERY_TIMED_OUT);
     }
 
     @Test
-    void givesUpWhenItsDiskAnswersNoReadThoughNothingWaitsToBeWritten() {
+    void stepsDownWhenDiskReadStalls() {
         peer.leading(1, 2).durable();
         assertThat(peer.reads).isNotEmpty();
         peer.pass(1200, 1, 2);
@@ -219,7 +219,7 @@ class LeadingTest {
         assertThat(peer.peer.status().committed()).isEqualTo(Zxid.of(2, 0));
     }
 
-    /** Raft's figure 8: a record of an older epoch is committed with the epoch record or not at all. */
+    /** Raft's figure 8: a record of an older epoch is committed only together with the epoch record. */
     @Test
     void doesNotCommitRecordsOfAnOlderEpochByCounting() {
         peer.leading(1, 2)
@@ -227,11 +227,13 @@ class LeadingTest {
                 .receive(2, ackEpoch(2, 2, "1:5"))
                 .durable();
         peer.receive(1, ack(1, 2, "1:5")).receive(2, ack(2, 2, "1:5")).round(1);
-        assertThat(peer.peer.status().committed()).as("what the seal proves").isEqualTo(Zxid.of(1, 0));
+        assertThat(peer.peer.status().committed())
+                .as("only the commit proven by the seal")
+                .isEqualTo(Zxid.of(1, 0));
     }
 
     @Test
-    void anAckOfOneWhoDoesNotCountMovesNothingButItIsServed() {
+    void servesLearnerButDoesNotCountItsAcks() {
         peer.linkUp(1, OnePeer.storage(11)).linkUp(2).peer.declareCandidate();
         peer.round(1);
         peer.receive(1, new Message.FollowerInfo(1, Promise.NONE, FORMATION));
@@ -239,7 +241,7 @@ class LeadingTest {
         peer.receive(1, ackEpoch(1, 2)).receive(2, ackEpoch(2, 2, "1:5"));
         peer.receive(1, ack(1, 2, "2:0")).durable();
         assertThat(peer.peer.status().established())
-                .as("itself and a learner are no quorum")
+                .as("the leader and a learner are not a quorum")
                 .isFalse();
         peer.receive(2, ack(2, 2, "2:0"));
         assertThat(peer.peer.status().established()).isTrue();
@@ -247,7 +249,7 @@ class LeadingTest {
     }
 
     @Test
-    void refusesAnAckOfWhatItNeverSent() {
+    void rejectsAckOfUnsentRecord() {
         peer.established(range("1:5"), 1, 2).receive(1, ack(1, 2, "2:7"));
         assertThat(peer.sentTo(1, Message.Reject.class))
                 .singleElement()
@@ -256,7 +258,7 @@ class LeadingTest {
     }
 
     @Test
-    void refusesAFollowerWhoseHistoryCannotBe() {
+    void rejectsFollowerWithConflictingHistory() {
         peer.established(range("1:5"), 1);
         peer.linkUp(2).receive(2, new Message.FollowerInfo(2, Promise.NONE, FORMATION));
         peer.receive(2, new Message.AckEpoch(2, 2, range("1:9"), new Place(Zxid.of(1, 9), 0)));
@@ -266,9 +268,11 @@ class LeadingTest {
         assertThat(peer.sentTo(2, Message.Sync.class)).isEmpty();
     }
 
-    /** Of two formations in one place a virgin leader can take over one; the other's records have equal numbers and other contents. */
+    /**
+     * An empty leader can adopt only one of two clusters' histories. The other has the same zxids with other contents.
+     */
     @Test
-    void refusesWhoTurnsOutToBelongToAnotherFormationThanTheOneAdopted() {
+    void rejectsFollowerOfAnotherClusterAfterAdoption() {
         OnePeer virgin = new OnePeer(3, 3, Recovered.empty(OnePeer.storage(3)));
         virgin.linkUp(1).linkUp(2).peer.declareCandidate();
         virgin.round(1);
@@ -286,7 +290,7 @@ class LeadingTest {
     }
 
     @Test
-    void refusesAnotherFormationInASentence() {
+    void rejectsFollowerOfAnotherClusterWithReason() {
         peer.established(range("1:5"), 1);
         peer.linkUp(2).receive(2, new Message.FollowerInfo(2, Promise.NONE, new FormationId(new UUID(6, 6))));
         assertThat(peer.only(Message.Reject.class).reason()).isEqualTo(Message.Rejection.FOREIGN_HISTORY);
@@ -294,37 +298,37 @@ class LeadingTest {
     }
 
     @Test
-    void makesWayForAVoterWithAHigherPromiseButNotForEver() {
+    void yieldsToHigherAcceptedEpochAtMostThreeTimes() {
         for (int i = 0; i < 3; i++) {
-            assertThat(makesWay()).isTrue();
+            assertThat(yields()).isTrue();
         }
-        assertThat(makesWay()).isFalse();
+        assertThat(yields()).isFalse();
         assertThat(peer.only(Message.Reject.class).reason()).isEqualTo(Message.Rejection.EPOCH_TOO_OLD);
     }
 
-    /** A voter that others made a leader again and again is not broken, and was refused for a minute (simulator seed 1033447297289). */
+    /** A healthy voter can exceed the limit by being elected repeatedly, and must not stay locked out for long. */
     @Test
-    void makesWayAgainAfterThirtyFollowerTimeouts() {
+    void yieldsAgainAfterThirtyFollowerTimeouts() {
         for (int i = 0; i < 4; i++) {
-            makesWay();
+            yields();
         }
         peer.pass(30_000, 1, 2);
 
-        assertThat(makesWay()).isTrue();
+        assertThat(yields()).isTrue();
     }
 
-    /** Seed 2368: it would learn nothing until the next failover. */
+    /** Otherwise the learner would receive nothing until the next failover. */
     @Test
-    void makesWayForTheHigherPromiseOfADirectoryThatDoesNotCountToo() {
-        assertThat(makesWay(OnePeer.storage(22))).isTrue();
+    void yieldsToLearnersHigherAcceptedEpoch() {
+        assertThat(yields(OnePeer.storage(22))).isTrue();
     }
 
-    private boolean makesWay() {
-        return makesWay(OnePeer.storage(2));
+    private boolean yields() {
+        return yields(OnePeer.storage(2));
     }
 
-    /** Leads with 1, and 2 comes with a higher promise in this directory. */
-    private boolean makesWay(StorageId directory) {
+    /** Leads with peer 1 while peer 2 joins from this directory with a higher accepted epoch. Returns true on a yield. */
+    private boolean yields(StorageId directory) {
         peer.reasons.clear();
         peer.sent.clear();
         peer.leading(1);
@@ -332,21 +336,21 @@ class LeadingTest {
         peer.receive(1, ackEpoch(1, epoch, "1:5")).durable();
         peer.receive(1, ack(1, epoch, "1:5"));
         peer.linkUp(2, directory).receive(2, new Message.FollowerInfo(2, promise(epoch + 1, 2), FORMATION));
-        boolean makesWay = peer.role() != Role.LEADING;
-        if (makesWay) {
+        boolean yields = peer.role() != Role.LEADING;
+        if (yields) {
             assertThat(peer.reasons).last().isEqualTo(Reason.HIGHER_EPOCH_PROMISED);
             peer.durable().round(1);
         }
-        return makesWay;
+        return yields;
     }
 
     // ---- broadcast
 
     @Test
-    void theGateOfALateComerIsTheLogsEndNotTheCommitPoint() {
+    void resendBarrierIsLogEndNotCommitPoint() {
         peer.established(range("1:5"), 1);
         peer.durable().round(1);
-        peer.answer(log()).appliedUpTo("2:0", null).round(1); // Its own birth is appended and not committed.
+        peer.answer(log()).appliedUpTo("2:0", null).round(1); // Its registration record is appended but uncommitted.
         assertThat(peer.peer.status().last()).isEqualTo(Zxid.of(2, 1));
         peer.linkUp(2)
                 .receive(2, new Message.FollowerInfo(2, Promise.NONE, FORMATION))
@@ -360,7 +364,7 @@ class LeadingTest {
     }
 
     @Test
-    void tellsAFollowerThatHasEverythingThatItMayServe() {
+    void sendsUpToDateToFollowerThatHasAllRecords() {
         peer.established(range("1:5"), 1, 2).linkDown(2);
         peer.sent.clear();
         peer.linkUp(2).receive(2, OnePeer.info(22, promise(2, 3), "2:0")).durable();
@@ -390,7 +394,7 @@ class LeadingTest {
     }
 
     @Test
-    void whoForwardsBeyondItsCreditLosesItsSession() {
+    void exceedingCreditEndsSession() {
         peer.established(range("1:5"), 1, 2);
         String mebibyte = "x".repeat(1 << 20);
         for (int i = 1; i <= 9; i++) {
@@ -402,7 +406,7 @@ class LeadingTest {
     }
 
     @Test
-    void whatASessionForwardedAndWasNotPackedDiesWithTheSession() {
+    void dropsUnbatchedRequestsWithTheirSession() {
         peer.established(range("1:5"), 1, 2);
         peer.receive(1, new Message.Forward(1, 2, block(1, 9, 1, "a")));
         peer.receive(1, OnePeer.info(11, promise(2, 3), "2:0")).round(1);
@@ -410,7 +414,7 @@ class LeadingTest {
     }
 
     @Test
-    void heartbeatsOfAnEarlierSessionAreNoSignOfLife() {
+    void ignoresHeartbeatRepliesOfEarlierSession() {
         peer.established(range("1:5"), 1, 2);
         for (int i = 0; i < 120; i++) {
             peer.receive(1, new Message.HeartbeatAck(99, 2, i, 0))
@@ -421,10 +425,10 @@ class LeadingTest {
         assertThat(peer.marks).contains(Mark.QUORUM_LOST);
     }
 
-    /** A connection that breaks and is made anew is no reason for an election: nobody else can lead meanwhile without its followers. */
+    /** An election would not help: no other peer can lead without this leader's followers. */
     @Test
     void aFollowerThatComesBackWithinTheLeaderTimeoutCostsNoElection() {
-        peer.whoseReadsBringNothing().established(range("1:5"), 1);
+        peer.withEmptyReads().established(range("1:5"), 1);
         peer.linkDown(1).round(50);
         assertThat(peer.role()).isEqualTo(Role.LEADING);
         peer.linkUp(1).receive(1, OnePeer.info(11, promise(2, 3), "2:0")).durable();
@@ -436,7 +440,7 @@ class LeadingTest {
         assertThat(peer.reasons).last().isEqualTo(Reason.QUORUM_LOST);
     }
 
-    // ---- forming
+    // ---- bootstrap
 
     private static OnePeer forming() {
         OnePeer virgin = new OnePeer(3, 3, Recovered.empty(OnePeer.storage(3)));
@@ -448,7 +452,7 @@ class LeadingTest {
     }
 
     @Test
-    void aFormingLeaderWaitsForAllVoters() {
+    void bootstrapWaitsForAllVoters() {
         OnePeer virgin = new OnePeer(3, 3, Recovered.empty(OnePeer.storage(3)));
         virgin.linkUp(1).linkUp(2).peer.declareCandidate();
         virgin.round(1)
@@ -458,7 +462,7 @@ class LeadingTest {
     }
 
     @Test
-    void theEpochRecordOfAFormingLeaderBindsTheDirectoriesOfAllVoters() {
+    void bootstrapRecordRegistersAllDirectories() {
         OnePeer virgin = forming();
         StoreOp.Append append = (StoreOp.Append) virgin.ops.get(virgin.ops.size() - 1);
         Configuration configuration = Configuration.decode(append.batch().firstPayload());
@@ -469,7 +473,7 @@ class LeadingTest {
     }
 
     @Test
-    void sealsOnlyOnceAllVotersHoldTheFormingRecordAndTakesRequestsOnlyBehindTheSeal() {
+    void sealsAfterAllVotersAcknowledgeAndBeforeAnyRequest() {
         OnePeer virgin = forming();
         virgin.propose("too early");
         virgin.receive(1, ack(1, 1, "1:0")).durable().round(1);
@@ -489,22 +493,22 @@ class LeadingTest {
     }
 
     @Test
-    void refusesToGoOnFormingWhenMostDirectoriesWereReplaced() {
+    void refusesToResumeBootstrapWhenMostDirectoriesWereReplaced() {
         OnePeer left = leftForming(1, 22, 33);
         assertThat(left.reasons).last().isEqualTo(Reason.FORMING_REFUSED);
         assertThat(left.peer.status().missing()).contains("If the cluster has served", "restore intact directories");
     }
 
-    /** One who was away when the others sealed and served, and is started with a list of its own. */
+    /** This peer was down while the others sealed and served, and is restarted with a different peer list. */
     @Test
-    void norWithAListThatLeavesMostOfThemOut() {
+    void refusesToResumeBootstrapWhenPeerListOmitsMostVoters() {
         OnePeer alone = begunWith(1, 1, 2, 3);
         alone.round(1).durable().round(1);
         assertThat(alone.reasons).last().isEqualTo(Reason.FORMING_REFUSED);
     }
 
     @Test
-    void goesOnFormingWithAMinorityOfDirectoriesReplacedAndKeepsTheFormation() {
+    void resumesBootstrapWithSameIdentityWhenMinorityWasReplaced() {
         OnePeer left = leftForming(1, 2, 33);
         assertThat(left.role()).isEqualTo(Role.LEADING);
         StoreOp.Append append = (StoreOp.Append) left.ops.get(left.ops.size() - 1);
@@ -513,7 +517,7 @@ class LeadingTest {
         assertThat(configuration.voters()).containsEntry(PeerId.of(3), OnePeer.storage(3));
     }
 
-    /** Peer 1 leads, with the record of an earlier attempt that binds these directories. */
+    /** Peer 1 leads, with the record of an earlier bootstrap attempt that registers these directories. */
     private static OnePeer leftForming(int first, int second, int third) {
         OnePeer left = begunWith(3, first, second, third);
         left.linkUp(2).linkUp(3).peer.declareCandidate();
@@ -523,7 +527,7 @@ class LeadingTest {
         return left.receive(2, ackEpoch(2, 2)).receive(3, ackEpoch(3, 2));
     }
 
-    /** One of {@code size} by its own list; the record binds three. */
+    /** A peer configured with {@code size} peers, whose bootstrap record registers three. */
     private static OnePeer begunWith(int size, int first, int second, int third) {
         TreeMap<PeerId, StorageId> bound = new TreeMap<>();
         bound.put(PeerId.of(1), OnePeer.storage(first));
@@ -542,7 +546,7 @@ class LeadingTest {
     }
 
     @Test
-    void aBirthIsProposedOnceAndGivesTheIncarnation() {
+    void proposesRegistrationOnceAndUsesItsZxidAsIncarnation() {
         peer.established(range("1:5"), 1, 2).durable();
         peer.receive(1, ack(1, 2, "2:0")).round(1);
         peer.answer(log()).appliedUpTo("2:0", null).round(1).round(1);

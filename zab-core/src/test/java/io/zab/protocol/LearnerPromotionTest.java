@@ -25,9 +25,9 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Rule B7: a learner's new directory is bound by a configuration that those who count commit, and that is then sealed. */
+/** Rule B7: the voting members commit a configuration that registers a learner's directory, and the leader seals it. */
 class LearnerPromotionTest {
-    /** Peer 1 leads epoch 2 with peer 2; peer 3 has its own directory, or comes with another one. */
+    /** Peer 1 leads epoch 2 with peer 2. Peer 3 joins with its original directory or a new one. */
     private final OnePeer leader = new OnePeer(1, 3, formed(1, 3, promise(1, 1), "1:5"));
 
     private final OnePeer five = new OnePeer(1, 5, formed(1, 5, promise(1, 1), "1:5"));
@@ -69,7 +69,7 @@ class LearnerPromotionTest {
     }
 
     @Test
-    void bindsALearnersDirectoryOnceItHoldsTheEpochRecord() {
+    void promotesLearnerOnceItHoldsEpochRecord() {
         leader.established(range("1:5"), 2);
         comes(3, storage(33));
         assertThat(bound(3)).isEmpty();
@@ -78,7 +78,7 @@ class LearnerPromotionTest {
     }
 
     @Test
-    void aBindingIsCommittedWithoutTheOneWhomItBindsAndUsedOnlyThen() {
+    void promotionIsCommittedWithoutLearnerAndTakesEffectOnlyThen() {
         leader.established(range("1:5"), 2);
         comes(3, storage(33));
         acks(3, "2:0");
@@ -92,27 +92,29 @@ class LearnerPromotionTest {
         assertThat(counts(3)).isTrue();
         leader.durable();
         acks(3, "2:2");
-        assertThat(committed()).as("the new directory counts").isEqualTo(Zxid.of(2, 2));
+        assertThat(committed()).as("the new directory votes").isEqualTo(Zxid.of(2, 2));
     }
 
-    /** What it had acknowledged before it counted is looked at again: no later acknowledgement need come. */
+    /** The leader re-evaluates earlier acknowledgements, because no later one may arrive. */
     @Test
-    void countsAtOnceWithWhatItHasAcknowledgedBefore() {
+    void countsEarlierAcksOfPromotedPeer() {
         leader.established(range("1:5"), 2);
         comes(3, storage(33));
         acks(3, "2:0");
         RequestBlock.Builder request = new RequestBlock.Builder(64);
         request.add(RecordKind.TRANSACTION, 0, 2, 1, 1, OnePeer.bytes("x"));
         leader.receive(2, new Message.Forward(2, 2, request.build())).round(1).durable();
-        assertThat(leader.peer.status().last()).as("a request behind it").isEqualTo(Zxid.of(2, 2));
+        assertThat(leader.peer.status().last())
+                .as("a request follows the configuration")
+                .isEqualTo(Zxid.of(2, 2));
         acks(3, "2:2");
         acks(2, "2:1");
         assertThat(committed()).isEqualTo(Zxid.of(2, 2));
     }
 
-    /** Peer 3 lives, and has seen more of the directory of 2 than that holds; but a word of one who does not count is not taken (seed 619132626568). */
+    /** Peer 3 has observed a rollback of peer 2, but its report is ignored while it is a learner. */
     @Test
-    void whatItHasToldOfOthersIsTakenOnceItCounts() {
+    void usesLearnersRollbackReportOncePromoted() {
         leader.established(range("1:5"), 2);
         Sighting forgetful = Sighting.none(PeerId.of(2), storage(2)).forgetful();
         leader.linkUp(3, storage(33))
@@ -129,16 +131,19 @@ class LearnerPromotionTest {
                 .containsExactly(Message.Rejection.ROLLED_BACK);
     }
 
-    /** It could not be committed, and would take the former directory of 3 its vote. */
+    /** The promotion could not be committed and would take the vote from peer 3's previous directory. */
     @Test
-    void bindsNobodyWhileThoseWhoCountAreNoQuorum() {
+    void promotesNoLearnerWithoutQuorum() {
         leader.established(range("1:5"), 2).linkDown(2);
         comes(3, storage(33));
         acks(3, "2:0");
         assertThat(bound(3)).isEmpty();
     }
 
-    /** Peers 4 and 5 come with new directories; 4 is bound, and does not hold its seal yet. The zxid of that. */
+    /**
+     * Peers 4 and 5 join with new directories. Peer 4 is promoted but does not hold its seal yet. Returns the seal's
+     * zxid.
+     */
     private Zxid bindOneOfTwo() {
         five.established(range("1:5"), 2, 3);
         for (int learner : new int[] {4, 5}) {
@@ -163,21 +168,21 @@ class LearnerPromotionTest {
     }
 
     @Test
-    void oneAtATimeAndTheNextOnceTheLastHoldsItsSeal() {
+    void promotesNextLearnerOncePreviousHoldsItsSeal() {
         Zxid seal = bindOneOfTwo();
         five.receive(4, new Message.Ack(4, 2, seal)).round(1);
         assertThat(five.peer.status().last()).isEqualTo(seal.plus(1));
     }
 
     @Test
-    void theNextNeedNotWaitForOneWhoseDiskStandsStill() {
+    void nextPromotionDoesNotWaitForStalledDisk() {
         Zxid seal = bindOneOfTwo();
         five.receive(4, new Message.HeartbeatAck(4, 2, 1, 1_001_000_000)).round(1);
         assertThat(five.peer.status().last()).isEqualTo(seal.plus(1));
     }
 
     @Test
-    void oneThatComesWithYetAnotherDirectoryIsBoundAgain() {
+    void promotesPeerAgainWithAnotherDirectory() {
         leader.established(range("1:5"), 2);
         comes(3, storage(33));
         acks(3, "2:0");
@@ -192,7 +197,7 @@ class LearnerPromotionTest {
     }
 
     @Test
-    void theNextLeaderSealsWhatTheLastOneLeftUnsealed() {
+    void nextLeaderSealsInheritedConfiguration() {
         TreeMap<PeerId, StorageId> voters =
                 new TreeMap<>(OnePeer.configuration(3).voters());
         voters.put(PeerId.of(3), storage(33));

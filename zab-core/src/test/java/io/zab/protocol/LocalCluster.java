@@ -27,8 +27,8 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A few peers on the caller's thread, with a perfect network and disks that finish when told: enough for tests of the roles that want a debugger. Faults
- * are the simulator's matter.
+ * A few peers on the caller's thread, with a perfect network and disks that the test can pause. It suits role tests
+ * that are run in a debugger. Use the simulator to inject faults.
  */
 final class LocalCluster {
     private static final long MS = 1_000_000;
@@ -149,7 +149,7 @@ final class LocalCluster {
         }
     }
 
-    /** One peer with a log in memory and an application that remembers what it was told. */
+    /** One peer with an in-memory log and an application that records what it applies. */
     final class Node implements Effects, Applier.Sink {
         final PeerId id;
         final Opening opening;

@@ -47,33 +47,33 @@ class LookingTest {
         return vote == null ? null : vote.value();
     }
 
-    private boolean stands() {
+    private boolean isCandidate() {
         List<Message.Notify> said = peer.sent(Message.Notify.class);
         return said.get(said.size() - 1).candidate();
     }
 
     @Test
-    void standsOnlyInTwoWayTouchWithAQuorum() {
+    void isCandidateOnlyWhenConnectedBothWaysToQuorum() {
         peer.linkUp(1).round(1);
-        assertThat(stands()).isFalse();
+        assertThat(isCandidate()).isFalse();
         peer.linkUp(3).round(1);
-        assertThat(stands()).isTrue();
+        assertThat(isCandidate()).isTrue();
         assertThat(vote()).isEqualTo(2);
         peer.receive(3, looking(3, "1:0", null, false, 1)).round(1);
-        assertThat(stands()).as("3 does not hear this peer").isFalse();
+        assertThat(isCandidate()).as("3 does not hear this peer").isFalse();
         assertThat(vote()).isNull();
     }
 
     @Test
-    void touchFadesWithSilence() {
+    void silentLinkDoesNotSupportCandidacy() {
         peer.linkUp(1).linkUp(3).pass(600, 1);
-        assertThat(stands()).isFalse();
+        assertThat(isCandidate()).isFalse();
         peer.pass(20, 1, 3);
-        assertThat(stands()).isTrue();
+        assertThat(isCandidate()).isTrue();
     }
 
     @Test
-    void doesNotStandIfItsOwnDirectoryDoesNotCount() {
+    void learnerIsNeverCandidate() {
         Recovered bound = formed(2, 5, promise(1, 5), "1:5");
         OnePeer learner = new OnePeer(
                 2, 5, new Recovered(OnePeer.storage(22), bound.promise(), null, bound.range(), bound.configurations()));
@@ -82,7 +82,7 @@ class LookingTest {
     }
 
     @Test
-    void votesForTheBestOfThoseItHearsItselfThatMayBeVotedFor() {
+    void votesForBestEligiblePeerConnectedBothWays() {
         peer.linkUp(1).linkUp(3).linkUp(4).linkUp(5);
         peer.receive(3, looking(3, "1:5", 3, true, 2)).round(1);
         assertThat(vote()).isEqualTo(3);
@@ -96,9 +96,9 @@ class LookingTest {
         assertThat(vote()).as("1 no longer looks").isEqualTo(3);
     }
 
-    /** An empty or an older directory; and one that knows more may have been bound by what this log does not hold yet. */
+    /** An unregistered directory with a longer log may have been promoted by a configuration that this log lacks. */
     @Test
-    void votesForADirectoryThatDoesNotCountOnlyIfItKnowsMore() {
+    void votesForUnregisteredDirectoryOnlyIfItsLogIsLonger() {
         peer.linkUp(1).linkUp(3).linkUp(4, OnePeer.storage(44));
         peer.receive(4, looking(4, "1:5", 4, true, 2)).round(1);
         assertThat(vote()).isEqualTo(2);
@@ -113,7 +113,7 @@ class LookingTest {
         return new ConfigurationEntry(zxid, new Configuration(OnePeer.FORMATION, voters, 1 << 20), sealedAt);
     }
 
-    /** Peer 1 of 3, whose log holds a binding of 2's new directory, 22, and does not know whether that is committed. */
+    /** Peer 1 of three. Its log registers directory 22 for peer 2, but it does not know whether that is committed. */
     private static OnePeer holdingAPendingBinding() {
         Recovered bound = formed(1, 3, promise(1, 3), "1:5");
         return new OnePeer(
@@ -128,7 +128,7 @@ class LookingTest {
     }
 
     @Test
-    void learnsFromVotesWhatOfItsOwnLogIsCommittedAndWhoCountsByThat() {
+    void learnsCommitPointAndMembershipFromVotes() {
         OnePeer holder = holdingAPendingBinding();
         holder.linkUp(2, OnePeer.storage(22)).round(1);
         assertThat(holder.sent(Message.Notify.class)).noneMatch(Message.Notify::candidate);
@@ -141,7 +141,7 @@ class LookingTest {
     }
 
     @Test
-    void takesNoCommitPointThatItsLogDoesNotHoldAndNoneInASession() {
+    void ignoresCommitInVoteIfNotInLogOrWhileFollowing() {
         OnePeer holder = holdingAPendingBinding();
         holder.linkUp(2, OnePeer.storage(22)).linkUp(3).round(1);
         holder.receive(2, holder.knowing(2, "1:9", "1:9")).round(1);
@@ -153,7 +153,7 @@ class LookingTest {
     }
 
     @Test
-    void tellsWhoseDirectoriesDoNotCountIfWithoutThemThereIsNoQuorum() {
+    void statusExplainsReplacedDirectoriesThatPreventQuorum() {
         OnePeer left = new OnePeer(1, 3, formed(1, 3, promise(1, 3), "1:5"));
         left.linkUp(2, OnePeer.storage(22)).round(1);
         assertThat(left.peer.status().missing())
@@ -161,7 +161,7 @@ class LookingTest {
                         "The data directories of peers [2]",
                         "the remaining voting members [1] form no quorum",
                         "Never delete")
-                .as("what stands in quarantine is damaged, or condemned; and of a copy rule B9 knows")
+                .as("what isCandidate in quarantine is damaged, or condemned; and of a copy rule B9 knows")
                 .contains("A quarantined directory or an older copy does not help");
         left.linkUp(3).round(1);
         assertThat(left.peer.status().missing())
@@ -170,7 +170,7 @@ class LookingTest {
     }
 
     @Test
-    void anEmptyDirectoryBesideDataSaysThatItWaitsForALeader() {
+    void statusOfEmptyPeerNamesPeersWithData() {
         OnePeer empty = new OnePeer(2, 3, Recovered.empty(OnePeer.storage(22)));
         empty.linkUp(1).round(1);
         assertThat(empty.peer.status().missing()).doesNotContain("have data");
@@ -180,26 +180,26 @@ class LookingTest {
     }
 
     @Test
-    void dataBehindTheRecordOfALaterEpochIsDataToo() {
+    void statusDetectsDataInLogEndingInEpochRecord() {
         OnePeer empty = new OnePeer(2, 3, Recovered.empty(OnePeer.storage(22)));
         empty.linkUp(1).receive(1, empty.knowing(1, "2:0", "0:0")).round(1);
         assertThat(empty.peer.status().missing())
-                .as("an attempt to form may have left that")
+                .as("a failed bootstrap may have left that epoch record")
                 .doesNotContain("have data");
         empty.receive(1, empty.knowing(1, "2:0", "1:5")).round(1);
         assertThat(empty.peer.status().missing()).contains("Peers [1] have data");
     }
 
-    /** Whoever starts again knows no more than what its log proves, which is the configuration that a seal names. */
+    /** After a restart a peer knows only the commit that its log proves, which is the sealed configuration. */
     @Test
-    void aCommittedConfigurationAloneTellsOfACluster() {
+    void statusTreatsCommittedConfigurationAsData() {
         OnePeer empty = new OnePeer(2, 3, Recovered.empty(OnePeer.storage(22)));
         empty.linkUp(1).receive(1, empty.knowing(1, "3:0", "1:0")).round(1);
         assertThat(empty.peer.status().missing()).contains("Peers [1] have data", "directory is empty");
     }
 
     @Test
-    void whoHasNoMoreThanAnAttemptToFormSaysThatOthersHaveData() {
+    void statusOfUnsealedPeerNamesPeersWithData() {
         OnePeer behind = forming();
         behind.linkUp(2).receive(2, behind.knowing(2, "1:0", "0:0")).round(1);
         assertThat(behind.peer.status().missing()).doesNotContain("have data");
@@ -207,7 +207,7 @@ class LookingTest {
         assertThat(behind.peer.status().missing()).contains("Peers [2] have data", "directory has none yet");
     }
 
-    /** One of three, whose log holds a forming record and no seal. */
+    /** Peer 1 of three, whose log holds a bootstrap record and no seal. */
     private static OnePeer forming() {
         return new OnePeer(
                 1,
@@ -221,16 +221,19 @@ class LookingTest {
     }
 
     @Test
-    void whileFormingStandsOnlyInTouchWithAllVotersWhateverTheirDirectories() {
+    void bootstrapCandidateNeedsAllVotersWithAnyDirectory() {
         OnePeer forming = forming().linkUp(2).round(1);
         assertThat(forming.sent(Message.Notify.class)).noneMatch(Message.Notify::candidate);
         forming.linkUp(3, OnePeer.storage(33)).round(1);
         assertThat(forming.sent(Message.Notify.class)).last().matches(Message.Notify::candidate);
     }
 
-    /** It was emptied since, and a record that this peer does not hold names its new directory: without this vote all would wait for ever. */
+    /**
+     * The voter was wiped, and a later bootstrap record names its new directory. Without this vote all peers would wait
+     * forever.
+     */
     @Test
-    void whileFormingVotesForAndFollowsAVoterWhoseDirectoryItsRecordDoesNotName() {
+    void duringBootstrapVotesForAndFollowsUnregisteredDirectory() {
         OnePeer forming = forming().linkUp(2).linkUp(3, OnePeer.storage(33));
         forming.receive(3, looking(3, "2:0", 3, true, 1)).round(1);
         assertThat(forming.sent(Message.Notify.class))
@@ -265,7 +268,7 @@ class LookingTest {
     }
 
     @Test
-    void theVotesOfThoseWhoDoNotCountElectNobody() {
+    void ignoresVotesOfLearners() {
         peer.linkUp(1, OnePeer.storage(11)).linkUp(3).linkUp(4).round(1);
         peer.receive(1, looking(1, "0:0", 2, false, 2)).receive(3, looking(3, "1:4", 2, true, 2));
         peer.pass(100, 1, 3, 4);
@@ -273,7 +276,7 @@ class LookingTest {
     }
 
     @Test
-    void followsAProspectiveLeaderOnlyIfItVotesForIt() {
+    void followsProspectiveLeaderWithoutEpochOnlyIfVotedFor() {
         peer.linkUp(1).linkUp(3).linkUp(5);
         peer.receive(5, looking(5, "1:5", 5, true, 2)).round(1);
         peer.receive(3, peer.notify(3, PeerState.LEADING_PROSPECTIVE, "1:5", null, 3, 0))
@@ -284,26 +287,26 @@ class LookingTest {
         assertThat(peer.peer.status().leader()).isEqualTo(PeerId.of(5));
     }
 
-    /** A quorum has introduced itself: without this peer that may still have to wait for a long snapshot. */
+    /** A quorum has joined the leader, but without this peer it may have to wait for a long snapshot transfer. */
     @Test
-    void orIfAQuorumHasGivenItAnEpoch() {
+    void followsProspectiveLeaderThatChoseHigherEpoch() {
         peer.linkUp(1).linkUp(3).linkUp(5);
         peer.receive(3, peer.notify(3, PeerState.LEADING_PROSPECTIVE, "1:5", null, 3, 1));
-        assertThat(peer.role()).as("what this peer has promised is another's").isEqualTo(Role.LOOKING);
+        assertThat(peer.role()).as("epoch 1 was accepted from another leader").isEqualTo(Role.LOOKING);
         peer.receive(3, peer.notify(3, PeerState.LEADING_PROSPECTIVE, "1:5", null, 3, 2));
         assertThat(peer.peer.status().leader()).isEqualTo(PeerId.of(3));
         assertThat(peer.marks).contains(Mark.FOLLOWED_WITHOUT_A_VOTE);
     }
 
-    /** Its link broke before it had acknowledged the epoch record. */
+    /** The link broke before this peer acknowledged the epoch record. */
     @Test
-    void orIfItHasPromisedThatLeaderItsEpoch() {
+    void followsProspectiveLeaderWhoseEpochItAccepted() {
         peer.linkUp(3).linkUp(1).linkUp(5);
         peer.receive(5, peer.notify(5, PeerState.LEADING_PROSPECTIVE, "1:5", null, 5, 1));
         assertThat(peer.peer.status().leader()).isEqualTo(PeerId.of(5));
     }
 
-    /** Elected by a vote that has moved on since: without this peer it might lack its quorum, and all would wait for its timeout. */
+    /** The leader was elected by the earlier vote and may need this peer for its quorum. */
     @Test
     void followsTheOneItVotedForEvenIfItHasChangedItsVoteSince() {
         peer.linkUp(1).linkUp(3).linkUp(5);
@@ -324,15 +327,15 @@ class LookingTest {
         assertThat(peer.peer.status().leader()).isEqualTo(PeerId.of(3));
     }
 
-    /** Whoever failed to lead lets others stand first; once there was a leader, that says nothing any more. */
+    /** The back-off after a failed attempt to lead ends once another leader is established. */
     @Test
-    void standsAtOnceWhenALeaderIsLostThatCameAfterItsOwnFailure() {
+    void backOffEndsOnceAnotherLeaderIsEstablished() {
         peer.linkUp(1).linkUp(3).linkUp(4);
         peer.peer.declareCandidate();
         peer.round(1).linkDown(1).linkDown(3);
         assertThat(peer.reasons).last().isEqualTo(Reason.VOTERS_LEFT);
         peer.linkUp(1).round(1);
-        assertThat(stands()).as("backs off").isFalse();
+        assertThat(isCandidate()).as("backs off").isFalse();
         peer.linkUp(3).sent.clear();
         peer.receive(3, peer.notify(3, PeerState.LEADING_ESTABLISHED, "7:0", null, 3, 7));
         long session = peer.only(Message.FollowerInfo.class).session();
@@ -344,12 +347,12 @@ class LookingTest {
 
         peer.linkDown(3).round(1);
 
-        assertThat(stands()).isTrue();
+        assertThat(isCandidate()).isTrue();
     }
 
-    /** What it says of its history must be all of it, and on disk. */
+    /** A vote must describe the complete, durable history. */
     @Test
-    void takesNoPartUntilWhatTheLastRoleWroteIsDurable() {
+    void waitsForPreviousRolesWritesBeforeVoting() {
         long session = peer.followingIn(5, 1);
         peer.receive(5, new Message.Sync(session, 1, new SyncPlan.Diff(Zxid.of(1, 5)), null));
         peer.receive(5, new Message.Records(session, 1, OnePeer.batch("1:5", "1:6", "x"), Zxid.NONE, 0));
@@ -368,16 +371,16 @@ class LookingTest {
     }
 
     @Test
-    void aLeaderThatFailedGivesOthersTheirTurn() {
-        peer.whoseReadsBringNothing().leading(1, 3).pass(1100, 1, 3);
+    void backsOffAfterFailedAttemptToLead() {
+        peer.withEmptyReads().leading(1, 3).pass(1100, 1, 3);
         assertThat(peer.reasons).contains(Reason.DISCOVERY_TIMEOUT);
-        assertThat(stands()).isFalse();
+        assertThat(isCandidate()).isFalse();
         peer.pass(2100, 1, 3);
-        assertThat(stands()).isTrue();
+        assertThat(isCandidate()).isTrue();
     }
 
     @Test
-    void repeatsItselfLessAndLessOften() {
+    void repeatsNotificationsWithBackOff() {
         peer.linkUp(1).linkUp(3).round(1);
         peer.pass(5000, 1, 3);
         peer.sent.clear();
@@ -385,9 +388,9 @@ class LookingTest {
         assertThat(peer.sentTo(1, Message.Notify.class)).hasSizeBetween(4, 6);
     }
 
-    // ---- a successor that the former leader has named
+    // ---- leadership transfer
 
-    /** Peer 2 followed peer 5, which has named {@code successor}. */
+    /** Peer 2 follows peer 5, which then names {@code successor}. */
     private void handedOverTo(int successor) {
         long session = peer.followingIn(5, 2);
         peer.linkUp(1).linkUp(3);
@@ -395,7 +398,7 @@ class LookingTest {
     }
 
     @Test
-    void whoIsNamedLeadsAtOnceWithoutAVote() {
+    void successorLeadsWithoutElection() {
         handedOverTo(2);
         peer.round(1);
         assertThat(peer.role()).isEqualTo(Role.LEADING);
@@ -403,7 +406,7 @@ class LookingTest {
     }
 
     @Test
-    void whoIsNamedWaitsForItsLog() {
+    void successorWaitsForPendingWrites() {
         long session = peer.followingIn(5, 2);
         peer.linkUp(1).linkUp(3);
         peer.receive(5, new Message.Sync(session, 2, new SyncPlan.Diff(Zxid.of(1, 5)), null));
@@ -416,7 +419,7 @@ class LookingTest {
     }
 
     @Test
-    void whoIsNamedButReachesNoQuorumDoesNotLead() {
+    void successorDoesNotLeadWithoutQuorum() {
         long session = peer.followingIn(5, 2);
         peer.linkUp(1);
         peer.receive(5, new Message.HandOver(session, 2, PeerId.of(2), Zxid.of(1, 5)));
@@ -425,18 +428,18 @@ class LookingTest {
     }
 
     @Test
-    void theOthersNeitherStandNorVoteForAnybodyElseAndFollowAsSoonAsTheNamedOneLeads() {
+    void votesOnlyForSuccessorAndFollowsIt() {
         handedOverTo(3);
         peer.receive(1, looking(1, "1:9", 1, true, 2)).round(1);
         assertThat(vote()).isEqualTo(3);
-        assertThat(stands()).isFalse();
+        assertThat(isCandidate()).isFalse();
         peer.receive(3, peer.notify(3, PeerState.LEADING_PROSPECTIVE, "1:5", null, 3, 0));
         assertThat(peer.peer.status().leader()).isEqualTo(PeerId.of(3));
     }
 
-    /** The successor's word may come first: it takes another way. */
+    /** The successor's notification can arrive first, because it uses another link. */
     @Test
-    void itFollowsTheNamedOneWhoseWordCameBeforeTheHandOver() {
+    void followsSuccessorWhoseNotificationPrecedesHandOver() {
         long session = peer.followingIn(5, 2);
         peer.linkUp(1).linkUp(3);
         peer.receive(3, peer.notify(3, PeerState.LEADING_PROSPECTIVE, "1:5", null, 3, 0));
@@ -446,19 +449,19 @@ class LookingTest {
     }
 
     @Test
-    void aSuccessorThatDoesNotComeIsForgottenAndThereIsAnElection() {
+    void startsElectionIfSuccessorTimesOut() {
         handedOverTo(3);
         peer.pass(290, 1, 3, 5);
-        assertThat(stands()).isFalse();
+        assertThat(isCandidate()).isFalse();
         peer.pass(20, 1, 3, 5);
-        assertThat(stands()).isTrue();
+        assertThat(isCandidate()).isTrue();
         assertThat(vote()).isEqualTo(2);
     }
 
     @Test
-    void aSuccessorWhoseLinkBreaksIsForgottenAtOnce() {
+    void startsElectionAtOnceIfSuccessorDisconnects() {
         handedOverTo(3);
         peer.round(1).linkDown(3).round(1);
-        assertThat(stands()).isTrue();
+        assertThat(isCandidate()).isTrue();
     }
 }

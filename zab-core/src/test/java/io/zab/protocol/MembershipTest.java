@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class MembershipTest {
-    /** Voters 1 to the number of these, each bound to the directory with this number. */
+    /** A configuration of voters 1 to n, registered with these directory numbers. */
     private static Configuration binding(int... storages) {
         TreeMap<PeerId, StorageId> voters = new TreeMap<>();
         for (int i = 0; i < storages.length; i++) {
@@ -51,7 +51,7 @@ class MembershipTest {
     }
 
     @Test
-    void aVirginTakesAnyDirectoryOfAListedVoterAndNeedsAllOfThem() {
+    void emptyLogAcceptsAnyDirectoryAndNeedsAllVoters() {
         Membership virgin = of(3, "0:0");
         assertThat(virgin.virgin()).isTrue();
         assertThat(counts(virgin, 1, 77)).isTrue();
@@ -61,7 +61,7 @@ class MembershipTest {
     }
 
     @Test
-    void whileFormingTheDirectoriesOfTheNewestRecordCountAndAllAreNeeded() {
+    void bootstrapQuorumIsAllDirectoriesOfNewestRecord() {
         Membership forming = of(3, "1:0", entry("1:0", binding(1, 2, 3), null), entry("2:0", binding(1, 22, 3), null));
         assertThat(forming.formed()).isFalse();
         assertThat(counts(forming, 2, 22)).isTrue();
@@ -72,7 +72,7 @@ class MembershipTest {
     }
 
     @Test
-    void behindTheSealAMajorityOfTheBoundDirectoriesIsEnough() {
+    void majorityOfRegisteredDirectoriesIsQuorumAfterSeal() {
         Membership formed = of(3, "0:0", entry("1:0", binding(1, 2, 3), "1:1"));
         assertThat(formed.formed()).isTrue();
         assertThat(formed.isQuorum(peers(1, 3))).isTrue();
@@ -82,12 +82,14 @@ class MembershipTest {
     }
 
     @Test
-    void aPendingConfigurationCountsBesideTheOneBefore() {
+    void pendingConfigurationIsActiveWithPreviousOne() {
         Membership pending = of(3, "1:5", entry("1:0", binding(1, 2, 3), "1:1"), entry("2:4", binding(1, 22, 3), null));
         assertThat(counts(pending, 1, 1)).isTrue();
-        assertThat(counts(pending, 2, 2)).as("bound by the old one only").isFalse();
+        assertThat(counts(pending, 2, 2))
+                .as("registered only in the old configuration")
+                .isFalse();
         assertThat(counts(pending, 2, 22))
-                .as("bound by the new one only, not known committed")
+                .as("registered only in the uncommitted configuration")
                 .isFalse();
         Membership committed =
                 of(3, "2:4", entry("1:0", binding(1, 2, 3), "1:1"), entry("2:4", binding(1, 22, 3), null));
@@ -127,7 +129,7 @@ class MembershipTest {
         "5, 1:9 1:8, 0:0",
         "5, 2:0 2:0 1:7 2:0 1:5, 2:0",
     })
-    void theHighestThatAMajorityHolds(int voters, String durable, String committable) {
+    void quorumPositionIsHighestZxidHeldByMajority(int voters, String durable, String committable) {
         int[] storages = new int[voters];
         for (int i = 0; i < voters; i++) {
             storages[i] = i + 1;
@@ -140,9 +142,9 @@ class MembershipTest {
                 .isEqualTo(Zxid.parse(committable));
     }
 
-    @ParameterizedTest(name = "while forming: durable=({0}) ---- committable {1}")
+    @ParameterizedTest(name = "during bootstrap: durable=({0}) ---- committable {1}")
     @CsvSource({"1:5 1:5 1:2, 1:2", "1:5 1:5, 0:0", "1:5 1:5 1:5, 1:5"})
-    void whileFormingWhatAllHold(String durable, String committable) {
+    void bootstrapQuorumPositionIsHighestZxidHeldByAll(String durable, String committable) {
         TreeMap<PeerId, Zxid> held = new TreeMap<>();
         List<String> each = new ArrayList<>(List.of(durable.split(" ")));
         each.forEach(zxid -> held.put(PeerId.of(held.size() + 1), Zxid.parse(zxid)));

@@ -40,8 +40,8 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer under test: what others say is put in by hand, and what it asks of the outside is kept as a list of values. Nothing is durable before
- * {@link #durable()}.
+ * One peer under test. The test supplies the other peers' messages, and the peer's effects are recorded in lists.
+ * Nothing is durable until {@link #durable()} is called.
  */
 final class OnePeer implements Effects {
     static final long MS = 1_000_000;
@@ -59,7 +59,7 @@ final class OnePeer implements Effects {
 
     record Sent(int to, Message message) {}
 
-    /** A read that is known by its name. */
+    /** A read identified by its name. */
     record Named(String name, long deadlineNanos) implements Barrier {
         @Override
         public String toString() {
@@ -73,7 +73,7 @@ final class OnePeer implements Effects {
     final List<Batch> applied = new ArrayList<>();
     final List<SnapshotHeader> restores = new ArrayList<>();
     final TreeMap<Long, ReadOp> reads = new TreeMap<>();
-    private boolean readsBringNothing;
+    private boolean emptyReads;
     final List<String> settled = new ArrayList<>();
     final List<String> transferred = new ArrayList<>();
     final List<String> numbered = new ArrayList<>();
@@ -115,7 +115,7 @@ final class OnePeer implements Effects {
         return new BootId(new UUID(8, id));
     }
 
-    /** Binds {@link #storage(int)} of voters 1 to {@code size}. */
+    /** Registers {@link #storage(int)} for voters 1 to {@code size}. */
     static Configuration configuration(int size) {
         TreeMap<PeerId, StorageId> bound = new TreeMap<>();
         for (int i = 1; i <= size; i++) {
@@ -124,7 +124,7 @@ final class OnePeer implements Effects {
         return new Configuration(FORMATION, bound, 1 << 20);
     }
 
-    /** A directory of a cluster formed in epoch 1 (epoch record 1:0, seal 1:1) whose log ends at the last of {@code ends}. */
+    /** A directory of a cluster bootstrapped in epoch 1 (epoch record 1:0, seal 1:1), with these epoch ends. */
     static Recovered formed(int self, int size, Promise promise, String... ends) {
         return new Recovered(
                 storage(self),
@@ -173,7 +173,7 @@ final class OnePeer implements Effects {
                 Place.NONE);
     }
 
-    /** A peer that looks, is heard by all, may not be voted for, and knows that everything up to {@code committed} is committed. */
+    /** A notification from a looking non-candidate that hears all peers and reports commit point {@code committed}. */
     Message.Notify knowing(int from, String last, String committed) {
         return new Message.Notify(
                 PeerState.LOOKING,
@@ -192,7 +192,7 @@ final class OnePeer implements Effects {
         return linkUp(id, storage(id));
     }
 
-    /** The process that began when the cluster did, in a directory of which this peer knows nothing. */
+    /** Connects a peer whose process started with an empty directory. */
     OnePeer linkUp(int id, StorageId storage) {
         return linkUp(id, new Opening(storage, boot(id), Promise.NONE, Zxid.NONE));
     }
@@ -235,10 +235,10 @@ final class OnePeer implements Effects {
         return now;
     }
 
-    /** One round of a driver, {@code millis} later. */
+    /** Runs one driver round, {@code millis} later. */
     OnePeer round(long millis) {
         now += millis * MS;
-        while (readsBringNothing && !reads.isEmpty()) {
+        while (emptyReads && !reads.isEmpty()) {
             answer(new ReadResult.Batches(List.of()));
         }
         peer.tick(now, now / MS);
@@ -246,7 +246,7 @@ final class OnePeer implements Effects {
         return this;
     }
 
-    /** Rounds of 10 ms in which each of {@code heard} is heard of. */
+    /** Runs rounds of 10 ms, in each of which the peers in {@code heard} are heard from. */
     OnePeer pass(long millis, int... heard) {
         for (long passed = 0; passed < millis; passed += 10) {
             for (int id : heard) {
@@ -262,9 +262,9 @@ final class OnePeer implements Effects {
         return this;
     }
 
-    /** From now on its disk answers each read at once, with nothing. One that never answers is stalled. */
-    OnePeer whoseReadsBringNothing() {
-        readsBringNothing = true;
+    /** Makes the disk answer every read at once with no batches. An unanswered read would count as a disk stall. */
+    OnePeer withEmptyReads() {
+        emptyReads = true;
         return this;
     }
 
@@ -293,9 +293,9 @@ final class OnePeer implements Effects {
         return barrier;
     }
 
-    // ---- ways into a role
+    // ---- entering a role
 
-    /** Follows {@code leader}, established in {@code epoch}, and has promised durably. Returns the session. */
+    /** Follows the established {@code leader} and durably accepts {@code epoch}. Returns the session number. */
     long followingIn(int leader, long epoch) {
         linkUp(leader);
         receive(leader, notify(leader, PeerState.LEADING_ESTABLISHED, "0:0", null, leader, epoch));
@@ -304,12 +304,15 @@ final class OnePeer implements Effects {
         return session;
     }
 
-    /** What a follower of this cluster shows of its directory. */
+    /** The {@code FollowerInfo} of a follower in this cluster. */
     static Message.FollowerInfo info(long session, Promise promise, String last) {
         return new Message.FollowerInfo(session, promise, Zxid.parse(last), FORMATION, false);
     }
 
-    /** Leads, and {@code followers} have introduced themselves in sessions numbered by their ids, with directories like this one; the own promise is durable. */
+    /**
+     * Leads with a durably accepted epoch. The followers join with the same state as this peer and use their ids as
+     * session numbers.
+     */
     OnePeer leading(int... followers) {
         Promise promised = promise(peer.status().promisedEpoch(), self);
         String last = peer.status().last().toString();
@@ -324,7 +327,7 @@ final class OnePeer implements Effects {
         return durable();
     }
 
-    /** As {@link #leading}, established: the followers' logs were equal to this one's, and hold the epoch record. */
+    /** As {@link #leading}, but established: the followers had the same log and now hold the epoch record. */
     OnePeer established(HistoryRange range, int... followers) {
         leading(followers);
         long epoch = peer.status().epoch();
@@ -338,7 +341,7 @@ final class OnePeer implements Effects {
         return round(1);
     }
 
-    // ---- what was asked
+    // ---- recorded effects
 
     <M extends Message> List<M> sent(Class<M> kind) {
         return sent.stream()
@@ -360,7 +363,7 @@ final class OnePeer implements Effects {
     <M extends Message> M only(Class<M> kind) {
         List<M> all = sent(kind);
         if (all.size() != 1) {
-            throw new AssertionError("not one " + kind.getSimpleName() + " but " + all + " in " + sent);
+            throw new AssertionError("expected one " + kind.getSimpleName() + " but found " + all + " in " + sent);
         }
         return all.get(0);
     }

@@ -11,12 +11,12 @@ import io.zab.Zxid;
 import io.zab.message.Message;
 import org.junit.jupiter.api.Test;
 
-/** A process that stood still has heard nobody, and that is nobody else's fault: the others get the time to be heard, and only then are judged. */
+/** A paused process has heard from no peer, so it must give the others a full timeout after the pause. */
 class OwnPauseTest {
     private static final long LONGER_THAN_ALL_TIMEOUTS_MS = 60_000;
 
     @Test
-    void aFollowerThatStoodStillGivesItsLeaderTheTimeToBeHeard() {
+    void pausedFollowerDoesNotTimeOutItsLeader() {
         OnePeer peer = new OnePeer(1, 3, formed(1, 3, promise(2, 3), "1:5", "2:3"));
         long session = peer.followingIn(3, 2);
 
@@ -27,13 +27,13 @@ class OwnPauseTest {
         assertThat(peer.disconnected).isEmpty();
 
         peer.pass(200);
-        assertThat(peer.reasons).as("silence that it has waited through").contains(Reason.LEADER_TIMEOUT);
+        assertThat(peer.reasons).as("silence after the pause still times out").contains(Reason.LEADER_TIMEOUT);
     }
 
     @Test
-    void aLeaderThatStoodStillGivesItsFollowersTheTimeToBeHeard() {
+    void pausedLeaderDoesNotTimeOutItsFollowers() {
         OnePeer peer = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"));
-        peer.whoseReadsBringNothing().established(range("1:5"), 1, 2).durable();
+        peer.withEmptyReads().established(range("1:5"), 1, 2).durable();
 
         peer.round(LONGER_THAN_ALL_TIMEOUTS_MS).pass(700);
         assertThat(peer.role()).isEqualTo(Role.LEADING);
@@ -42,6 +42,6 @@ class OwnPauseTest {
         assertThat(peer.disconnected).isEmpty();
 
         peer.pass(200);
-        assertThat(peer.reasons).as("silence that it has waited through").contains(Reason.QUORUM_LOST);
+        assertThat(peer.reasons).as("silence after the pause still times out").contains(Reason.QUORUM_LOST);
     }
 }

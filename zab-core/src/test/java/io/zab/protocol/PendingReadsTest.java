@@ -30,7 +30,7 @@ class PendingReadsTest {
     }
 
     @Test
-    void readsRunByPointAndForTheSamePointAsTheyCame() {
+    void readsRunInOrderOfPointThenArrival() {
         add("2:5", "late");
         add("1:9", "early");
         add("2:5", "later");

@@ -12,7 +12,7 @@ import io.zab.message.SyncPlan;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reads at a follower whose leader and application are played by the test. */
+/** Reads at a follower. The test acts as its leader and its application. */
 class ReadBarriersTest {
     private final OnePeer peer = new OnePeer(1, 3, formed(1, 3, promise(2, 3), "1:5", "2:3"));
     private long session;
@@ -48,7 +48,7 @@ class ReadBarriersTest {
     }
 
     @Test
-    void allThatWaitWhenARoundEndsAreOneQuestion() {
+    void readsOfOneRoundShareOneRequest() {
         open(3, 2);
         peer.barrier("a");
         peer.barrier("b");
@@ -62,7 +62,7 @@ class ReadBarriersTest {
     }
 
     @Test
-    void whatComesWhileAQuestionIsUnderWayHasTheNextOneTogether() {
+    void readsArrivingDuringRequestShareTheNext() {
         open(3, 2);
         peer.barrier("first");
         peer.round(1);
@@ -78,16 +78,16 @@ class ReadBarriersTest {
         assertThat(asked(3)).containsExactly(1L, 2L);
         answer(3, 2, 1, "2:2");
         assertThat(peer.barriers)
-                .as("an answer to the first says nothing to them")
+                .as("the reply to the first request does not cover later reads")
                 .hasSize(1);
 
         answer(3, 2, 2, "2:3");
         assertThat(peer.barriers).hasSize(1001).last().isEqualTo("later reached 2:3");
     }
 
-    /** It was asked of a leader whose answer has not come; those who still wait must not be held up by it. */
+    /** An unanswered request whose reads have expired must not delay later reads. */
     @Test
-    void aQuestionThatNobodyWaitsForAnyMoreHoldsNobodyUp() {
+    void expiredRequestDoesNotBlockLaterReads() {
         open(3, 2);
         peer.barrier("late", peer.now() + 30 * OnePeer.MS);
         peer.round(1);
@@ -99,13 +99,15 @@ class ReadBarriersTest {
         assertThat(peer.barriers).containsExactly("late failed DEADLINE ASKED");
         assertThat(asked(3)).containsExactly(1L, 2L);
         answer(3, 2, 1, "2:2");
-        assertThat(peer.barriers).as("asked before the next one came").hasSize(1);
+        assertThat(peer.barriers)
+                .as("that request was sent before the next read began")
+                .hasSize(1);
         answer(3, 2, 2, "2:3");
         assertThat(peer.barriers).last().isEqualTo("next reached 2:3");
     }
 
     @Test
-    void nothingIsAskedBeforeThisPeerIsUpToDate() {
+    void sendsNoReadIndexBeforeUpToDate() {
         peer.barrier("a");
         long early = peer.followingIn(3, 2);
         peer.round(1);
@@ -116,7 +118,7 @@ class ReadBarriersTest {
     }
 
     @Test
-    void whatALeaderDidNotAnswerIsAskedOfTheNextInTheOrderInWhichItCame() {
+    void resendsUnansweredReadsToNextLeaderInOrder() {
         open(3, 2);
         peer.barrier("a");
         peer.round(1);
@@ -127,7 +129,7 @@ class ReadBarriersTest {
         open(2, 3);
         peer.round(1);
         peer.receive(2, new Message.ReadIndexReply(first, 2, 1, Zxid.of(2, 1)));
-        assertThat(peer.barriers).as("the answer of another session").isEmpty();
+        assertThat(peer.barriers).as("a reply from another session is ignored").isEmpty();
 
         assertThat(asked(2)).containsExactly(2L);
         answer(2, 3, 2, "3:0");
@@ -135,9 +137,9 @@ class ReadBarriersTest {
         assertThat(peer.marks).contains(Mark.READ_ASKED_AGAIN);
     }
 
-    /** The point was confirmed after the read began, whoever leads now. */
+    /** The read index was confirmed after the read began, so it stays valid under a new leader. */
     @Test
-    void whatWasAnsweredIsNotAskedAgain() {
+    void doesNotResendAnsweredReads() {
         open(3, 2);
         peer.barrier("a");
         peer.round(1);
@@ -150,7 +152,7 @@ class ReadBarriersTest {
     }
 
     @Test
-    void theAnswerTellsTheCommitPointToo() {
+    void readIndexReplyAdvancesCommitPoint() {
         open(3, 2);
         peer.barrier("a");
         peer.round(1);
@@ -159,14 +161,14 @@ class ReadBarriersTest {
     }
 
     @Test
-    void aReadFromAPlaceOnNeedsNoLeader() {
+    void readAtGivenZxidNeedsNoLeader() {
         peer.peer.barrierAt(new OnePeer.Named("a", Long.MAX_VALUE), Zxid.of(7, 7));
         assertThat(peer.barriers).containsExactly("a reached 7:7");
         assertThat(peer.peer.status().reads()).isOne();
     }
 
     @Test
-    void aDeadlineSaysHowFarTheReadHadCome() {
+    void expiredReadReportsItsPhase() {
         peer.barrier("waits", peer.now() + 30 * OnePeer.MS);
         peer.round(40);
         assertThat(peer.barriers).containsExactly("waits failed DEADLINE WAITING");
@@ -191,7 +193,7 @@ class ReadBarriersTest {
     }
 
     @Test
-    void oneThatTheApplicationHasRunIsForgotten() {
+    void forgetsCompletedRead() {
         Barrier local = new OnePeer.Named("a", peer.now() + 30 * OnePeer.MS);
         peer.peer.barrierAt(local, Zxid.NONE);
         peer.peer.barriersDone(List.of(local));
@@ -201,7 +203,7 @@ class ReadBarriersTest {
     }
 
     @Test
-    void theEndOfTheNodeIsAnAnswerToAll() {
+    void closeFailsAllPendingReads() {
         open(3, 2);
         peer.barrier("pointed");
         peer.round(1);
@@ -213,7 +215,7 @@ class ReadBarriersTest {
         peer.barrier("late");
         peer.peer.barrierAt(new OnePeer.Named("later", Long.MAX_VALUE), Zxid.NONE);
 
-        // The role had ended before: what was asked waited again.
+        // The role ends first, which puts the read in flight back into the waiting state.
         assertThat(peer.barriers)
                 .containsExactlyInAnyOrder(
                         "pointed reached 2:3",

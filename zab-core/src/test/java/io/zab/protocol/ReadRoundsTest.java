@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** How a leader answers; its followers are played by the test. Five peers: two others beside the leader are a quorum. */
+/** Read index requests at a leader. The test acts as its followers. With five peers, a quorum needs two followers. */
 class ReadRoundsTest {
     private static final long EPOCH = 2;
 
@@ -48,7 +48,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void theHeartbeatThatConfirmsGoesOutAtOnceAndAQuorumHasToAnswerIt() {
+    void sendsHeartbeatAtOnceAndWaitsForQuorum() {
         established();
         ask(1, 7);
         peer.round(0);
@@ -60,7 +60,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void anAnswerToAnEarlierHeartbeatConfirmsNothing() {
+    void replyToEarlierHeartbeatDoesNotConfirmRead() {
         established();
         peer.round(100);
         long before = lastBeat();
@@ -74,11 +74,13 @@ class ReadRoundsTest {
         peer.round(100);
         beat(2, before + 2);
         beat(4, before + 1);
-        assertThat(answers(1)).as("a later one does").containsExactly(answer(1, 7));
+        assertThat(answers(1))
+                .as("a reply to a later heartbeat confirms the read")
+                .containsExactly(answer(1, 7));
     }
 
     @Test
-    void whatIsAskedDuringARoundSharesTheNext() {
+    void requestsDuringRoundShareTheNext() {
         established();
         ask(1, 1);
         peer.round(0);
@@ -105,14 +107,14 @@ class ReadRoundsTest {
         assertThat(answers(1)).containsExactly(answer(1, 1), answer(1, 2));
         assertThat(answers(2)).containsExactly(answer(2, 1));
         assertThat(peer.barriers).containsExactly(own + " reached 2:0");
-        assertThat(lastBeat()).as("nobody waits any more").isEqualTo(first + 1);
+        assertThat(lastBeat()).as("no read is waiting").isEqualTo(first + 1);
         assertThat(peer.marks).contains(Mark.READS_SHARED_A_ROUND);
         assertThat(peer.marks).contains(Mark.READ_MISSED_A_ROUND);
     }
 
-    /** The answers to heartbeats come by another lane than acknowledgements: what is committed meanwhile need not be seen, but may. */
+    /** Heartbeat replies are not ordered with acknowledgements. A read may see later commits, but does not have to. */
     @Test
-    void thePointIsWhatWasCommittedWhenTheRoundBegan() {
+    void readIndexIsCommitPointAtStartOfRound() {
         established();
         ask(1, 1);
         peer.round(0);
@@ -125,9 +127,9 @@ class ReadRoundsTest {
         assertThat(answers(1)).containsExactly(answer(1, 1));
     }
 
-    /** They overtake records, and come as fast as a quorum answers: a slow link would carry nothing else. */
+    /** Heartbeats overtake records and are sent as fast as a quorum answers, so they could saturate a slow link. */
     @Test
-    void oneThatIsFarBehindWithItsAnswersIsBeatenForAsTimePassesOnly() {
+    void laggingFollowerGetsOnlyPeriodicHeartbeats() {
         established();
         for (int id = 1; id <= 100; id++) {
             readOf(1, 2);
@@ -146,9 +148,9 @@ class ReadRoundsTest {
                 .hasSize(34);
     }
 
-    /** It has nothing to catch up with: what was sent before it came does not count. */
+    /** Heartbeats sent before the follower joined do not count as unanswered. */
     @Test
-    void oneThatComesLateIsNotTakenForOneThatIsBehind() {
+    void lateJoinerIsNotTreatedAsLagging() {
         peer.established(range("1:5"), 1, 2).sent.clear();
         for (int id = 1; id <= 100; id++) {
             readOf(1, 2);
@@ -162,9 +164,9 @@ class ReadRoundsTest {
         assertThat(peer.sentTo(4, Message.Heartbeat.class)).hasSize(5);
     }
 
-    /** The one that was left out has to say so after the question as everybody else: by a heartbeat that comes later. */
+    /** A skipped follower must still answer a heartbeat that was sent after the request. */
     @Test
-    void whoWasLeftOutConfirmsByTheNextThatItGets() {
+    void skippedFollowerConfirmsWithLaterHeartbeat() {
         established();
         for (int id = 1; id <= 100; id++) {
             readOf(1, 2);
@@ -184,7 +186,7 @@ class ReadRoundsTest {
 
     private long question;
 
-    /** A read of {@code asker}, confirmed by it and {@code other}, within no time. */
+    /** Runs one read of {@code asker}, confirmed by it and {@code other}, without advancing time. */
     private void readOf(int asker, int other) {
         ask(asker, ++question);
         peer.round(0);
@@ -193,7 +195,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void oneWhoDoesNotCountConfirmsNothingButIsAnswered() {
+    void learnerGetsRepliesButDoesNotConfirm() {
         peer.linkUp(1).linkUp(2).linkUp(4, OnePeer.storage(44)).peer.declareCandidate();
         peer.round(1);
         for (int id : new int[] {1, 2, 4}) {
@@ -217,7 +219,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void aLeaderThatIsNotEstablishedAnswersNothing() {
+    void prospectiveLeaderAnswersNoReads() {
         peer.leading(1, 2);
         ask(1, 1);
         peer.barrier("own");
@@ -230,9 +232,9 @@ class ReadRoundsTest {
         assertThat(peer.barriers).isEmpty();
     }
 
-    /** It has been heard in its former session; in this one it may have gone to another leader and come back. */
+    /** Between its sessions, the follower may have followed another leader. */
     @Test
-    void whatWasSaidInAnEarlierSessionIsForgotten() {
+    void discardsHeartbeatRepliesOfEarlierSession() {
         established();
         ask(1, 1);
         ask(2, 1);
@@ -247,7 +249,7 @@ class ReadRoundsTest {
     }
 
     @Test
-    void anUnconfirmedRoundEndsWithTheRoleAndTheOwnReadsWaitForTheNextLeader() {
+    void ownReadsWaitForNextLeaderAfterStepDown() {
         established();
         Barrier own = peer.barrier("own");
         peer.round(0).pass(1000);
@@ -258,9 +260,12 @@ class ReadRoundsTest {
         assertThat(peer.barriers).containsExactly(own + " failed CLOSED WAITING");
     }
 
-    /** Nothing leads there today: a leader's promise moves with its role. If that changes, its own word must not outlive its promise. */
+    /**
+     * No current code path gets here, because a leader's accepted epoch changes only with its role. This guards against
+     * future changes.
+     */
     @Test
-    void theLeadersOwnShareCountsOnlyWhileItsPromiseIsOfThisEpoch() {
+    void leaderConfirmsOnlyWhileItsAcceptedEpochIsUnchanged() {
         PeerContext context = new PeerContext(
                 new PeerSettings(
                         PeerId.of(1),

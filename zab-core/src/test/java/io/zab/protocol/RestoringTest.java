@@ -11,7 +11,7 @@ import io.zab.message.SnapshotHeader;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A state of gigabytes takes minutes to restore. Until then a peer holds its log, acknowledges, and had better not lead. */
+/** Restoring a large state takes minutes. Meanwhile a peer keeps its log and acknowledges, but should not lead. */
 class RestoringTest {
     private static final Zxid SNAPSHOT = Zxid.of(1, 4);
 
@@ -32,7 +32,7 @@ class RestoringTest {
     }
 
     @Test
-    void itStandsBehindAllWhoseHistoriesAreEqual() {
+    void announcesLowestPriorityWhileRestoring() {
         peer.linkUp(1).round(1);
         assertThat(priority()).isEqualTo(Links.RESTORING);
 
@@ -46,11 +46,13 @@ class RestoringTest {
     void nothingIsAppliedBeforeTheSnapshotIsRestored() {
         assertThat(peer.restores).containsExactly(header);
         peer.linkUp(1).receive(1, peer.knowing(1, "1:9", "1:9")).round(1);
-        assertThat(peer.reads).as("it need not be read yet").isEmpty();
+        assertThat(peer.reads).as("the log is not read yet").isEmpty();
 
         peer.peer.restored(SNAPSHOT, null);
         peer.round(1);
 
-        assertThat(peer.reads).as("what follows is read from the log").hasSize(1);
+        assertThat(peer.reads)
+                .as("the records after the snapshot are read from the log")
+                .hasSize(1);
     }
 }

@@ -8,7 +8,7 @@ import io.zab.Zxid;
 import io.zab.message.Sighting;
 import org.junit.jupiter.api.Test;
 
-/** What a process remembers of the others' directories. */
+/** What a process remembers about other peers' directories. */
 class RollbackTrackerTest {
     private static final PeerId PEER = PeerId.of(2);
     private static final int BOUND = 1;
@@ -20,22 +20,24 @@ class RollbackTrackerTest {
     }
 
     @Test
-    void directoriesOfOnePeerAreToldApart() {
+    void tracksDirectoriesOfOnePeerSeparately() {
         rollbackTracker.recordAcceptedEpoch(PEER, storage(2), 5);
         assertThat(misses(2, 4, "4:9")).isTrue();
-        assertThat(misses(22, 0, "0:0")).as("an empty one in its place").isFalse();
+        assertThat(misses(22, 0, "0:0")).as("a new empty directory").isFalse();
     }
 
     @Test
-    void anEndThatIsShownIsOneThatStaysOnlyIfItIsOfThePromisedEpoch() {
+    void recordsLogEndOnlyInAcceptedEpoch() {
         rollbackTracker.recordState(PEER, storage(2), 5, Zxid.parse("4:9"));
-        assertThat(misses(2, 5, "4:3")).as("the leader of 5 may have cut it").isFalse();
+        assertThat(misses(2, 5, "4:3"))
+                .as("the leader of epoch 5 may have truncated it")
+                .isFalse();
         rollbackTracker.recordState(PEER, storage(2), 5, Zxid.parse("5:9"));
         assertThat(misses(2, 5, "5:8")).isTrue();
     }
 
     @Test
-    void whatOthersTellIsAddedToWhatWasSeen() {
+    void mergesReportsWithOwnObservations() {
         rollbackTracker.recordAcknowledged(PEER, storage(2), 5, Zxid.parse("5:9"));
         rollbackTracker.recordReport(Sighting.none(PEER, storage(2)).promised(7));
         assertThat(rollbackTracker.all())
@@ -45,7 +47,7 @@ class RollbackTrackerTest {
     }
 
     @Test
-    void theDirectoryThatIsBoundIsNeverForgottenAndOfTheOthersThoseNotThatWereSeenLast() {
+    void evictsOldestUnregisteredDirectories() {
         for (int directory = BOUND; directory <= 20; directory++) {
             rollbackTracker.recordAcceptedEpoch(PEER, storage(directory), 5);
         }
@@ -56,7 +58,7 @@ class RollbackTrackerTest {
     }
 
     @Test
-    void whatOthersTellOfDirectoriesThatAreKnownOrHavePromisedNothingPushesNoneOut() {
+    void repeatedAndEmptyReportsEvictNothing() {
         for (int directory = 2; directory <= 8; directory++) {
             rollbackTracker.recordReport(Sighting.none(PEER, storage(directory)).promised(5));
         }
@@ -72,15 +74,15 @@ class RollbackTrackerTest {
             }
         }
         rollbackTracker.recordAcceptedEpoch(PEER, storage(21), 8);
-        assertThat(misses(9, 6, "0:0")).as("seen").isTrue();
+        assertThat(misses(9, 6, "0:0")).as("observed directly").isTrue();
         assertThat(misses(2, 4, "0:0"))
-                .as("told of before, and of nothing new since")
+                .as("only reported, with no new information since")
                 .isFalse();
         assertThat(rollbackTracker.all()).hasSize(8);
     }
 
     @Test
-    void hearsayMakesRoomForWhatWasSeen() {
+    void evictsReportsBeforeOwnObservations() {
         rollbackTracker.recordAcceptedEpoch(PEER, storage(2), 5);
         for (int directory = 3; directory <= 20; directory++) {
             rollbackTracker.recordReport(Sighting.none(PEER, storage(directory)).promised(5));
@@ -89,7 +91,7 @@ class RollbackTrackerTest {
     }
 
     @Test
-    void directoriesThatHavePromisedNothingTakeNoRoomFromHearsay() {
+    void directoriesWithoutAcceptedEpochEvictNoReports() {
         rollbackTracker.recordReport(Sighting.none(PEER, storage(2)).promised(5));
         for (int directory = 3; directory <= 20; directory++) {
             rollbackTracker.recordState(PEER, storage(directory), 0, Zxid.NONE);
@@ -98,7 +100,7 @@ class RollbackTrackerTest {
     }
 
     @Test
-    void whoWasFoundOutIsRemembered() {
+    void remembersDetectedRollback() {
         rollbackTracker.recordAcceptedEpoch(PEER, storage(2), 5);
         assertThat(rollbackTracker.isRolledBack(PEER, storage(2))).isFalse();
         rollbackTracker.markRolledBack(PEER, storage(2));

@@ -26,16 +26,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The rules A1 to A8, each at a follower whose leader and application are played by the test. */
+/** Rules A1 to A8 at a follower. The test acts as its leader and its application. */
 class SubmissionsTest {
-    private static final Zxid BORN = Zxid.of(2, 2);
+    private static final Zxid INCARNATION = Zxid.of(2, 2);
     private static final long CREDIT = 1 << 20;
 
     private final OnePeer peer = new OnePeer(1, 3, formed(1, 3, promise(2, 3), "1:5", "2:1"));
     private long session;
     private String last = "2:1";
 
-    /** Opens a session with this gate; the log holds everything up to {@link #last}. */
+    /** Opens a session with this resend barrier. The log holds everything up to {@link #last}. */
     private void open(String gate, String commit, long credit) {
         peer.linkUp(3);
         peer.sent.clear();
@@ -63,7 +63,7 @@ class SubmissionsTest {
         peer.sent.clear();
     }
 
-    /** The leader sends this, it is durable here, and everything is committed. */
+    /** Receives these records from the leader, durable and committed. */
     private void append(String first, String... texts) {
         peer.receive(3, new Message.Records(session, 2, batch(last, first, texts), Zxid.parse("2:999"), CREDIT))
                 .durable();
@@ -76,14 +76,14 @@ class SubmissionsTest {
     }
 
     private static PeerEntry entry(long lastSequence, BootId boot) {
-        return new PeerEntry(PeerId.of(1), BORN, boot, lastSequence);
+        return new PeerEntry(PeerId.of(1), INCARNATION, boot, lastSequence);
     }
 
-    /** Up to date, born at 2:2. */
+    /** Makes the peer ready, with its registration record at 2:2. */
     private void serve() {
         open("2:1", "2:1", CREDIT);
         peer.appliedUpTo("2:1", null).round(1);
-        append("2:2", "stands for the birth");
+        append("2:2", "placeholder for the registration");
         applied(0);
         peer.sent.clear();
     }
@@ -108,14 +108,14 @@ class SubmissionsTest {
     // ---- A1
 
     @Test
-    void firstIntroducesThisProcessAndOnlyThenNumbersRequests() {
+    void registersProcessBeforeNumberingRequests() {
         peer.propose("a");
         open("2:1", "2:1", CREDIT);
         assertThat(forwarded()).isEmpty();
         peer.appliedUpTo("2:1", null).round(1).round(1);
         assertThat(forwarded()).containsExactly("birth");
         assertThat(peer.peer.status().ready()).isFalse();
-        append("2:2", "stands for the birth");
+        append("2:2", "placeholder for the registration");
         applied(0);
         assertThat(forwarded()).containsExactly("birth", "a/1");
         assertThat(peer.peer.status().ready()).isTrue();
@@ -123,9 +123,9 @@ class SubmissionsTest {
     }
 
     @Test
-    void anotherProcessWithItsIdEndsThisOne() {
+    void stopsWhenAnotherProcessRegistersWithItsId() {
         serve();
-        append("2:3", "stands for another birth");
+        append("2:3", "placeholder for another registration");
         peer.appliedUpTo(last, new PeerEntry(PeerId.of(1), Zxid.of(2, 3), boot(99), 0))
                 .round(1);
         assertThat(peer.role()).isEqualTo(Role.STOPPED);
@@ -133,7 +133,7 @@ class SubmissionsTest {
     }
 
     @Test
-    void theEntryOfAnEarlierLifeIsNotItsOwn() {
+    void doesNotReuseEntryOfEarlierIncarnation() {
         peer.propose("a");
         open("2:1", "2:1", CREDIT);
         peer.appliedUpTo("2:1", new PeerEntry(PeerId.of(1), Zxid.of(1, 3), boot(99), 7))
@@ -145,7 +145,7 @@ class SubmissionsTest {
     // ---- A3
 
     @Test
-    void aRequestThatExpiresBeforeItHasANumberLeavesNoHole() {
+    void requestExpiringBeforeNumberingLeavesNoGap() {
         peer.propose("late", peer.now() + 5 * OnePeer.MS);
         peer.propose("b");
         peer.pass(50);
@@ -159,7 +159,7 @@ class SubmissionsTest {
     // ---- A5
 
     @Test
-    void sendsAgainOnlyBehindTheGateWhatTheTableDoesNotShowAsAppliedInOrderThenNewOnes() {
+    void resendsUnappliedRequestsInOrderAfterBarrier() {
         serve();
         peer.propose("a");
         peer.propose("b");
@@ -169,7 +169,7 @@ class SubmissionsTest {
         append("2:3", "stands for a");
         lose();
         peer.propose("d");
-        open("2:5", last, CREDIT); // The gate lies behind the commit point: b stands between, not yet committed.
+        open("2:5", last, CREDIT); // The barrier is after the commit point; b lies between them, uncommitted.
         peer.round(1);
         assertThat(forwarded()).isEmpty();
         applied(1);
@@ -194,7 +194,7 @@ class SubmissionsTest {
     // ---- A6, A7
 
     @Test
-    void aNumberedRequestIsNeverCalledNotApplied() {
+    void numberedRequestIsNeverReportedAsNotApplied() {
         serve();
         peer.propose("a");
         peer.round(1);
@@ -206,7 +206,7 @@ class SubmissionsTest {
     }
 
     @Test
-    void aNumberedRequestWhoseDeadlinePassesKeepsItsNumberAndIsSentAgainAsAVoid() {
+    void expiredNumberedRequestIsResentAsNoOp() {
         serve();
         peer.propose("a", peer.now() + 40 * OnePeer.MS);
         peer.propose("b");
@@ -235,7 +235,7 @@ class SubmissionsTest {
     }
 
     @Test
-    void whatIsSubmittedToAClosedPeerIsSettledAtOnce() {
+    void requestToClosedPeerFailsAtOnce() {
         peer.peer.close(Reason.CLOSED);
         peer.propose("late");
         assertThat(peer.settled).containsExactly("late " + new Outcome.NotApplied(Outcome.Cause.CLOSED));
@@ -244,7 +244,7 @@ class SubmissionsTest {
     // ---- results lost to a snapshot
 
     @Test
-    void whatASnapshotShowsAsAppliedHasLostItsResult() {
+    void requestAppliedThroughSnapshotLosesItsResult() {
         serve();
         peer.propose("a");
         peer.propose("b");
@@ -289,7 +289,7 @@ class SubmissionsTest {
         assertThat(forwarded()).hasSize(5);
     }
 
-    /** A limit on payloads may be larger than the credit; such a request must not wait for ever. */
+    /** The payload limit may exceed the credit, and such a request must not wait forever. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 50})
     void aRequestLongerThanAllTheCreditGoesAlone(int credit) {

@@ -48,7 +48,7 @@ class ThreePeersTest {
     }
 
     @Test
-    void aCutOffLeaderStepsDownAndWhatItsFollowersSentIsAppliedOnceByTheNext() {
+    void isolatedLeaderStepsDownAndRequestsAreAppliedOnceByTheNext() {
         cluster.until(cluster::allReady);
         LocalCluster.TextRequest before = cluster.node(1).propose("before");
         cluster.until(() -> before.result != null);
