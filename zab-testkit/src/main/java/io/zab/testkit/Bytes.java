@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 
-/** State as bytes. */
+/** Serializes snapshots and compares the resulting bytes. */
 final class Bytes {
     private Bytes() {}
 
@@ -26,9 +26,9 @@ final class Bytes {
         return bytes.toByteArray();
     }
 
-    /** The first difference, for people. */
+    /** Describes the first difference between two arrays. */
     static String difference(byte[] one, byte[] other) {
         int at = Arrays.mismatch(one, other);
-        return at < 0 ? "equal" : one.length + " and " + other.length + " bytes, different from byte " + at + " on";
+        return at < 0 ? "equal" : one.length + " and " + other.length + " bytes, first difference at byte " + at;
     }
 }

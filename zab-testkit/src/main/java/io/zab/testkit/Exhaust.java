@@ -9,21 +9,25 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explores everything that can happen to three peers within a number of choices, instead of drawing some of it.
+ * Command-line model checker: explores every execution of a three-peer cluster up to a bounded number of choices.
  *
- * <pre>
- *   Exhaust                                  every start, as far as a build goes
- *   Exhaust --start=DISCOVERY                one of them
- *   Exhaust --depth=9 --deviations=3         to other bounds: all orders of 9 choices, all ways to a rest with 3 unusual ones
- *   Exhaust --states=2000000                 no further than so many states for each start and bound
- *   Exhaust --first                          no further than the first broken promise
- *   Exhaust --graphs                         only every graph of links, which otherwise follows at the end
- *   Exhaust --starts                         which there are
- * </pre>
+ * <p>Without options, it explores every start state to its default bounds and then checks leader election on every
+ * connectivity graph. An unknown option prints the list of options.
  *
- * Exit status 0 if no promise was broken, 1 if one was, 2 if the command line is wrong.
+ * <p>The exit status is 0 if all invariants held, 1 if one was violated, and 2 for an invalid command line.
  */
 public final class Exhaust {
+    private static final String USAGE = """
+            Usage: Exhaust [options]
+              --start=NAME     Explore only this start state; repeatable. Default: all, then the graphs.
+              --starts         List the start states.
+              --depth=N        Explore every ordering of up to N choices.
+              --deviations=N   Explore every path to a quiescent state with up to N non-default choices.
+              --states=N       Stop after N states for each start state and bound.
+              --first          Stop at the first violation.
+              --graphs         Only check leader election on every connectivity graph.
+            """;
+
     private static final int NEARBY_DEPTH = 5;
     private static final int NEARBY_DEVIATIONS = 1;
 
@@ -38,7 +42,11 @@ public final class Exhaust {
 
     private Exhaust() {}
 
-    /** See the class. */
+    /**
+     * Runs the search and exits the JVM with the status described above.
+     *
+     * @param args the command-line options
+     */
     public static void main(String[] args) {
         System.exit(new Exhaust().run(args, System.out));
     }
@@ -49,8 +57,7 @@ public final class Exhaust {
                 parse(arg);
             }
         } catch (IllegalArgumentException e) {
-            out.println("Not understood: " + e.getMessage()
-                    + "\nUse --start=NAME --depth=N --deviations=N --states=N --first --graphs, or --starts");
+            out.print("Invalid argument: " + e.getMessage() + "\n" + USAGE);
             return 2;
         }
         List<String> chosen = starts.isEmpty() ? Exploration.starts() : starts;
@@ -60,7 +67,7 @@ public final class Exhaust {
         }
         int broken = 0;
         if (first && !graphsOnly) {
-            // Most of what can be found is found nearby: look there first, everywhere.
+            // Most violations are shallow, so search all start states with small bounds first.
             broken = explore(chosen, new Exploration.Bounds(NEARBY_DEPTH, NEARBY_DEVIATIONS, states), out);
         }
         if (broken == 0 && !graphsOnly) {
@@ -79,7 +86,8 @@ public final class Exhaust {
         switch (name) {
             case "--start" -> {
                 if (!Exploration.starts().contains(value)) {
-                    throw new IllegalArgumentException(arg + "; there is " + String.join(", ", Exploration.starts()));
+                    throw new IllegalArgumentException(
+                            arg + "; the start states are " + String.join(", ", Exploration.starts()));
                 }
                 starts.add(value);
             }
@@ -115,7 +123,7 @@ public final class Exhaust {
                 broken++;
                 out.printf(
                         Locale.ROOT,
-                        "%s%n%s%nbroken after %d choices from %s (%s), the %d. state%n",
+                        "%s%n%s%nviolated after %d choices from %s (%s), at state %d%n",
                         found.story(),
                         found.violation().getMessage(),
                         found.length(),
@@ -130,7 +138,7 @@ public final class Exhaust {
         double seconds = (System.nanoTime() - began) / 1e9;
         out.printf(
                 Locale.ROOT,
-                "%,d distinct states, %,d transitions, %.1f s, %,.0f states/s; %d broken%n",
+                "%,d distinct states, %,d transitions, %.1f s, %,.0f states/s; %d violations%n",
                 sum - before,
                 transitions,
                 seconds,
@@ -143,17 +151,18 @@ public final class Exhaust {
         long began = System.nanoTime();
         int broken = 0;
         for (int size = 2; size <= 5; size++) {
-            broken += told(size + " peers, links two-way", LinkGraphs.twoWay(size), out);
-            broken += size == 5 ? 0 : told(size + " peers, links one-way, too", LinkGraphs.oneWay(size), out);
+            broken += report(size + " peers, two-way links", LinkGraphs.twoWay(size), out);
+            broken += size == 5 ? 0 : report(size + " peers, one-way and two-way links", LinkGraphs.oneWay(size), out);
         }
-        out.printf(Locale.ROOT, "graphs of links: %.1f s, %d broken%n", (System.nanoTime() - began) / 1e9, broken);
+        out.printf(
+                Locale.ROOT, "connectivity graphs: %.1f s, %d violations%n", (System.nanoTime() - began) / 1e9, broken);
         return broken;
     }
 
-    private static int told(String which, LinkGraphs all, PrintStream out) {
+    private static int report(String which, LinkGraphs all, PrintStream out) {
         out.printf(
                 Locale.ROOT,
-                "%s: %,d graphs, in %,d of them somebody reaches a quorum%n",
+                "%s: %,d graphs, %,d with a peer that reaches a quorum%n",
                 which,
                 all.graphs(),
                 all.able());

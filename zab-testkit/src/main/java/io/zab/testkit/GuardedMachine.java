@@ -15,15 +15,15 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A state machine and its twin, to which the same happens, only that the twin begins anew from a snapshot now and then. What one is and answers, the other must be
- * and answer, too: else something decides that is neither state nor transaction.
+ * Detects nondeterminism by running a state machine next to a shadow instance. Both apply the same transactions, but
+ * the shadow is periodically replaced by one restored from a snapshot. Their results and states must be equal.
  */
 final class GuardedMachine<M extends StateMachine> implements Application {
     static final String ADVICE =
-            "Look in the state machine for a clock, a random number, the order of a HashSet or HashMap, an identity hash,"
-                    + " a static field, or a part of the state that the snapshot leaves out";
+            "Check the state machine for clocks, random numbers, HashSet or HashMap iteration order, identity hashes,"
+                    + " static fields, and state that the snapshot omits";
 
-    /** Often enough to be sure that a run does it, seldom enough that much has changed in between. */
+    /** Small enough that every run replaces the shadow, large enough that the state changes in between. */
     private static final int FRESH_TWIN_EVERY = 7;
 
     private final MachineWorkload<M> workload;
@@ -44,12 +44,12 @@ final class GuardedMachine<M extends StateMachine> implements Application {
         return machine;
     }
 
-    /** The last zxid that is in its state. */
+    /** Returns the last zxid included in the state. */
     Zxid at() {
         return at;
     }
 
-    /** The same for another reader: the position of a payload is its reader's. */
+    /** Copies the transaction so that each reader has its own buffer position. */
     static Transaction own(Transaction transaction) {
         return new Transaction(
                 transaction.zxid(),
@@ -61,7 +61,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
     @Override
     public byte[] apply(Transaction transaction) {
         ByteBuffer payload = transaction.payload();
-        // The first eight bytes are the simulator's.
+        // Skip the simulator's eight-byte request number.
         Transaction theirs = new Transaction(
                 transaction.zxid(),
                 transaction.proposer(),
@@ -74,8 +74,8 @@ final class GuardedMachine<M extends StateMachine> implements Application {
         if (!Arrays.equals(result, other)) {
             throw undetermined(
                     "twin",
-                    "apply of " + at + " was answered with " + Arrays.toString(result) + " by one instance and with "
-                            + Arrays.toString(other) + " by another to which the same had happened");
+                    "apply of " + at + " returned " + Arrays.toString(result) + " on one instance and "
+                            + Arrays.toString(other) + " on another with the same history");
         }
         if (++applied % FRESH_TWIN_EVERY == 0) {
             freshTwin(snapshotOf(machine));
@@ -84,7 +84,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
         return result;
     }
 
-    @SuppressWarnings("ConstantConditions") // what an application returns is not ours
+    @SuppressWarnings("ConstantConditions") // application code may return null
     private byte[] apply(M to, Transaction transaction) {
         byte[] result;
         try {
@@ -96,7 +96,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
             throw new Violation(
                     "StateMachine",
                     "apply",
-                    where() + " apply of " + transaction.zxid() + " returned null; it may return an empty array");
+                    where() + " apply of " + transaction.zxid() + " returned null; return an empty array instead");
         }
         return result;
     }
@@ -108,7 +108,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
         if (workload.snapshotsAreDigests() && !Arrays.equals(snapshot, again)) {
             throw undetermined(
                     "snapshot",
-                    "what was restored from a snapshot at " + at + " writes another snapshot: "
+                    "an instance restored from the snapshot at " + at + " writes a different snapshot: "
                             + Bytes.difference(snapshot, again));
         }
     }
@@ -121,7 +121,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
         if (!Arrays.equals(state, other)) {
             throw undetermined(
                     "twin",
-                    "at " + at + " one instance has another state than another to which the same had happened: "
+                    "at " + at + " two instances with the same history have different states: "
                             + Bytes.difference(state, other));
         }
         workload.compare(peer, at, state);
@@ -139,15 +139,15 @@ final class GuardedMachine<M extends StateMachine> implements Application {
                 throw new Violation(
                         "StateMachine",
                         "snapshot",
-                        where() + " the snapshot of " + taken
-                                + ", written later, is not what it was then: " + Bytes.difference(now, later)
-                                + ". snapshot() must hand out an immutable view or a copy, since apply goes on while it is written");
+                        where() + " the snapshot of " + taken + " changed before it was written: "
+                                + Bytes.difference(now, later)
+                                + ". snapshot() must return an immutable view or a copy, because apply continues during the write");
             }
             out.write(later);
         };
     }
 
-    /** The same state, though perhaps in other bytes, if the application says how states are compared. */
+    /** Whether two snapshots hold the same state: equal bytes, or equal custom digests. */
     private boolean isSame(byte[] snapshot, byte[] other) {
         return Arrays.equals(snapshot, other)
                 || !workload.snapshotsAreDigests() && Arrays.equals(digestOf(snapshot), digestOf(other));
@@ -171,7 +171,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
         if (!Arrays.equals(workload.digest(machine), workload.digest(twin))) {
             throw undetermined(
                     "restore",
-                    "a used instance that has restored a snapshot differs from a fresh one that has: restore() must"
+                    "a used and a fresh instance differ after restoring the same snapshot: restore() must"
                             + " replace the whole state");
         }
     }
@@ -180,8 +180,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
         try {
             to.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
         } catch (IOException | RuntimeException | Error e) {
-            throw MachineWorkload.thrown(
-                    where() + " restore of " + snapshot.length + " bytes that its own snapshot wrote", e);
+            throw MachineWorkload.thrown(where() + " restore of its own snapshot of " + snapshot.length + " bytes", e);
         }
     }
 

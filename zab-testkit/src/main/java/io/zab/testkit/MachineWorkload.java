@@ -18,7 +18,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
-/** An application's state machines in one run: what they have in common is that at equal zxid they are equal. One thread. */
+/**
+ * Runs an application's state machines in one simulation and checks that their states are equal at equal zxids. Not
+ * thread-safe.
+ */
 final class MachineWorkload<M extends StateMachine> implements Workload {
     private final Supplier<? extends M> fresh;
     private final Function<RandomGenerator, byte[]> requests;
@@ -28,12 +31,12 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
     private final List<Consumer<? super M>> each;
     private final List<Consumer<? super List<M>>> atEnd;
 
-    /** Called for each. */
+    /** Called once for each distinct applied transaction. */
     private final Runnable transactions;
 
     private final List<Transaction> history = new ArrayList<>();
     private final Map<Zxid, State> states = new LinkedHashMap<>();
-    /** The newest of each peer. */
+    /** The state machine of each peer's latest process. */
     private final TreeMap<PeerId, GuardedMachine<M>> machines = new TreeMap<>();
 
     private record State(PeerId peer, byte[] digest) {}
@@ -71,13 +74,13 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
             throw new Violation(
                     "Requests",
                     "size",
-                    "requests(...) gave " + request.length + " bytes; payloadBytesMax is " + payloadBytesMax
-                            + ": raise it, or make less");
+                    "requests(...) returned " + request.length + " bytes; payloadBytesMax is " + payloadBytesMax
+                            + ": raise it or generate smaller payloads");
         }
         return request;
     }
 
-    /** What the application's own code throws is told as that, and not as a mistake of the library. */
+    /** Calls application code and attributes any exception to the application rather than the library. */
     static <T> T asked(String what, Supplier<T> call) {
         try {
             return call.get();
@@ -88,8 +91,8 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         }
     }
 
-    /** The same, and an answer. */
-    @SuppressWarnings("ConstantConditions") // what an application returns is not ours
+    /** Like {@link #asked}, but also rejects a null result. */
+    @SuppressWarnings("ConstantConditions") // application code may return null
     private static <T> T some(String what, Supplier<T> call) {
         T answer = asked(what, call);
         if (answer == null) {
@@ -104,7 +107,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         return violation;
     }
 
-    // ---- For the machines
+    // ---- Used by GuardedMachine
 
     M fresh() {
         return some("stateMachine(...)", fresh::get);
@@ -114,7 +117,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         return some(snapshotsAreDigests ? "snapshot()" : "digest(...)", () -> digest.apply(machine));
     }
 
-    /** Whether what is restored from a snapshot must write the same bytes again. */
+    /** Whether states are compared by snapshot bytes, in which case a restored instance must write identical bytes. */
     boolean snapshotsAreDigests() {
         return snapshotsAreDigests;
     }
@@ -135,7 +138,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         }
     }
 
-    /** Of the check, in which it failed: two that fail at different lines are not the same failure. */
+    /** Returns the source line of the failed check. Failures on different lines count as different failures. */
     private static String line(Throwable e) {
         StackTraceElement last = null;
         for (StackTraceElement frame : e.getStackTrace()) {
@@ -147,7 +150,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         return last == null ? "yours" : last.getFileName() + ":" + last.getLineNumber();
     }
 
-    /** A peer has applied this; the first one that does so writes it down. */
+    /** Records a transaction the first time any peer applies it. */
     void applied(Transaction transaction) {
         if (history.isEmpty()
                 || transaction.zxid().isAfter(history.get(history.size() - 1).zxid())) {
@@ -156,20 +159,20 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         }
     }
 
-    /** A peer stands here. */
+    /** Compares a peer's state with the first state recorded at the same zxid. */
     void compare(PeerId peer, Zxid at, byte[] state) {
         State before = states.putIfAbsent(at, new State(peer, state));
         if (before != null && !Arrays.equals(before.digest, state)) {
             throw new Violation(
                     "Determinism",
                     "peers",
-                    "at " + at + " peer " + peer + " has another state than peer " + before.peer + " had there: "
+                    "at " + at + " peer " + peer + " has a different state from peer " + before.peer + ": "
                             + Bytes.difference(state, before.digest) + "; both have applied the same transactions. "
                             + GuardedMachine.ADVICE);
         }
     }
 
-    // ---- In the end
+    // ---- End of the run
 
     @Override
     public void end() {
@@ -179,15 +182,18 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         List<M> rested = new ArrayList<>();
         machines.values().forEach(each -> rested.add(each.machine()));
         for (Consumer<? super List<M>> check : atEnd) {
-            carryOut(() -> check.accept(rested), "in the end");
+            carryOut(() -> check.accept(rested), "at the end of the run");
         }
     }
 
-    /** Some time later by any clock, without a snapshot in between: what a twin that applies at once cannot show. */
+    /**
+     * Replays all transactions on a fresh instance, later and without snapshots. This exposes a dependence on the
+     * clock, which the shadow instance misses because it applies at almost the same time.
+     */
     private void applyOnceMore(Zxid last) {
         M again = fresh();
         history.forEach(transaction ->
-                asked("apply, once more after the run,", () -> again.apply(GuardedMachine.own(transaction))));
+                asked("apply, during the replay after the run,", () -> again.apply(GuardedMachine.own(transaction))));
         byte[] state = digest(again);
         machines.forEach((peer, machine) -> {
             byte[] theirs = digest(machine.machine());
@@ -195,10 +201,9 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
                 throw new Violation(
                         "Determinism",
                         "once more",
-                        "all " + history.size()
-                                + " transactions, applied once more after the run, lead to another state than"
-                                + " at peer " + peer + ": " + Bytes.difference(state, theirs) + ". "
-                                + GuardedMachine.ADVICE);
+                        "replaying all " + history.size()
+                                + " transactions after the run gives a different state from peer " + peer + ": "
+                                + Bytes.difference(state, theirs) + ". " + GuardedMachine.ADVICE);
             }
         });
     }

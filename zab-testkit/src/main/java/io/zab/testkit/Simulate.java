@@ -16,24 +16,47 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs simulations from the command line, and replays what failed.
+ * Runs and replays simulations from the command line.
  *
- * <pre>
- *   Simulate --seed=17 [--until=EVENT] [--trace]     one run, as it was
- *   Simulate --seeds=1..2000                         many, on all cores
- *   Simulate --minutes=30                            fresh seeds for a while, on all cores
- *   --shrink[=50] (a failure is reduced for so many seconds to the smallest run that fails in the same way)
- *   --beyond-budget (in the end of each run more is lost than a cluster bears)   --default-timeouts (in every seed, not in an eighth)
- *   --mishandled (other runs, see {@link Mishandled}; on one core, and of the options below only with --failures)
- *   --peers=1..7 (else the seed decides)   --steps=4000|300..8000 (as the seed decides)   --lines=60   --threads=2   --failures=1 (told in full)   --hashes   --marks (all)
- *   --faults=t3,p2.1.4|none --without=KILL,... --requests=N --reads=N --timing=N     less of a run: see {@link Plan}
- * </pre>
+ * <p>Use {@code --seed=17} for one run, {@code --seeds=1..2000} for a range, or {@code --minutes=30} for fresh seeds.
+ * An unknown option prints the list of options. A failed run prints the command that replays it.
  *
- * Exit status 0 if no promise was broken, 1 if one was, 2 if the command line is wrong.
+ * <p>The exit status is 0 if all invariants held, 1 if one was violated, and 2 for an invalid command line.
  */
 public final class Simulate {
-    /** Steps of a run under faults, unless said otherwise. */
+    /** The default number of events that a run executes with faults enabled. */
     public static final int STEPS = Plan.STEPS;
+
+    private static final String USAGE = """
+            Usage: Simulate [options]
+            Seeds (default: 1..100):
+              --seed=N             Run one seed.
+              --seeds=FROM..TO     Run a range of seeds.
+              --minutes=M          Run fresh seeds for M minutes.
+              --threads=N          Seeds to run in parallel. Default: the number of cores.
+            Runs:
+              --peers=N            Cluster size, 1 to 7. Default: chosen by the seed.
+              --steps=N|FROM..TO   Events to run with faults enabled. Default: 4000. Given a range,
+                                   each seed picks a value log-uniformly.
+              --until=EVENT        Stop after this event.
+              --default-timeouts   Use the production timeouts in every seed instead of one in eight.
+              --beyond-budget      End each run with a loss of quorum, then restore the directories.
+              --mishandled         Simulate operator errors with data directories instead. Single-threaded;
+                                   takes only the seed options, --failures and --trace.
+            Reducing a run:
+              --shrink[=SECONDS]   Search for a smaller run with the same failure. Default: 50 seconds.
+              --faults=ID,..|none  Inject only these faults, such as t3,p2.1.4.
+              --without=KIND,..    Omit these kinds of fault, such as KILL.
+              --requests=N         Submit at most N requests.
+              --reads=N            Submit at most N reads.
+              --timing=N           Choose different latencies for the same seed.
+            Output:
+              --trace              Print every event of a single run.
+              --lines=N            Trace lines to print for a failure. Default: 60.
+              --failures=N         Failures to print in full. Default: 1.
+              --hashes             Print the trace hash of each seed.
+              --marks              Print the count of every coverage mark.
+            """;
 
     private static final long SHRINKING_SECONDS = 50;
 
@@ -57,7 +80,12 @@ public final class Simulate {
         this.out = out;
     }
 
-    /** See the class. */
+    /**
+     * Runs the simulations and exits the JVM with the status described above.
+     *
+     * @param args the command-line options
+     * @throws InterruptedException if the thread is interrupted while it waits for the runs
+     */
     public static void main(String[] args) throws InterruptedException {
         System.exit(new Simulate(System.out).run(args));
     }
@@ -68,9 +96,7 @@ public final class Simulate {
                 parse(arg);
             }
         } catch (IllegalArgumentException e) {
-            out.println(
-                    "Not understood: " + e.getMessage()
-                            + "\nUse --seed=N | --seeds=FROM..TO | --minutes=M, and --shrink --peers= --steps= --until= --trace --lines= --threads= --failures=");
+            out.print("Invalid argument: " + e.getMessage() + "\n" + USAGE);
             return 2;
         }
         if (minutes > 0) {
@@ -150,7 +176,7 @@ public final class Simulate {
             }
         }
         out.printf(
-                "%d runs, from seed %d on, %.1f s; %d failed%n",
+                "%d runs, starting at seed %d, %.1f s; %d failed%n",
                 runs, plan.seed(), (System.nanoTime() - began) / 1e9, failed);
         return failed == 0 ? 0 : 1;
     }
@@ -159,7 +185,7 @@ public final class Simulate {
         Simulation simulation = worlds.make(plan, trace ? out : null, 1024);
         Failure failure = Failure.of(simulation, plan);
         if (failure != null) {
-            tell(failure, simulation, trace ? 0 : lines);
+            report(failure, simulation, trace ? 0 : lines);
             if (failure.thrown().getCause() != null) {
                 failure.thrown().getCause().printStackTrace(out);
             }
@@ -171,7 +197,7 @@ public final class Simulate {
         return 0;
     }
 
-    private void tell(Failure failure, Simulation simulation, int count) {
+    private void report(Failure failure, Simulation simulation, int count) {
         if (shrinking != null) {
             out.print(Shrinker.shrink(worlds, failure, shrinking).told(worlds, this::replayHere));
         } else {
@@ -184,12 +210,22 @@ public final class Simulate {
         return replay(one) + worldsOption;
     }
 
-    /** The command that repeats the run of a seed, with all else as it is by default. */
+    /**
+     * Returns the shell command that replays a seed with default options.
+     *
+     * @param seed the seed of the run
+     * @return a command to run in the root of the zab source tree
+     */
     public static String replay(long seed) {
         return replay(Plan.of(seed));
     }
 
-    /** The command that repeats a run. */
+    /**
+     * Returns the shell command that replays a run.
+     *
+     * @param plan the seed and options of the run
+     * @return a command to run in the root of the zab source tree
+     */
     public static String replay(Plan plan) {
         return "java -cp \"zab-testkit/target/classes:zab-core/target/classes:$(find ~/.m2 -name 'slf4j-api-2*.jar' | head -1)\" "
                 + Simulate.class.getName() + " " + plan.words();
@@ -207,17 +243,17 @@ public final class Simulate {
             coverage.add(simulation.coverage());
             healTimes.add(simulation.healTime());
             if (failure != null && told[0]++ < failuresMax) {
-                tell(failure, simulation, lines);
+                report(failure, simulation, lines);
                 out.println();
             }
         });
         Campaign.Progress all = campaign.lengths(lengths).run(threads);
         out.printf(
-                "%d runs, %d steps, %.1f s, %.0f steps a second on each of %d cores; %d failed%n",
+                "%d runs, %d steps, %.1f s, %.0f steps/s on each of %d threads; %d failed%n",
                 all.runs(), all.steps(), all.seconds(), all.steps() / all.seconds() / threads, threads, all.failures());
         out.println(all.speed());
         out.print((marks ? coverage.marks() : "") + coverage);
-        out.print("once healed, in follower timeouts:\n" + healTimes);
+        out.print("recovery time after healing, in follower timeouts:\n" + healTimes);
         return all.failures() == 0 ? 0 : 1;
     }
 }

@@ -14,8 +14,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Your own state machine on a simulated cluster: whole clusters in this thread, in virtual time, with the production protocol and storage, under crashes, power
- * losses, partitions, lost directories, snapshots and changes of leader, all of it from one seed.
+ * Tests your state machine on a simulated cluster.
+ *
+ * <p>Each run executes the production protocol and storage code in one thread and in virtual time. Its seed determines
+ * the crashes, power losses, partitions, lost data directories, snapshots and leader changes.
  *
  * <pre>{@code
  * Simulation.builder()
@@ -27,14 +29,21 @@ import org.jspecify.annotations.Nullable;
  *         .run(100); // seeds 1 to 100; a second or two
  * }</pre>
  *
- * <p>Checked are all promises of the library, your own checks, and above all that the state machine is <b>deterministic</b>: every peer applies each
- * transaction on two instances, of which one is restored from a snapshot now and then, and the results must be equal; the snapshots of all peers at the same zxid
- * must be equal; and all transactions of a run, applied once more in the end, must lead to the same state.
+ * <p>A run checks the library's invariants, your own checks, and that the state machine is <b>deterministic</b>:
  *
- * <p>A failure is reduced to a small run before it is thrown. The same seed gives the same run, in any JVM, for as long as neither zab nor the state machine
- * changes; of course only if the state machine is deterministic, which is what is being looked for.
+ * <ul>
+ *   <li>Each peer applies every transaction to two instances, one of which is periodically restored from a snapshot.
+ *       Their results must be equal.
+ *   <li>The snapshots of all peers at the same zxid must be equal.
+ *   <li>Replaying all transactions after the run must produce the same state.
+ * </ul>
  *
- * <p>Immutable; any thread. State machines are called by the thread that runs the seed.
+ * <p>A failing run is shrunk to a smaller one before the failure is thrown. A seed produces the same run in any JVM,
+ * provided that the state machine is deterministic and neither it nor zab has changed.
+ *
+ * <p>This class is immutable and thread-safe. State machines are called on the thread that runs the seed.
+ *
+ * @param <M> the state machine type
  */
 public final class Simulation<M extends StateMachine> {
     private final SimulationBuilder<M> settings;
@@ -43,7 +52,11 @@ public final class Simulation<M extends StateMachine> {
         this.settings = settings;
     }
 
-    /** What is to be run; {@link SimulationBuilder#stateMachine} and {@link SimulationBuilder#requests} have no defaults. */
+    /**
+     * Creates a builder. {@link SimulationBuilder#stateMachine} and {@link SimulationBuilder#requests} are required.
+     *
+     * @return a builder with default settings
+     */
     public static SimulationBuilder<StateMachine> builder() {
         return new SimulationBuilder<>();
     }
@@ -51,16 +64,22 @@ public final class Simulation<M extends StateMachine> {
     /**
      * Runs seeds 1 to {@code seeds}.
      *
-     * @throws SimulationFailure at the first in which something does not hold
+     * @param seeds the number of runs
+     * @return the totals of all runs
+     * @throws SimulationFailure on the first run that fails a check
      */
     public SimulationReport run(int seeds) {
         return run(1, seeds);
     }
 
     /**
-     * Runs these seeds, both ends included.
+     * Runs a range of seeds.
      *
-     * @throws SimulationFailure at the first in which something does not hold
+     * @param from the first seed
+     * @param to the last seed, inclusive
+     * @return the totals of all runs
+     * @throws SimulationFailure on the first run that fails a check
+     * @throws IllegalArgumentException if {@code to} is less than {@code from}
      */
     public SimulationReport run(long from, long to) {
         if (to < from) {
@@ -70,10 +89,13 @@ public final class Simulation<M extends StateMachine> {
     }
 
     /**
-     * Runs seeds from this one on for so long: a build each night should give it another, and print it.
+     * Runs consecutive seeds for a limited time. A nightly build should pass a different first seed each time, and
+     * print it.
      *
-     * @param atMost no run but the first begins later
-     * @throws SimulationFailure at the first in which something does not hold
+     * @param from the first seed, which always runs
+     * @param atMost the time after which no further run starts
+     * @return the totals of all runs
+     * @throws SimulationFailure on the first run that fails a check
      */
     public SimulationReport run(long from, Duration atMost) {
         return run(from, Long.MAX_VALUE, atMost);
@@ -93,20 +115,22 @@ public final class Simulation<M extends StateMachine> {
             all = campaign.untilFailure().run(settings.threads());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while simulations run", e);
+            throw new IllegalStateException("interrupted while running simulations", e);
         }
         Failure failure = first.get();
         if (failure != null) {
-            throw told(Shrinker.shrink(worlds, failure, settings.shrinkFor()), worlds);
+            throw toFailure(Shrinker.shrink(worlds, failure, settings.shrinkFor()), worlds);
         }
         return new SimulationReport(all.runs(), transactions.get(), all.steps(), all.virtualSeconds());
     }
 
     /**
-     * Repeats one run.
+     * Replays one run.
      *
-     * @param words as a failure has them, {@code "seed=17 peers=3 faults=t3"}, or a seed alone, {@code "seed=17"}
-     * @throws SimulationFailure if something does not hold in it; not reduced
+     * @param words the value of {@link SimulationFailure#replay()}, such as {@code "seed=17 peers=3 faults=t3"}, or
+     *     just a seed, such as {@code "seed=17"}
+     * @return the totals of the run
+     * @throws SimulationFailure if the run fails a check; the failure is not shrunk
      */
     public SimulationReport replay(String words) {
         Plan plan = Plan.parse(settings.plan(0).words() + " " + words);
@@ -115,12 +139,12 @@ public final class Simulation<M extends StateMachine> {
         io.zab.testkit.sim.Simulation world = worlds.make(plan, settings.trace(), 1);
         Failure failure = Failure.of(world, plan);
         if (failure != null) {
-            throw told(new Shrunk(failure, failure, 1, 0), worlds);
+            throw toFailure(new Shrunk(failure, failure, 1, 0), worlds);
         }
         return new SimulationReport(1, transactions.get(), world.steps(), world.now() / 1e9);
     }
 
-    private SimulationFailure told(Shrunk shrunk, Worlds worlds) {
+    private SimulationFailure toFailure(Shrunk shrunk, Worlds worlds) {
         Failure failure = shrunk.to();
         String timeline = failure.story(worlds, Shrunk.LINES);
         String replay = bare(failure.exactly());
@@ -136,7 +160,7 @@ public final class Simulation<M extends StateMachine> {
         return plan.words().replace("--", "");
     }
 
-    /** With an application of one's own. */
+    /** Returns a factory for simulations that run the user's state machine. */
     private static Worlds worlds(SimulationBuilder<?> settings, Runnable transactions) {
         return (plan, trace, kept) -> new io.zab.testkit.sim.Simulation(
                 new Options(plan.seed(), plan.peers(), plan.steps(), plan.reduction(), settings.setup()),

@@ -17,7 +17,11 @@ import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What a {@link Simulation} runs. Not for several threads. */
+/**
+ * Configures a {@link Simulation}. Not thread-safe.
+ *
+ * @param <M> the state machine type
+ */
 public final class SimulationBuilder<M extends StateMachine> {
     private @Nullable Supplier<? extends M> machine;
     private @Nullable Function<RandomGenerator, byte[]> requests;
@@ -36,32 +40,53 @@ public final class SimulationBuilder<M extends StateMachine> {
     SimulationBuilder() {}
 
     /**
-     * What is replicated: called for each process that starts, and for those instances that others are compared with. To be set before the checks.
+     * Sets the factory for the state machine under test. Required; call it before adding checks.
      *
-     * @param fresh makes a new one, in its first state
+     * <p>The factory is called at every simulated process start, and for the extra instances that the determinism
+     * checks use.
+     *
+     * @param <N> the state machine type
+     * @param fresh creates a new state machine in its initial state
+     * @return this builder
      */
-    @SuppressWarnings("unchecked") // checks that were set before take any state machine
+    @SuppressWarnings("unchecked") // checks added earlier accept any state machine
     public <N extends StateMachine> SimulationBuilder<N> stateMachine(Supplier<? extends N> fresh) {
         SimulationBuilder<N> typed = (SimulationBuilder<N>) this;
         typed.machine = fresh;
         return typed;
     }
 
-    /** What clients ask for: a payload, made from nothing but this random source. */
+    /**
+     * Sets the generator of request payloads. Required.
+     *
+     * @param next creates one payload, using the given generator as its only source of randomness
+     * @return this builder
+     */
     public SimulationBuilder<M> requests(Function<RandomGenerator, byte[]> next) {
         this.requests = next;
         return this;
     }
 
-    /** Called with a peer's state machine after each transaction that it has applied; throws if something is wrong, and changes nothing. May be set more than once. */
+    /**
+     * Adds a check that runs on a peer's state machine after each transaction it applies. May be called repeatedly.
+     *
+     * @param check throws to fail the run; must not modify the state machine
+     * @return this builder
+     */
     public SimulationBuilder<M> checkEach(Consumer<? super M> check) {
         each.add(check);
         return this;
     }
 
     /**
-     * Called at the end of each run, when all faults have ended and everybody has applied everything; one state machine per peer. Not of the few runs that end early, since a
-     * directory was put back from a copy and nobody could know. May be set more than once.
+     * Adds a check that runs at the end of each run, when all faults are healed and every peer has applied every
+     * transaction. May be called repeatedly.
+     *
+     * <p>The check is skipped in the few runs that end early because a data directory was rolled back in a way that no
+     * peer could detect.
+     *
+     * @param check receives one state machine per peer and throws to fail the run
+     * @return this builder
      */
     public SimulationBuilder<M> checkAtEnd(Consumer<? super List<M>> check) {
         atEnd.add(check);
@@ -69,42 +94,72 @@ public final class SimulationBuilder<M extends StateMachine> {
     }
 
     /**
-     * How states are compared, if not by the bytes of their snapshots: for a state machine whose snapshots may differ although the states are equal, since they
-     * are written in the order of a hash table for instance.
+     * Sets how states are compared. By default, their snapshot bytes are compared.
+     *
+     * <p>Use this if equal states can produce different snapshots, for example because entries are written in hash
+     * table order.
+     *
+     * @param of returns bytes that are equal exactly when the states are equal
+     * @return this builder
      */
     public SimulationBuilder<M> digest(Function<M, byte[]> of) {
         this.digest = of;
         return this;
     }
 
-    /** How many peers, 1 to 7; if not set the seed decides, mostly for 3 or 5. */
+    /**
+     * Sets the cluster size. By default, each seed chooses one, usually 3 or 5.
+     *
+     * @param number the number of peers, 1 to 7
+     * @return this builder
+     */
     public SimulationBuilder<M> peers(int number) {
         this.peers = number;
         return this;
     }
 
     /**
-     * How many events each run has under faults; 4,000 if not set. After that all is healed, and comes to rest. Unless {@link #faults} is set, every fourth seed is about something
-     * that seldom begins, and has two to four times as many.
+     * Sets how many events each run executes with faults enabled. The default is 4,000.
+     *
+     * <p>The run then heals all faults and continues until the cluster is idle. Unless {@link #faults} is set, about
+     * one seed in four targets a rare situation and runs two to four times as many events.
+     *
+     * @param number the number of events, at least 1
+     * @return this builder
      */
     public SimulationBuilder<M> steps(int number) {
         this.steps = number;
         return this;
     }
 
-    /** A snapshot after so many transactions; if not set the seed decides, between 3 and 120. */
+    /**
+     * Sets the snapshot interval. By default, each seed chooses a value from 3 to 120.
+     *
+     * @param transactions the number of transactions between snapshots
+     * @return this builder
+     */
     public SimulationBuilder<M> snapshotEvery(int transactions) {
         this.snapshotEvery = transactions;
         return this;
     }
 
-    /** The largest payload that {@link #requests} makes; 1,024 if not set. */
+    /**
+     * Sets the size limit for the payloads that {@link #requests} generates. The default is 1,024 bytes.
+     *
+     * @param bytes the maximum payload size, at most 1 MiB
+     * @return this builder
+     */
     public SimulationBuilder<M> payloadBytesMax(int bytes) {
         this.payloadBytesMax = bytes;
         return this;
     }
 
-    /** These kinds of faults only, in every seed; if not set each seed has about half of all. None: nothing goes wrong. */
+    /**
+     * Enables exactly the given kinds of fault in every seed. By default, each seed enables about half of all kinds.
+     *
+     * @param kinds the faults to inject; pass none for runs without faults
+     * @return this builder
+     */
     public SimulationBuilder<M> faults(Fault... kinds) {
         Set<Fault> chosen = EnumSet.noneOf(Fault.class);
         chosen.addAll(List.of(kinds));
@@ -112,43 +167,53 @@ public final class SimulationBuilder<M extends StateMachine> {
         return this;
     }
 
-    /** How many seeds run at a time; 1 if not set. With more, several state machines are used at once, by one thread each. */
+    /**
+     * Sets how many seeds run in parallel. The default is 1. Each state machine instance is used by one thread only.
+     *
+     * @param number the number of threads, at least 1
+     * @return this builder
+     */
     public SimulationBuilder<M> threads(int number) {
         this.threads = number;
         return this;
     }
 
     /**
-     * How long a failure is reduced before it is thrown; 20 s if not set. Zero: not at all.
+     * Sets the time limit for shrinking a failed run before the failure is thrown. The default is 20 seconds.
      *
-     * @throws IllegalArgumentException if that is less than nothing
+     * @param atMost the time limit; zero disables shrinking
+     * @return this builder
+     * @throws IllegalArgumentException if {@code atMost} is negative
      */
     public SimulationBuilder<M> shrinkFor(Duration atMost) {
         if (atMost.isNegative()) {
-            throw new IllegalArgumentException("shrinkFor(" + atMost + ") is less than nothing");
+            throw new IllegalArgumentException("shrinkFor(" + atMost + ") must not be negative");
         }
         this.shrinkFor = atMost;
         return this;
     }
 
-    /** Where {@link Simulation#replay} tells every event. */
+    /**
+     * Makes {@link Simulation#replay} print every event.
+     *
+     * @param out the stream to print to
+     * @return this builder
+     */
     public SimulationBuilder<M> trace(PrintStream out) {
         this.trace = out;
         return this;
     }
 
     /**
-     * Ready to run. The builder is not to be changed afterwards.
+     * Creates the simulation. Do not modify this builder afterwards.
      *
-     * @throws IllegalArgumentException if something is missing or out of its range; names all that is
+     * @return the simulation
+     * @throws IllegalArgumentException if settings are missing or out of range; the message lists all of them
      */
     public Simulation<M> build() {
         List<String> wrong = new ArrayList<>();
-        expect(
-                wrong,
-                machine != null,
-                "stateMachine(...) is not set: say what is replicated, MyMachine::new for instance");
-        expect(wrong, requests != null, "requests(...) is not set: say how a payload is made from a random source");
+        expect(wrong, machine != null, "stateMachine(...) is not set: pass a factory such as MyMachine::new");
+        expect(wrong, requests != null, "requests(...) is not set: pass a function that generates a payload");
         expect(wrong, peers >= 0 && peers <= 7, "peers is " + peers + "; it must be from 1 to 7");
         expect(wrong, steps >= 1, "steps is " + steps + "; it must be at least 1");
         expect(wrong, snapshotEvery >= 0, "snapshotEvery is " + snapshotEvery + "; it must be at least 1");
@@ -169,7 +234,7 @@ public final class SimulationBuilder<M extends StateMachine> {
         }
     }
 
-    // ---- For the simulation
+    // ---- Used by Simulation
 
     Plan plan(long seed) {
         return Plan.of(seed).peers(peers).length(steps, Long.MAX_VALUE);
@@ -180,15 +245,15 @@ public final class SimulationBuilder<M extends StateMachine> {
     }
 
     /**
-     * Of one run.
+     * Creates the workload for one run.
      *
-     * @param transactions called for each
+     * @param transactions called once for each distinct applied transaction
      */
     Workload workload(Runnable transactions) {
         Supplier<? extends M> fresh = machine;
         Function<RandomGenerator, byte[]> next = requests;
         if (fresh == null || next == null) {
-            throw new IllegalStateException("build() comes first");
+            throw new IllegalStateException("call build() first");
         }
         return new MachineWorkload<M>(
                 fresh,

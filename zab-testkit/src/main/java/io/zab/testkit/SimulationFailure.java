@@ -1,6 +1,9 @@
 package io.zab.testkit;
 
-/** A simulated run in which something did not hold. The message has it all: what, the story, and how to repeat it. */
+/**
+ * Thrown when a simulated run fails a check. The message contains the violation, a trace, and the call that replays the
+ * run.
+ */
 public final class SimulationFailure extends AssertionError {
     private static final long serialVersionUID = 1;
 
@@ -15,17 +18,29 @@ public final class SimulationFailure extends AssertionError {
         this.replay = replay;
     }
 
-    /** What did not hold, with its values. */
+    /**
+     * Returns the violation.
+     *
+     * @return the name of the failed check and the values involved
+     */
     public String broken() {
         return broken;
     }
 
-    /** The options of the run, and at most 60 lines of what happened in it. */
+    /**
+     * Returns a condensed trace.
+     *
+     * @return the options of the run, followed by at most 60 trace lines
+     */
     public String timeline() {
         return timeline;
     }
 
-    /** For {@link Simulation#replay(String)}. */
+    /**
+     * Returns the options that reproduce the failure.
+     *
+     * @return the argument for {@link Simulation#replay(String)}
+     */
     public String replay() {
         return replay;
     }

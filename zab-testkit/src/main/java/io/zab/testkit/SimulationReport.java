@@ -1,11 +1,11 @@
 package io.zab.testkit;
 
 /**
- * What a set of runs amounted to, in all of which everything held.
+ * The totals of a set of runs that all passed.
  *
- * @param runs how many
- * @param transactions applied, each counted once, however many peers applied it
- * @param steps events of all runs
- * @param virtualSeconds that passed in them
+ * @param runs the number of runs
+ * @param transactions the number of applied transactions, each counted once regardless of how many peers applied it
+ * @param steps the number of events executed
+ * @param virtualSeconds the simulated time that elapsed
  */
 public record SimulationReport(long runs, long transactions, long steps, double virtualSeconds) {}

@@ -1,17 +1,15 @@
 /**
- * What zab is tested with: {@link io.zab.testkit.Simulate} runs whole clusters in one thread under every fault. And what its users may test with, too:
- * {@link io.zab.testkit.Simulation} does that with a state machine of theirs, and {@code io.zab.testkit.history} says of what clients saw whether it is
- * linearizable.
+ * Deterministic simulation testing for zab and for applications built on it.
  *
- * <pre>
- *   your state machine ──▶ Simulation (applies all of it twice)
- *                             ▼
- *   Simulate ──▶ run (many seeds; smaller failures) ──▶ sim (cluster in virtual time) ──▶ model (what is true) ──▶ predicate (what must hold)
- *                 └──▶ disk (forgets)       scenario (stories in text, on the same parts)
- *                 └──▶ duty (what each process owes) ◀── copies (clusters whose directories are mishandled)
+ * <ul>
+ *   <li>{@link io.zab.testkit.Simulation} runs your state machine on a simulated cluster with injected faults.
+ *   <li>{@link io.zab.testkit.history} records client operations and checks them for linearizability.
+ *   <li>{@link io.zab.testkit.transport} has conformance tests for custom transports.
+ *   <li>{@link io.zab.testkit.Simulate} and {@link io.zab.testkit.Exhaust} test zab itself from the command line.
+ * </ul>
  *
- *   your clients ──▶ history (records and checks)
- * </pre>
+ * <p>The other subpackages are the internal simulation engine. Applications need only {@code io.zab.testkit.sim.Fault}
+ * from them.
  */
 @NullMarked
 package io.zab.testkit;

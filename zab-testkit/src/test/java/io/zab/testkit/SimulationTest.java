@@ -70,7 +70,7 @@ class SimulationTest {
                 return super.apply(transaction);
             }
         }
-        assertThat(failure(Random::new).broken()).startsWith("Determinism (").contains("a random number");
+        assertThat(failure(Random::new).broken()).startsWith("Determinism (").contains("random numbers");
     }
 
     @Test
@@ -82,7 +82,7 @@ class SimulationTest {
                 return new byte[0];
             }
         }
-        assertThat(failure(Clock::new).broken()).startsWith("Determinism").contains("a clock");
+        assertThat(failure(Clock::new).broken()).startsWith("Determinism").contains("clocks");
     }
 
     @Test
@@ -102,7 +102,7 @@ class SimulationTest {
         }
         assertThat(failure(Forgetful::new).broken())
                 .startsWith("Determinism (twin)")
-                .contains("was answered with");
+                .contains("on one instance and");
     }
 
     @Test
@@ -180,7 +180,9 @@ class SimulationTest {
                 })
                 .build();
         SimulationFailure failure = catchThrowableOfType(SimulationFailure.class, () -> simulation.run(SEEDS));
-        assertThat(failure.broken()).startsWith("Check (SimulationTest.java:").endsWith("): in the end: never enough");
+        assertThat(failure.broken())
+                .startsWith("Check (SimulationTest.java:")
+                .endsWith("): at the end of the run: never enough");
         assertThatThrownBy(() -> simulation.replay(failure.replay()))
                 .isInstanceOf(SimulationFailure.class)
                 .hasMessageStartingWith(failure.broken());

@@ -89,7 +89,7 @@ class CounterSimulationTest {
 
         SimulationFailure failure = catchThrowableOfType(SimulationFailure.class, () -> simulation.run(100));
 
-        assertThat(failure.broken()).startsWith("Determinism (").contains("the order of a HashSet");
+        assertThat(failure.broken()).startsWith("Determinism (").contains("HashSet or HashMap iteration order");
         assertThat(failure).hasMessageContaining("replay with: simulation.replay(\"seed=");
         assertThat(catchThrowableOfType(SimulationFailure.class, () -> simulation.replay(failure.replay()))
                         .broken())

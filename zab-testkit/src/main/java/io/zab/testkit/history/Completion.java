@@ -1,15 +1,16 @@
 package io.zab.testkit.history;
 
 /**
- * How an operation ended for the one who asked.
+ * The outcome of an operation as its client saw it.
  *
- * @param <O> answers
+ * @param <O> the response type
  */
 public sealed interface Completion<O> {
     /**
-     * It was answered.
+     * The client received a response.
      *
-     * @param output the answer
+     * @param output the response
+     * @param <O> the response type
      */
     record Ok<O>(O output) implements Completion<O> {
         @Override
@@ -18,7 +19,12 @@ public sealed interface Completion<O> {
         }
     }
 
-    /** It certainly had no effect and never will have: refused, or never sent. Also right for a read that was not answered. */
+    /**
+     * The operation did not take effect and never will, because it was rejected or never sent. Also use this for a read
+     * that got no response.
+     *
+     * @param <O> the response type
+     */
     record NoEffect<O>() implements Completion<O> {
         @Override
         public String toString() {
@@ -26,7 +32,11 @@ public sealed interface Completion<O> {
         }
     }
 
-    /** Nobody knows: it may have had its effect, may have it at any time from now on, or never. */
+    /**
+     * The outcome is unknown: the operation may have taken effect, may do so at any later time, or may never do so.
+     *
+     * @param <O> the response type
+     */
     record Unknown<O>() implements Completion<O> {
         @Override
         public String toString() {

@@ -3,17 +3,17 @@ package io.zab.testkit.history;
 import java.math.BigInteger;
 
 /**
- * A place in the search: what has taken effect so far, and the state after it.
+ * A node of the search: the operations linearized so far and the resulting state.
  *
- * @param point the state, and which of the open answered operations have taken effect
- * @param used which of the unknown ones have
+ * @param point the state and the linearized operations that have a response
+ * @param used the linearized operations with an unknown outcome, as a bit set
  */
 record Configuration<S>(Point<S> point, BigInteger used) {
     /**
-     * Two configurations at one point differ only in the unknown operations that they have left.
+     * The part of a configuration that does not depend on which unknown operations were used.
      *
-     * @param state of the key
-     * @param done the slots of the open answered operations that have taken effect
+     * @param state the state of the key
+     * @param done the slots of the open, answered operations that have been linearized
      */
     record Point<S>(S state, BigInteger done) {}
 

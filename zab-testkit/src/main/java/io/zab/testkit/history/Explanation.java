@@ -8,8 +8,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The contradiction in few operations: from the last moment when the state was certain to the answer that nothing explains, without the reads that are
- * not needed for it. Each step is taken only if the search excludes the shorter history as well.
+ * Builds a short counterexample for a history that is not linearizable. It spans from the last point at which the state
+ * was certain to the first unexplained response, and omits reads that do not contribute. Each reduction is kept only if
+ * the shorter history is still not linearizable.
  */
 final class Explanation<S, I, O> {
     private static final int TRIES = 100;
@@ -26,7 +27,7 @@ final class Explanation<S, I, O> {
         this.model = model;
         this.history = history;
         this.unexplained = history.answered.get(levels - 1);
-        // Everything that was possible before the last return is to be told, also what that return then excludes.
+        // No look-ahead for the last return, so that the report lists every state that was possible before it.
         Search<S, I, O> thorough = new Search<>(model, history, levels, levels - 1, budget);
         if (thorough.run(model.initial()) == Search.End.EXCLUDED) {
             this.failed = thorough;
@@ -36,9 +37,9 @@ final class Explanation<S, I, O> {
         }
     }
 
-    /** @param budget steps that were enough to exclude the whole history */
+    /** @param budget a number of steps that sufficed to reject the whole history */
     static <S, I, O> String of(SequentialModel<S, I, O> model, KeyHistory<I, O> history, long budget) {
-        // The fewest returns that contradict each other: what contradicts itself does so whatever else returns.
+        // Binary search for the shortest non-linearizable prefix. Later returns cannot remove a contradiction.
         int explained = 0;
         int excluded = history.levels();
         while (excluded - explained > 1) {
@@ -59,12 +60,12 @@ final class Explanation<S, I, O> {
                 : failed.before(from).points().iterator().next().state();
         List<Operation<I, O>> needed = withoutNeedlessReads(certain, after(from));
         List<String> lines = new ArrayList<>();
-        lines.add("  no order of these operations explains the answer marked ==>");
+        lines.add("  no order of these operations explains the response marked ==>");
         if (from == 0) {
-            lines.add("    at first: " + certain);
+            lines.add("    initial state: " + certain);
         } else {
             lines.add("    " + history.answered.get(from - 1));
-            lines.add("    once that had returned it was certainly: " + certain);
+            lines.add("    state after that operation: " + certain);
         }
         List<Operation<I, O>> answered = needed.stream()
                 .filter(operation -> operation.completion() instanceof Completion.Ok)
@@ -88,7 +89,7 @@ final class Explanation<S, I, O> {
         if (unknown.size() > SHOWN) {
             lines.add("    ... " + (unknown.size() - SHOWN) + " more with an unknown outcome");
         }
-        lines.add("    before, it can have been: " + possible());
+        lines.add("    possible states before it: " + possible());
         return String.join(System.lineSeparator(), lines);
     }
 
@@ -106,7 +107,7 @@ final class Explanation<S, I, O> {
                 + (states.size() > SHOWN ? "; or " + (states.size() - SHOWN) + " others" : "");
     }
 
-    /** The last level before which only one thing was possible, if what follows contradicts itself. */
+    /** Returns the last level that had only one possible state before it and a contradiction after it; 0 if none. */
     private int certainLevel() {
         for (int level = failed.deepest(); level > 0 && tries > TRIES / 2; level--) {
             Set<Configuration.Point<S>> points = failed.before(level).points();
@@ -117,7 +118,10 @@ final class Explanation<S, I, O> {
         return 0;
     }
 
-    /** What had not taken effect before this level and was called before the unexplained return, in the order of the returns; the unknown ones last. */
+    /**
+     * Returns the operations not linearized before this level and called before the unexplained return, ordered by
+     * return time, with unknown outcomes last.
+     */
     private List<Operation<I, O>> after(int level) {
         List<Operation<I, O>> after = new ArrayList<>();
         BigInteger done = BigInteger.ZERO;
@@ -167,7 +171,7 @@ final class Explanation<S, I, O> {
             return false;
         }
         KeyHistory<I, O> shorter = new KeyHistory<>(operations);
-        // What returns later may have had its effect already, and need not: its answer may rest on what is left out.
+        // Operations that return later are optional: their responses may depend on omitted operations.
         int levels = (int) shorter.answered.stream()
                 .filter(operation -> operation.returned() <= unexplained.returned())
                 .count();

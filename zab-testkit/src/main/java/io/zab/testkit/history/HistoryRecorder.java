@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Records what clients ask and what they are told. Any thread; costs a lock for a moment, so the order of what happened is the order of the records.
+ * Records client operations and their outcomes for a {@link LinearizabilityChecker}.
  *
  * <pre>
  *   var call = recorder.call(7, "colour", new KeyValueInput.Get&lt;&gt;());   // before the request is sent
@@ -12,18 +12,24 @@ import java.util.List;
  *   call.ok(answer);        // or noEffect(), or unknown()
  * </pre>
  *
- * A call that is never completed counts as unknown. All clients must be in this process; histories of several processes can be put together from
- * {@link Operation}s, if their clocks agree better than any answer is fast.
+ * <p>A call that is never completed has an unknown outcome.
  *
- * @param <I> what may be asked
- * @param <O> what may be answered
+ * <p>This class is thread-safe. Each method briefly takes a lock, so the recorded order matches real time. All clients
+ * must run in this process. To check several processes, build the {@link Operation}s yourself; their clock skew must be
+ * smaller than the fastest response time.
+ *
+ * @param <I> the request type
+ * @param <O> the response type
  */
 public final class HistoryRecorder<I, O> {
     private final List<Call> calls = new ArrayList<>();
     private final long begun = System.nanoTime();
     private long last = -1;
 
-    /** An operation under way; completed once, by any thread. */
+    /**
+     * An operation in flight. Any thread may complete it, but only once; a second completion throws
+     * {@link IllegalStateException}.
+     */
     public final class Call {
         private final int process;
         private final String key;
@@ -40,17 +46,23 @@ public final class HistoryRecorder<I, O> {
             this.called = called;
         }
 
-        /** It was answered, just now. */
+        /**
+         * Records that the response has just arrived.
+         *
+         * @param output the response
+         */
         public void ok(O output) {
             complete(new Completion.Ok<>(output));
         }
 
-        /** It certainly had no effect and never will have. Also right for a read that was not answered. */
+        /**
+         * Records that the operation did not take effect and never will. Also use this for a read that got no response.
+         */
         public void noEffect() {
             complete(new Completion.NoEffect<>());
         }
 
-        /** It may have had its effect, may still have it, or never. */
+        /** Records that the operation may have taken effect, may still do so, or may never do so. */
         public void unknown() {
             complete(new Completion.Unknown<>());
         }
@@ -59,7 +71,7 @@ public final class HistoryRecorder<I, O> {
             synchronized (calls) {
                 if (completed) {
                     throw new IllegalStateException(
-                            "Completed twice: " + operation() + ", and then " + how + ". A call ends once");
+                            "Completed twice: " + operation() + ", and then " + how + ". Complete each call only once");
                 }
                 completed = true;
                 completion = how;
@@ -73,11 +85,12 @@ public final class HistoryRecorder<I, O> {
     }
 
     /**
-     * An operation begins; call this before anything of it is sent.
+     * Records the start of an operation. Call this before sending the request.
      *
-     * @param process a number for who asks
-     * @param key what it concerns
-     * @param input what is asked
+     * @param process a number that identifies the client
+     * @param key the key that the operation accesses
+     * @param input the request
+     * @return the handle with which to record the outcome
      */
     public Call call(int process, String key, I input) {
         synchronized (calls) {
@@ -87,14 +100,18 @@ public final class HistoryRecorder<I, O> {
         }
     }
 
-    /** Everything so far, in the order of the calls; what is under way is unknown. A copy. */
+    /**
+     * Returns a copy of the history so far. Operations in flight have an unknown outcome.
+     *
+     * @return the operations in call order
+     */
     public List<Operation<I, O>> history() {
         synchronized (calls) {
             return calls.stream().map(Call::operation).toList();
         }
     }
 
-    /** Never the same moment twice: what happened later has the greater number. */
+    /** Returns a strictly increasing timestamp. */
     private long now() {
         last = Math.max(last + 1, System.nanoTime() - begun);
         return last;

@@ -4,16 +4,21 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * What was found about a history.
+ * The result of checking a history.
  *
- * @param keys one report for each key, in the order of the keys
+ * @param keys one report per key, sorted by key
  */
 public record HistoryReport(List<KeyReport> keys) {
     public HistoryReport {
         keys = List.copyOf(keys);
     }
 
-    /** The worst: one key that is not linearizable makes the history so, and one undecided key leaves it undecided. */
+    /**
+     * Returns the verdict for the whole history.
+     *
+     * @return {@link Verdict#NOT_LINEARIZABLE} if any key has that verdict, otherwise {@link Verdict#UNDECIDED} if any
+     *     key has that one, otherwise {@link Verdict#LINEARIZABLE}
+     */
     public Verdict verdict() {
         if (count(Verdict.NOT_LINEARIZABLE) > 0) {
             return Verdict.NOT_LINEARIZABLE;
@@ -21,25 +26,25 @@ public record HistoryReport(List<KeyReport> keys) {
         return count(Verdict.UNDECIDED) > 0 ? Verdict.UNDECIDED : Verdict.LINEARIZABLE;
     }
 
-    /** How many keys have this verdict. */
+    /** Returns the number of keys with the given verdict. */
     public int count(Verdict verdict) {
         return (int) keys.stream().filter(key -> key.verdict() == verdict).count();
     }
 
-    /** Operations that were checked. */
+    /** Returns the number of operations checked. */
     public int operations() {
         return keys.stream().mapToInt(KeyReport::operations).sum();
     }
 
-    /** Of these, those with an unknown outcome. */
+    /** Returns the number of checked operations with an unknown outcome. */
     public int unknown() {
         return keys.stream().mapToInt(KeyReport::unknown).sum();
     }
 
     /**
-     * For tests: returns if the history is linearizable.
+     * Asserts that the history is linearizable.
      *
-     * @throws AssertionError if it is not, or if that could not be decided; it explains the first keys
+     * @throws AssertionError if it is not linearizable or is undecided; the message explains the first three such keys
      */
     public void requireLinearizable() {
         if (verdict() != Verdict.LINEARIZABLE) {

@@ -8,26 +8,33 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The operations of one key, laid out for the search. Level {@code j} is the return of the {@code j}-th answered operation: by then, it must have taken
- * effect.
+ * The operations of one key, indexed for the search. Level {@code j} is the return of the {@code j}-th answered
+ * operation, which must have taken effect by then.
  */
 final class KeyHistory<I, O> {
-    /** In the order of their returns. */
+    /** Sorted by return time. */
     final List<Operation<I, O>> answered = new ArrayList<>();
 
-    /** In the order of their calls. */
+    /** Sorted by call time. */
     final List<Operation<I, O>> unknown = new ArrayList<>();
 
-    /** For each level the answered operations that may take effect there: called before, and not returned before. In the order of their returns. */
+    /**
+     * For each level, the answered operations that have been called but did not return earlier, sorted by return time.
+     */
     final List<int[]> open = new ArrayList<>();
 
-    /** For each answered operation a small number that no other has while it is open: its bit in a configuration. */
+    /**
+     * For each answered operation, its bit in a configuration. Operations that are open together have different slots.
+     */
     final int[] slot;
 
-    /** For each level how many of the unknown ones have been called. */
+    /** For each level, the number of unknown operations called so far. */
     final int[] unknownOpen;
 
-    /** For each unknown one the last one before it with the same input, -1 if there is none: of those that are alike, the earlier is taken first. */
+    /**
+     * For each unknown operation, the previous one with the same input, or -1. The search uses equal operations in call
+     * order.
+     */
     final int[] alike;
 
     KeyHistory(List<Operation<I, O>> operations) {
@@ -51,7 +58,7 @@ final class KeyHistory<I, O> {
         }
     }
 
-    /** In their order; there is none below {@code first}. */
+    /** Returns the set bits in ascending order. No bit below {@code first} is set. */
     private static int[] members(BitSet set, int first) {
         int[] members = new int[set.cardinality()];
         int at = first;

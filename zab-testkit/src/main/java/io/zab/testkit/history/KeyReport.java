@@ -1,14 +1,14 @@
 package io.zab.testkit.history;
 
 /**
- * What was found about the operations of one key.
+ * The result of checking the operations of one key.
  *
- * @param key which
- * @param verdict what was found
- * @param operations how many could matter: all but those without effect
- * @param unknown of these, how many have an unknown outcome
- * @param steps how often the model was asked, and a sixteenth of how often states were compared
- * @param explanation for people, several lines; empty if there is nothing to explain
+ * @param key the key
+ * @param verdict the result
+ * @param operations the number of operations checked, which excludes those that had no effect
+ * @param unknown how many of those have an unknown outcome
+ * @param steps the budget used: one step per model call and one per 16 state comparisons
+ * @param explanation a multi-line counterexample or the reason for an undecided verdict; otherwise empty
  */
 public record KeyReport(String key, Verdict verdict, int operations, int unknown, long steps, String explanation) {
     @Override

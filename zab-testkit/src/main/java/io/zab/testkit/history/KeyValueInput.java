@@ -3,12 +3,17 @@ package io.zab.testkit.history;
 import io.zab.Zxid;
 
 /**
- * What one may ask of a key of a key-value store.
+ * A request for one key of a key-value store.
  *
- * @param <V> values, equal by value; the fewer values are written twice, the more a check can see
+ * @param <V> the value type, compared with {@code equals}. Writing unique values lets the checker detect more
+ *     violations.
  */
 public sealed interface KeyValueInput<V> {
-    /** What is there? */
+    /**
+     * Reads the key.
+     *
+     * @param <V> the value type
+     */
     record Get<V>() implements KeyValueInput<V> {
         @Override
         public String toString() {
@@ -17,10 +22,11 @@ public sealed interface KeyValueInput<V> {
     }
 
     /**
-     * Set it.
+     * Sets the key.
      *
-     * @param value to what
-     * @param condition what must hold of it before
+     * @param value the new value
+     * @param condition the precondition
+     * @param <V> the value type
      */
     record Put<V>(V value, Condition<V> condition) implements KeyValueInput<V> {
         @Override
@@ -30,9 +36,10 @@ public sealed interface KeyValueInput<V> {
     }
 
     /**
-     * Remove it.
+     * Removes the key.
      *
-     * @param condition what must hold of it before
+     * @param condition the precondition
+     * @param <V> the value type
      */
     record Delete<V>(Condition<V> condition) implements KeyValueInput<V> {
         @Override
@@ -42,12 +49,12 @@ public sealed interface KeyValueInput<V> {
     }
 
     /**
-     * What must hold for a change to be made; else it is refused.
+     * The precondition of a write. The store rejects the write if it does not hold.
      *
-     * @param <V> values
+     * @param <V> the value type
      */
     sealed interface Condition<V> {
-        /** Nothing. */
+        /** Always holds. */
         record Always<V>() implements Condition<V> {
             @Override
             public String toString() {
@@ -55,7 +62,7 @@ public sealed interface KeyValueInput<V> {
             }
         }
 
-        /** The key does not exist. */
+        /** Holds if the key does not exist. */
         record Absent<V>() implements Condition<V> {
             @Override
             public String toString() {
@@ -64,9 +71,9 @@ public sealed interface KeyValueInput<V> {
         }
 
         /**
-         * The key exists, and was last changed at this place.
+         * Holds if the key exists and has the given version.
          *
-         * @param version that zxid
+         * @param version the expected zxid of the key's last change
          */
         record VersionIs<V>(Zxid version) implements Condition<V> {
             @Override
@@ -76,9 +83,9 @@ public sealed interface KeyValueInput<V> {
         }
 
         /**
-         * The key exists, with this value.
+         * Holds if the key exists and has the given value.
          *
-         * @param value that value
+         * @param value the expected value
          */
         record ValueIs<V>(V value) implements Condition<V> {
             @Override
@@ -88,32 +95,32 @@ public sealed interface KeyValueInput<V> {
         }
     }
 
-    /** What is there? */
+    /** Returns a read. */
     static <V> KeyValueInput<V> get() {
         return new Get<>();
     }
 
-    /** Sets it, whatever is there. */
+    /** Returns an unconditional write. */
     static <V> KeyValueInput<V> put(V value) {
         return new Put<>(value, new Condition.Always<>());
     }
 
-    /** Sets it if it does not exist. */
+    /** Returns a write that succeeds only if the key does not exist. */
     static <V> KeyValueInput<V> putIfAbsent(V value) {
         return new Put<>(value, new Condition.Absent<>());
     }
 
-    /** Sets it if it was last changed at {@code expected}. */
+    /** Returns a write that succeeds only if the key's version is {@code expected}. */
     static <V> KeyValueInput<V> compareAndSet(Zxid expected, V value) {
         return new Put<>(value, new Condition.VersionIs<>(expected));
     }
 
-    /** Sets it if it has the value {@code expected}. */
+    /** Returns a write that succeeds only if the key's value is {@code expected}. */
     static <V> KeyValueInput<V> compareAndSetValue(V expected, V value) {
         return new Put<>(value, new Condition.ValueIs<>(expected));
     }
 
-    /** Removes it, if it exists. */
+    /** Returns an unconditional delete. */
     static <V> KeyValueInput<V> delete() {
         return new Delete<>(new Condition.Always<>());
     }

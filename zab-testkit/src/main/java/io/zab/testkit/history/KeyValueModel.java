@@ -5,20 +5,22 @@ import io.zab.testkit.history.KeyValueInput.Condition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A key of a key-value store with compare-and-set, delete and versions: a change has a version greater than every change of that key before it. So the
- * order of the versions is checked against the order in real time, too; and a write applied twice shows in a version that nobody was told.
+ * The sequential model of one key in a versioned key-value store with compare-and-set and delete.
  *
- * @param <V> values
+ * <p>Each change must have a higher version than every earlier change of the key. The checker therefore also compares
+ * version order with real-time order, and detects a write that was applied twice by its unreported version.
+ *
+ * @param <V> the value type
  */
 public final class KeyValueModel<V>
         implements SequentialModel<KeyValueModel.State<V>, KeyValueInput<V>, KeyValueOutput<V>> {
     /**
-     * What is known of a key.
+     * The known state of a key.
      *
-     * @param value what it has; null if it does not exist
-     * @param version that of the last change
-     * @param exact whether it is; else the last change was made by somebody who was not told its version, and it is greater than this one
-     * @param <V> values
+     * @param value the value, or null if the key does not exist
+     * @param version the version of the last change, or a lower bound for it
+     * @param exact false if the version of the last change was not reported; it is then greater than {@code version}
+     * @param <V> the value type
      */
     public record State<V>(@Nullable V value, Zxid version, boolean exact) {
         @Override
@@ -27,7 +29,7 @@ public final class KeyValueModel<V>
             if (version.equals(Zxid.NONE)) {
                 return what;
             }
-            return what + (exact ? " at " : " at some place after ") + version;
+            return what + (exact ? " at " : " at some version after ") + version;
         }
     }
 
@@ -122,7 +124,7 @@ public final class KeyValueModel<V>
         return null;
     }
 
-    /** The state in which the condition holds, if it can. */
+    /** Returns the state, refined by the assumption that the condition holds, or null if it cannot hold. */
     private static <V> @Nullable State<V> whereHolds(Condition<V> condition, State<V> state) {
         if (condition instanceof Condition.Always<V>) {
             return state;
@@ -136,7 +138,7 @@ public final class KeyValueModel<V>
         return condition instanceof Condition.ValueIs<V> is && is.value().equals(state.value) ? state : null;
     }
 
-    /** Whether it can be that it does not hold. */
+    /** Whether the condition can be false in this state. */
     private static <V> boolean fails(Condition<V> condition, State<V> state) {
         if (condition instanceof Condition.VersionIs<V> is) {
             return state.value == null || !state.exact || !state.version.equals(is.version());
@@ -144,7 +146,10 @@ public final class KeyValueModel<V>
         return whereHolds(condition, state) == null;
     }
 
-    /** The state if its version is {@code version}, which null says nothing about; null if that cannot be. */
+    /**
+     * Returns the state, refined to have {@code version}, or null if that is impossible. A null version matches any
+     * state.
+     */
     private static <V> @Nullable State<V> at(State<V> state, @Nullable Zxid version) {
         if (version == null || (state.exact && state.version.equals(version))) {
             return state;

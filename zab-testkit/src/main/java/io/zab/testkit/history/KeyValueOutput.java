@@ -4,16 +4,19 @@ import io.zab.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a key-value store may answer. A version is the zxid of a key's last change; null wherever a store does not tell it, which makes a check weaker.
+ * A response from a key-value store.
  *
- * @param <V> values
+ * <p>A version is the zxid of the key's last change. Pass null if the store does not report versions; the check is then
+ * weaker.
+ *
+ * @param <V> the value type
  */
 public sealed interface KeyValueOutput<V> {
     /**
-     * The key exists.
+     * A read found the key.
      *
-     * @param value what it has
-     * @param version since when
+     * @param value the value
+     * @param version the key's version, or null if not reported
      */
     record Found<V>(V value, @Nullable Zxid version) implements KeyValueOutput<V> {
         @Override
@@ -22,7 +25,7 @@ public sealed interface KeyValueOutput<V> {
         }
     }
 
-    /** The key does not exist. */
+    /** A read found that the key does not exist. */
     record Missing<V>() implements KeyValueOutput<V> {
         @Override
         public String toString() {
@@ -31,9 +34,9 @@ public sealed interface KeyValueOutput<V> {
     }
 
     /**
-     * It was set.
+     * A put succeeded.
      *
-     * @param version since when it is so
+     * @param version the version of this write, or null if not reported
      */
     record Written<V>(@Nullable Zxid version) implements KeyValueOutput<V> {
         @Override
@@ -43,10 +46,10 @@ public sealed interface KeyValueOutput<V> {
     }
 
     /**
-     * It was removed.
+     * A delete succeeded.
      *
-     * @param version that of this deletion itself, also if there was nothing; null if it has none of its own
-     * @param existed whether it had existed
+     * @param version the version of the deletion itself, even if the key did not exist; null if it has none
+     * @param existed whether the key existed
      */
     record Removed<V>(@Nullable Zxid version, boolean existed) implements KeyValueOutput<V> {
         @Override
@@ -55,7 +58,7 @@ public sealed interface KeyValueOutput<V> {
         }
     }
 
-    /** The condition did not hold; nothing more was told. */
+    /** The precondition failed, and the store gave no details. */
     record Refused<V>() implements KeyValueOutput<V> {
         @Override
         public String toString() {
@@ -64,9 +67,9 @@ public sealed interface KeyValueOutput<V> {
     }
 
     /**
-     * The condition did not hold.
+     * The precondition failed, and the store reported the key's current version.
      *
-     * @param present since when the key has what it has; null if it does not exist
+     * @param present the current version, or null if the key does not exist
      */
     record RefusedAt<V>(@Nullable Zxid present) implements KeyValueOutput<V> {
         @Override

@@ -7,17 +7,22 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Says of a history whether one order of its operations explains every answer, with each operation between its call and its return. Operations with an
- * unknown outcome may take effect at any time after their call, or never; those without effect are left out. Each key is checked for itself: a history is
- * linearizable if and only if that of every key is.
+ * Checks whether a history is linearizable.
  *
- * <p>Immutable; a check is a pure function of the history, on the caller's thread. The time that it takes grows with the number of operations, and much
- * faster with how many of one key overlap: where clients are told versions, a hundred per key are checked in less than a second; where they are not, a
- * dozen that never pause can be too many. So there is a budget, and beyond it a key is {@link Verdict#UNDECIDED}, which is no pass.
+ * <p>A history is linearizable if some sequential order of its operations explains every response, with each operation
+ * taking effect between its call and its return. An operation with an unknown outcome may take effect at any time after
+ * its call, or never. Operations with no effect are ignored. Keys are checked independently, because a history is
+ * linearizable exactly when the history of each key is.
  *
- * @param <S> the model's state
- * @param <I> what may be asked
- * @param <O> what may be answered
+ * <p>The cost grows with the number of operations, and much faster with the number that overlap on one key. If
+ * responses include versions, 100 concurrent clients per key take less than a second. Without versions, a dozen busy
+ * clients can be too many. A key that exhausts the step budget is {@link Verdict#UNDECIDED}, which is not a pass.
+ *
+ * <p>This class is immutable. A check is a pure function of the history and runs on the calling thread.
+ *
+ * @param <S> the model's state type
+ * @param <I> the request type
+ * @param <O> the response type
  */
 public final class LinearizabilityChecker<S, I, O> {
     private static final long BUDGET_DEFAULT = 2_000_000;
@@ -25,14 +30,22 @@ public final class LinearizabilityChecker<S, I, O> {
     private final SequentialModel<S, I, O> model;
     private final long budget;
 
-    /** With a budget of two million steps per key: some seconds, and some hundred MB in the worst case. */
+    /**
+     * Creates a checker with a budget of two million steps per key. In the worst case that takes a few seconds and a
+     * few hundred MB.
+     *
+     * @param model the specification of the store
+     */
     public LinearizabilityChecker(SequentialModel<S, I, O> model) {
         this(model, BUDGET_DEFAULT);
     }
 
     /**
-     * @param model what the store should do
-     * @param stepsPerKey how often the model may be asked for each key, at least 1; comparing states costs, too, a step for sixteen of them
+     * Creates a checker with the given budget.
+     *
+     * @param model the specification of the store
+     * @param stepsPerKey the budget per key; a step is one model call or 16 state comparisons
+     * @throws IllegalArgumentException if {@code stepsPerKey} is less than 1
      */
     public LinearizabilityChecker(SequentialModel<S, I, O> model, long stepsPerKey) {
         if (stepsPerKey < 1) {
@@ -42,7 +55,12 @@ public final class LinearizabilityChecker<S, I, O> {
         this.budget = stepsPerKey;
     }
 
-    /** Checks all keys. */
+    /**
+     * Checks every key of a history.
+     *
+     * @param history the operations, in any order
+     * @return the verdict for each key
+     */
     public HistoryReport check(Collection<Operation<I, O>> history) {
         Map<String, List<Operation<I, O>>> byKey = new TreeMap<>();
         for (Operation<I, O> operation : history) {
@@ -65,8 +83,8 @@ public final class LinearizabilityChecker<S, I, O> {
     }
 
     private String gaveUp(KeyHistory<I, O> history, Search<S, I, O> search) {
-        return "  gave up after " + budget + " steps, having come to answer " + search.deepest() + " of "
-                + history.levels() + ". Give a larger budget, or use more keys";
+        return "  gave up after " + budget + " steps, at response " + search.deepest() + " of " + history.levels()
+                + ". Increase the budget or use more keys";
     }
 
     private static KeyReport report(

@@ -3,18 +3,19 @@ package io.zab.testkit.history;
 import java.util.Locale;
 
 /**
- * What one client asked, and what it was told.
+ * One client request and its outcome.
  *
- * <p>An operation comes before another only if it returned before the other was called; two at the very same moment count as overlapping.
+ * <p>An operation precedes another only if it returned strictly before the other was called. Equal timestamps count as
+ * overlapping.
  *
- * @param process who asked: for people, the checker does not look at it
- * @param key what it concerns; the operations of one key are checked apart from those of any other
- * @param input what was asked
- * @param completion how it ended
- * @param called when it was asked, before anything was sent; nanoseconds on a clock that all operations of a history share
- * @param returned when the answer was there, not before {@code called}; without meaning if it never came
- * @param <I> what may be asked
- * @param <O> what may be answered
+ * @param process the client; used only in reports
+ * @param key the key accessed; each key is checked separately
+ * @param input the request
+ * @param completion the outcome
+ * @param called the time just before the request was sent, in nanoseconds on a clock shared by the whole history
+ * @param returned the time the response arrived, not before {@code called}; ignored if there was no response
+ * @param <I> the request type
+ * @param <O> the response type
  */
 public record Operation<I, O>(int process, String key, I input, Completion<O> completion, long called, long returned) {
     public Operation {
@@ -24,7 +25,7 @@ public record Operation<I, O>(int process, String key, I input, Completion<O> co
         }
     }
 
-    /** A line for people: when, who, what, and the answer. */
+    /** Returns one line with the times, the client, the request and the outcome. */
     @Override
     public String toString() {
         String end = completion instanceof Completion.Unknown ? "          ?" : millis(returned);

@@ -8,27 +8,30 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for an order of the operations of one key that explains every answer.
+ * Searches for an order of one key's operations that explains every response.
  *
- * <p>Wing and Gong take, again and again, one of the operations that are open, and go back when an answer does not fit. Two thoughts of Lowe make that
- * feasible. An operation need not take effect before some answer needs it: so the search goes from return to return (a <em>level</em>), and at each only
- * asks which open operations, in which order, come before the one that returns, with it as the last. And what follows depends on nothing but the state
- * and what has taken effect, so each such configuration is looked at once.
+ * <p>The algorithm is Wing and Gong's backtracking search with Lowe's two optimizations. First, operations are
+ * linearized just in time: the search moves from one return (a <em>level</em>) to the next, and only chooses which open
+ * operations precede the returning one, and in what order. Second, each configuration is visited only once, because the
+ * rest of the search depends on nothing else.
  *
- * <p>Depth first, the shortest orders first: a history that is linearizable is mostly found so without ever going back. What the model says of reads and of
- * answers that have become impossible spares most of the rest ({@link #settle}).
+ * <p>The search is depth-first and tries the shortest orders first, so a linearizable history rarely needs
+ * backtracking. {@link #settle} prunes most of the remaining branches.
  */
 final class Search<S, I, O> {
     enum End {
-        /** There is an order. */
+        /** A valid order exists. */
         FOUND,
-        /** There is none. */
+        /** No valid order exists. */
         EXCLUDED,
-        /** The budget was used up. */
+        /** The budget is exhausted. */
         GIVEN_UP
     }
 
-    /** So many comparisons take as long as to ask the model once. Else many unknown operations would take for ever, within any budget. */
+    /**
+     * Comparisons that cost as much as one model call. They must count against the budget, or a history with many
+     * unknown operations could take unbounded time.
+     */
     private static final int COMPARED_IN_A_STEP = 16;
 
     private final SequentialModel<S, I, O> model;
@@ -42,14 +45,17 @@ final class Search<S, I, O> {
     private long steps;
 
     /**
-     * @param levels how many returns have to be explained; what returns later may take effect, and need not
-     * @param budget how often the model may be asked
+     * @param levels the number of returns to explain; operations that return later are optional
+     * @param budget the maximum number of steps
      */
     Search(SequentialModel<S, I, O> model, KeyHistory<I, O> history, int levels, long budget) {
         this(model, history, levels, levels, budget);
     }
 
-    /** @param lookAhead for how many of these it is asked before their return whether it is too late for them: with fewer, more is found possible */
+    /**
+     * @param lookAhead the number of levels whose operations are pruned early with {@link SequentialModel#tooLate}; a
+     *     lower value explores more configurations
+     */
     Search(SequentialModel<S, I, O> model, KeyHistory<I, O> history, int levels, int lookAhead, long budget) {
         this.model = model;
         this.history = history;
@@ -83,7 +89,7 @@ final class Search<S, I, O> {
         return isNew;
     }
 
-    /** The last level that was looked at. */
+    /** Returns the deepest level reached. */
     int deepest() {
         return deepest;
     }
@@ -92,12 +98,15 @@ final class Search<S, I, O> {
         return steps;
     }
 
-    /** Everything that was possible just before this level's return, up to {@link #deepest}, if the search was not given up. */
+    /**
+     * Returns the configurations possible just before this level's return. Valid up to {@link #deepest}, unless the
+     * search gave up.
+     */
     Seen<S> before(int level) {
         return seen.get(level);
     }
 
-    /** Goes on from a configuration, through all returns of what has taken effect in it. True if there is nothing more to explain. */
+    /** Advances a configuration past the returns of all operations already linearized. Returns true if none remain. */
     private boolean enter(int first, Configuration<S> configuration) {
         Configuration<S> now = configuration;
         for (int level = first; level < levels; level++) {
@@ -120,8 +129,8 @@ final class Search<S, I, O> {
     }
 
     /**
-     * Has all reads take effect that can without being a choice: one that changes nothing and fits now may as well come now, whatever follows. Null if
-     * one that must be explained cannot be any more.
+     * Linearizes every open read-only operation that matches the current state; doing so now never excludes a valid
+     * order. Returns null if a required response has become impossible.
      */
     private @Nullable Configuration<S> settle(int level, Configuration<S> configuration) {
         S state = configuration.state();
@@ -145,13 +154,13 @@ final class Search<S, I, O> {
         return done.equals(configuration.done()) ? configuration : Configuration.of(state, done, configuration.used());
     }
 
-    /** All ways to have the operation of one level take effect as the last of some open ones, one after another. */
+    /** Enumerates the sequences of open operations that end with the operation of one level. */
     private final class Frame {
         private final int level;
         private final Seen<S> tried = new Seen<>();
         private final Deque<Configuration<S>> found = new ArrayDeque<>(2);
         private Deque<Configuration<S>> waiting = new ArrayDeque<>(2);
-        // With one more of the unknown operations used: they come after all that do with fewer.
+        // Configurations that use one more unknown operation. They are tried after all that use fewer.
         private Deque<Configuration<S>> costlier = new ArrayDeque<>(2);
 
         Frame(int level, Configuration<S> from) {

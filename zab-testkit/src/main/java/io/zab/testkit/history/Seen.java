@@ -8,14 +8,15 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The configurations that need not be looked at again: those seen, and those at the same point that have used up more of the unknown operations than one
- * seen: whatever is possible from there was possible before. (Without that, k unknown writes would make 2^k configurations of what are k.)
+ * The visited configurations. A configuration also counts as visited if one at the same point used a subset of its
+ * unknown operations, since that one allows every continuation it does. Without this, k unknown writes would produce
+ * 2^k configurations instead of k.
  */
 final class Seen<S> {
     private final Map<Configuration.Point<S>, List<BigInteger>> usedAt = new LinkedHashMap<>(4);
     private int compared;
 
-    /** Whether it is new; from now on it is not. */
+    /** Marks a configuration as visited and returns whether it was new. */
     boolean add(Configuration<S> configuration) {
         List<BigInteger> known = usedAt.computeIfAbsent(configuration.point(), point -> new ArrayList<>(1));
         BigInteger used = configuration.used();
@@ -30,7 +31,7 @@ final class Seen<S> {
         return true;
     }
 
-    /** With how many others the last one was compared. */
+    /** Returns the number of comparisons made by the last {@link #add}. */
     int compared() {
         return compared;
     }
@@ -39,7 +40,7 @@ final class Seen<S> {
         return usedAt.keySet();
     }
 
-    /** The unknown operations that had taken effect in every one of these configurations. */
+    /** Returns the unknown operations that every configuration has used. */
     BigInteger usedInAll() {
         return usedAt.values().stream()
                 .flatMap(List::stream)

@@ -3,46 +3,61 @@ package io.zab.testkit.history;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the store would do if it had one client at a time: the specification that histories are checked against. Of one key; there is a state for each.
+ * The specification that histories are checked against: how one key behaves when operations run one at a time.
  *
- * <p>Pure: no method changes anything, and the same arguments give the same result. States and inputs have {@code equals} and {@code hashCode} by
- * value, since configurations that were seen are remembered by them; states, inputs and outputs have a {@code toString} that a person understands.
+ * <p>All methods must be pure functions. States and inputs must implement {@code equals} and {@code hashCode} by value,
+ * because the checker memoizes them. States, inputs and outputs should have a readable {@code toString} for reports.
  *
- * @param <S> the state of one key, immutable. What nobody knows of it (such as the version that an unanswered write was given) is a part of it
- * @param <I> what may be asked
- * @param <O> what may be answered
+ * @param <S> the immutable state of one key. It must be able to represent uncertainty, such as the version of a write
+ *     that got no response.
+ * @param <I> the request type
+ * @param <O> the response type
  */
 public interface SequentialModel<S, I, O> {
-    /** Before the first operation. */
+    /** Returns the state before the first operation. */
     S initial();
 
     /**
-     * The state after {@code input} was carried out in {@code state} and answered with {@code output}.
+     * Applies an operation whose response is known.
      *
-     * @return null if that cannot be the answer in that state
+     * @param state the state before the operation
+     * @param input the request
+     * @param output the response
+     * @return the next state, or null if this response is impossible in {@code state}
      */
     @Nullable
     S step(S state, I input, O output);
 
     /**
-     * The state after {@code input} was carried out in {@code state}, and nobody saw the answer.
+     * Applies an operation whose response is unknown.
      *
-     * @return the same state, or null, if that would change nothing
+     * @param state the state before the operation
+     * @param input the request
+     * @return the next state; {@code state} or null if the operation would change nothing
      */
     @Nullable
     S stepUnseen(S state, I input);
 
     /**
-     * Whether an operation that was answered so has changed nothing, whatever the state was: a read, or a change that was refused. Makes a check
-     * faster, and what it tells shorter.
+     * Returns whether an operation with this response leaves every state unchanged, as a read or a rejected write does.
+     * Overriding this makes checks faster and counterexamples shorter.
+     *
+     * @param input the request
+     * @param output the response
+     * @return false by default
      */
     default boolean changesNothing(I input, O output) {
         return false;
     }
 
     /**
-     * Whether {@code output} cannot be the answer any more, whatever may still happen from {@code state} on: it names a version that has passed, for
-     * example. Makes a check faster, very much so where many operations overlap.
+     * Returns whether a response is impossible in {@code state} and in every later state, for example because it names
+     * an outdated version. Overriding this makes checks much faster when many operations overlap.
+     *
+     * @param state the current state
+     * @param input the request
+     * @param output the response
+     * @return false by default
      */
     default boolean tooLate(S state, I input, O output) {
         return false;

@@ -1,11 +1,11 @@
 package io.zab.testkit.history;
 
-/** What a check has found. */
+/** The result of a linearizability check. */
 public enum Verdict {
-    /** There is an order that explains every answer. */
+    /** Some sequential order explains every response. */
     LINEARIZABLE,
-    /** There is none. */
+    /** No sequential order explains every response. */
     NOT_LINEARIZABLE,
-    /** The budget was used up before one was found or excluded. Says nothing: never take it for a pass. */
+    /** The budget ran out before the check finished. Never treat this as a pass. */
     UNDECIDED
 }

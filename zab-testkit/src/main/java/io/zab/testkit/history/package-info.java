@@ -1,21 +1,14 @@
 /**
- * Was what clients saw linearizable? Records what they asked and were answered, against any store and under any fault, and searches for one order that
- * explains all of it.
+ * Records client operations against any store and checks them for linearizability.
  *
- * <pre>
- *   clients ──call, answer──▶ HistoryRecorder ──▶ Operation ...
- *                                                    │ by key
- *                                 LinearizabilityChecker ──▶ Search ◀── SequentialModel (yours, or KeyValueModel)
- *                                                    │
- *                                               HistoryReport ──▶ KeyReport: verdict, and what contradicts itself
- * </pre>
+ * <p>Record operations with a {@link io.zab.testkit.history.HistoryRecorder}, from any number of threads. Then pass the
+ * history to a {@link io.zab.testkit.history.LinearizabilityChecker}, which reports a verdict per key and a
+ * counterexample for each violation. Use {@link io.zab.testkit.history.KeyValueModel} for a key-value store, or
+ * implement {@link io.zab.testkit.history.SequentialModel} for another data type. The only zab type that this package
+ * uses is {@link io.zab.Zxid}.
  *
- * Start at {@link io.zab.testkit.history.HistoryRecorder} and {@link io.zab.testkit.history.LinearizabilityChecker}; to check something else than keys and
- * values, at {@link io.zab.testkit.history.SequentialModel}. Any number of threads may record; checking is a pure function of what was recorded. Knows
- * nothing of zab but {@link io.zab.Zxid}.
- *
- * <p>Source: Wing and Gong, "Testing and verifying concurrent objects", 1993; Lowe, "Testing for linearizability", 2017 (memoised configurations,
- * operations taken just in time, one history per key).
+ * <p>The algorithm is from Wing and Gong, "Testing and verifying concurrent objects", 1993, and Lowe, "Testing for
+ * linearizability", 2017 (memoized configurations, just-in-time linearization, one history per key).
  */
 @NullMarked
 package io.zab.testkit.history;

@@ -19,11 +19,14 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** What comes after a damage, tried on copies of a disk: a process writes on that knows nothing of it, or crashes while it sets the directory aside. */
+/**
+ * Tests two sequels to corruption on copies of a disk: a process that keeps writing without noticing it, and a crash
+ * during quarantine.
+ */
 final class AfterDamage {
-    /** Setting a directory aside takes about so many. */
+    /** The approximate number of disk operations in a quarantine. */
     private static final int CHANGES = 24;
-    /** Of so many damages one is mostly in a certain file. */
+    /** Random corruptions to try; usually enough to hit one given file. */
     private static final int DRAWS = 16;
 
     private final SimDisk disk;
@@ -38,7 +41,7 @@ final class AfterDamage {
         this.random = random;
     }
 
-    /** What is synced behind a damage of the log is found again, or the damage is noticed. */
+    /** Checks that a record synced after log corruption is recovered, or that the corruption is detected. */
     void writesOn() throws IOException {
         SimDisk copy = disk.copy(false, random);
         Store store = open(copy);
@@ -58,7 +61,7 @@ final class AfterDamage {
         if (again.storage().equals(found.storage()) && !again.range().last().equals(second)) {
             throw Violation.of(
                     "Damage",
-                    "peer %s syncs %s after %s, and finds a log that ends at %s",
+                    "peer %s synced %s after corruption (%s), but its recovered log ends at %s",
                     peer,
                     second,
                     rot,
@@ -93,9 +96,9 @@ final class AfterDamage {
         return batch.last();
     }
 
-    /** Of a directory that is set aside no file of any account is lost, whenever the power goes (rule B8). */
+    /** Checks that a power loss during quarantine loses no file with useful content (rule B8). */
     void isSetAside(Rot rot, Recovered was) throws IOException {
-        // A meta that says no more than a new one does is written over.
+        // A meta file with no more information than a new one may be overwritten.
         if (was.range().last().equals(Zxid.NONE) || rot.besides() != null) {
             return;
         }
@@ -109,7 +112,7 @@ final class AfterDamage {
         } catch (SimulatedCrash crash) {
             copy.powerLoss();
         }
-        // Where the damage showed only after the crash, an opening like any other has tidied up before.
+        // If the corruption showed only after the crash, a normal recovery has already removed leftover files.
         if (open(copy).recovered().storage().equals(was.storage())
                 || open(damaged.copy(false, random)).recovered().storage().equals(was.storage())) {
             return;
@@ -122,7 +125,7 @@ final class AfterDamage {
                     && !isKept(name, bytes(damaged, name), copy)) {
                 throw Violation.of(
                         "Damage",
-                        "peer %s with %s loses power while it sets its directory aside, and %s is lost: %s",
+                        "peer %s (%s) lost power during quarantine, and file %s is missing from %s",
                         peer,
                         rot,
                         name,

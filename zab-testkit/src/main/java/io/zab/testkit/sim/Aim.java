@@ -6,14 +6,14 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What faults are aimed at, the same throughout a run: whenever one certain message is sent, or one certain branch is taken.
+ * The trigger for targeted faults in one run: a kind of message being sent, or a branch being taken.
  *
- * @param at a {@link Moment}, or a {@link Mark}
- * @param percent of these moments something goes wrong
- * @param beginning what it is the beginning of, if it is one
+ * @param at a {@link Moment} or a {@link Mark}
+ * @param percent the probability of a fault at each trigger
+ * @param beginning the procedure that the trigger starts, or null
  */
 record Aim(Enum<?> at, int percent, @Nullable Beginning beginning) {
-    /** What takes its time, and most often is over before anything can come between; and which fault leads there. */
+    /** A multi-step procedure that random faults rarely interrupt, and the fault that provokes it. */
     enum Beginning {
         REBINDING(Moment.CONFIGURATION_SENT, Fault.EMPTY_DIRECTORY, 200),
         DISCOVERY(Moment.EPOCH_OFFERED, Fault.EMPTY_DIRECTORY, 150),
@@ -30,16 +30,16 @@ record Aim(Enum<?> at, int percent, @Nullable Beginning beginning) {
             this.weight = weight;
         }
 
-        /** Else it waits for others. */
+        /** Whether the procedure waits for the disk rather than for other peers. */
         boolean waitsForItsDisk() {
             return at instanceof Mark;
         }
     }
 
-    /** Fewer cannot do without both the leader and the one that it is about to bind. */
+    /** A smaller cluster has no quorum without both the leader and the learner being promoted. */
     private static final int ENOUGH_TO_REBIND_WITHOUT_THE_LEADER = 5;
 
-    /** In half of the runs there is one; every other one is a beginning. */
+    /** Chooses a trigger in half of the runs. Half of those triggers start a {@link Beginning}. */
     static @Nullable Aim draw(SplittableRandom random, int peers) {
         if (random.nextBoolean()) {
             return null;

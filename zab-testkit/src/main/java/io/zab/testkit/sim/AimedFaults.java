@@ -9,8 +9,9 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * What goes wrong at the moments at which it hurts most: at the steps of a failover, and in half of the runs whenever one certain message is sent or one certain branch
- * is taken, and in half of them whenever a disk begins one certain thing that takes several steps. Each is a {@link Decision}, named by the process and by how many such moments that has had.
+ * Injects faults at critical moments: at failover steps, at the run's {@link Aim}, and at the start of a multi-step
+ * disk operation. The last two are each enabled in half of the runs. Each fault is a {@link Decision}, identified by
+ * the process and the number of such moments it has had.
  */
 final class AimedFaults {
     private final Simulation simulation;
@@ -52,7 +53,7 @@ final class AimedFaults {
         }
     }
 
-    /** The process has just sent this. */
+    /** Called after the process sends a message. */
     void atMessage(SimProcess from, int to, Message message) {
         Aim aim = options.aim;
         if (aim != null && aim.isSent(message)) {
@@ -60,7 +61,7 @@ final class AimedFaults {
         }
     }
 
-    /** The process has just gone this way. */
+    /** Called after the process takes a marked branch. */
     void atMark(int peer, Enum<?> mark) {
         Aim aim = options.aim;
         SimProcess process = simulation.process(peer);
@@ -86,7 +87,7 @@ final class AimedFaults {
         later(soon, decision, () -> strikeAtMoment(process, other, what));
     }
 
-    /** The disk of this peer is about to do this: it is the last that its process does, or fails half way. */
+    /** Called before a multi-step disk operation, which may then fail or crash the process part way. */
     void atDisk(int peer, int life, DiskMoment moment) {
         String decision = next("d", peer, life);
         if (dice.nextInt(100) >= options.diskAimed || !options.reduction.allows(decision)) {
@@ -106,7 +107,7 @@ final class AimedFaults {
         return next(kind, process.id(), process.life());
     }
 
-    /** So many moments of this kind this process has had; draws are this decision's. */
+    /** Returns the id of the next decision of this kind for the process, and switches to its random source. */
     private String next(String kind, int peer, int life) {
         String name = kind + peer + "." + life;
         String decision = name + "." + moments.merge(name, 1, Integer::sum);
@@ -156,14 +157,14 @@ final class AimedFaults {
         }
     }
 
-    /** It is cut off, and what it has begun stays as it is until the others have gone on without it. */
+    /** Isolates the peer, so that its procedure stays unfinished while the others continue without it. */
     private void leaveAlone(int id) {
         network.heal();
         network.isolate(id);
         later.calm(dice.nextLong(1, 4 * options.timings.followerTimeout().toNanos()));
     }
 
-    /** What it has begun waits for its disk, and meanwhile everybody else has to come anew. */
+    /** Stalls the peer's disk in mid-procedure and forces all other peers to reconnect. */
     private void holdUp(int id) {
         simulation.machines().stallDisk(id, 2 * victims.aWhile());
         for (int other = 1; other <= options.peers; other++) {

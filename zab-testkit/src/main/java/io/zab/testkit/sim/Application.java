@@ -4,16 +4,16 @@ import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Zxid;
 
-/** What a simulated process runs: a state machine that can be compared. */
+/** A state machine whose state the simulator can compare across peers. */
 public interface Application extends StateMachine {
     /**
-     * A number for the whole state, equal wherever the state is. Asked after each batch, and after a snapshot was restored.
+     * Returns a hash of the whole state. Called after each batch and after each snapshot restore.
      *
-     * @param at the last zxid that is in it
+     * @param at the last zxid included in the state
      */
     long digest(Zxid at);
 
-    /** A view of the state; its first use comes later, and the state has changed by then. */
+    /** Returns a view of the current state. It is written later, after the state has changed. */
     @Override
     Snapshot snapshot();
 }

@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What the clients of a run asked for and were told, as any application can record it; checked at the end by the checker that applications use. It knows nothing of the model, of zxids
- * on disks, or of who led: what the predicates say of linearizable reads is said here a second time by somebody else.
+ * Records the requests and responses of a run and checks them with the public {@link LinearizabilityChecker}. It uses
+ * no knowledge of the model, the disks or the leaders, so it checks linearizable reads independently of the invariants.
  */
 final class ClientHistory {
-    /** So few that a stale read is likely to miss a write. */
+    /** Few keys, so that a stale read is likely to miss a write. */
     static final int KEYS = 4;
 
     private static final long STEPS_PER_KEY = 20_000;
@@ -38,12 +38,12 @@ final class ClientHistory {
     private final List<Operation<KeyValueInput<Long>, KeyValueOutput<Long>>> ended = new ArrayList<>();
     private long last;
 
-    /** Which key a request with this number writes, and a read with this number reads. */
+    /** Returns the key that the request or read with this number accesses. */
     static int key(long number) {
         return (int) number & (KEYS - 1);
     }
 
-    /** Never the same moment twice: what happened later has the greater number. */
+    /** Returns a strictly increasing timestamp. */
     private long at(long now) {
         last = Math.max(last + 1, now);
         return last;
@@ -53,7 +53,7 @@ final class ClientHistory {
         return new Asked((int) (number >>> 56), String.valueOf(key(number)), input, at);
     }
 
-    // ---- requests
+    // ---- Requests
 
     void submitted(long request, long now) {
         writes.put(request, asked(request, KeyValueInput.put(request), at(now)));
@@ -66,12 +66,12 @@ final class ClientHistory {
         }
     }
 
-    /** Whatever else becomes of it is taken for unknown, like that of a process that is gone. */
+    /** Drops a request that had no effect. Any other unfinished request counts as unknown. */
     void notApplied(long request) {
         writes.remove(request);
     }
 
-    // ---- reads that must see everything acknowledged before
+    // ---- Linearizable reads
 
     void asks(long read, long now) {
         reads.put(new NumberKey(read), asked(read, KeyValueInput.get(), at(now)));
@@ -88,9 +88,9 @@ final class ClientHistory {
         }
     }
 
-    // ---- the end
+    // ---- End of the run
 
-    /** Whether it could be decided; throws if there is no order that explains all answers. */
+    /** Returns false if the check is undecided, and throws if the history is not linearizable. */
     boolean check() {
         writes.forEach(this::decide);
         HistoryReport report = new LinearizabilityChecker<>(new KeyValueModel<Long>(), STEPS_PER_KEY).check(ended);
@@ -101,8 +101,8 @@ final class ClientHistory {
     }
 
     /**
-     * A write with an unknown outcome: what a read has found was written, at the place that the read told, and at some time; what none has found may be left out, since nothing is asked
-     * on a condition. That spares a search most of its ways.
+     * Resolves a write with an unknown outcome, which prunes most of the search. If a read saw it, it took effect at
+     * the version that the read reported. Otherwise it can be omitted, because no request is conditional.
      */
     private void decide(long request, Asked write) {
         KeyValueOutput.Found<Long> found = seen.get(request);

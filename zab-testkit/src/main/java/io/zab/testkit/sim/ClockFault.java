@@ -2,7 +2,7 @@ package io.zab.testkit.sim;
 
 import java.util.random.RandomGenerator;
 
-/** The clock of a machine goes wrong: up to twice as fast as time, or half as fast; or it jumps forward. Safety never leans on time. */
+/** Makes a machine's clock jump forward, or run at between half and double speed. Safety must not depend on clocks. */
 final class ClockFault {
     private static final int[] PERMILLE = {500, 600, 750, 900, 1100, 1333, 1666, 2000};
 

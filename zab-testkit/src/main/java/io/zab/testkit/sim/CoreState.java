@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Where the peers of a healed core stand, told so that one sees who waits for what. */
+/** Inspects the peers of the healthy quorum for the liveness checks, and describes what each is waiting for. */
 final class CoreState {
     private final Simulation simulation;
     private final Options options;
@@ -23,7 +23,10 @@ final class CoreState {
         this.healthyQuorum = healthyQuorum;
     }
 
-    /** A leader that is established and that a quorum follows, up to date; null if there is none. It need not be of the core. */
+    /**
+     * Returns an established leader with a quorum of up-to-date followers, or null. It may be outside the healthy
+     * quorum.
+     */
     @Nullable
     SimProcess leader() {
         for (int id = 1; id <= options.peers; id++) {
@@ -37,7 +40,7 @@ final class CoreState {
 
     private boolean leads(SimProcess process) {
         if (process.model().role() != Role.LEADING) {
-            return false; // Said before its status is asked for, which takes its time; most do not lead.
+            return false; // Avoid the slow status call: most peers do not lead.
         }
         PeerStatus status = process.status();
         return status.role() == Role.LEADING
@@ -59,7 +62,10 @@ final class CoreState {
         return followers;
     }
 
-    /** Those of the core whom this leader can serve: all, if it is one of them; else it may well be cut off from some, while a quorum keeps it. */
+    /**
+     * Returns the members of the healthy quorum that this leader can serve. A leader from outside it may keep a quorum
+     * while being cut off from some members.
+     */
     List<Integer> servedBy(SimProcess leader) {
         List<Integer> served = new ArrayList<>();
         for (int id : healthyQuorum.peers()) {
@@ -70,7 +76,7 @@ final class CoreState {
         return served;
     }
 
-    /** The first of these goals that is not reached; null if all are. */
+    /** Returns the first of these goals that is not met, or null if all are met. */
     @Nullable
     Goal unmet(List<Goal> goals) {
         SimProcess leader = leader();
@@ -102,26 +108,26 @@ final class CoreState {
         return null;
     }
 
-    /** Who is where, and who waits for what. */
+    /** Describes each peer's state and its first unmet goal. */
     String told() {
         SimProcess leader = leader();
         StringBuilder text = new StringBuilder(
-                "committed is " + model.committed().last() + (leader == null ? ", nobody leads a quorum" : ""));
+                "committed is " + model.committed().last() + (leader == null ? ", no leader has a quorum" : ""));
         List<Integer> concerned = leader == null ? healthyQuorum.peers() : servedBy(leader);
         for (int id = 1; id <= options.peers; id++) {
             Goal unmet = leader == null || !concerned.contains(id) ? null : unmet(id, leader.status(), Goal.AT_REST);
             text.append("\n  ")
-                    .append(healthyQuorum.has(id) ? "" : "not of the core: ")
-                    .append(tell(id))
-                    .append(unmet == null ? "" : "; not so: " + unmet + " (" + unmet.rule() + ")");
+                    .append(healthyQuorum.has(id) ? "" : "outside the healthy quorum: ")
+                    .append(describe(id))
+                    .append(unmet == null ? "" : "; unmet: " + unmet + " (" + unmet.rule() + ")");
         }
         return text.toString();
     }
 
-    private String tell(int id) {
+    private String describe(int id) {
         SimProcess process = simulation.process(id);
         if (process == null) {
-            return "peer " + id + " is not up";
+            return "peer " + id + " is down";
         }
         PeerStatus status = process.status();
         return String.format(

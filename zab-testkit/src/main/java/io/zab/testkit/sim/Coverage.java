@@ -9,11 +9,11 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** How often each branch with a story of its own was taken, and each fault happened, and in how many runs. */
+/** Counts how often each marked branch was taken and each fault was injected, in total and by number of runs. */
 public final class Coverage {
     private static final int RAREST = 10;
 
-    /** All marks, of protocol and storage. */
+    /** All protocol and storage marks. */
     private static final List<Enum<?>> MARKS = Stream.<Enum<?>>concat(
                     Arrays.stream(Mark.values()), Arrays.stream(StorageMark.values()))
             .toList();
@@ -37,12 +37,12 @@ public final class Coverage {
         aimed++;
     }
 
-    /** How often something went wrong at a moment that was waited for. */
+    /** Returns the number of targeted faults. */
     public synchronized long aimed() {
         return aimed;
     }
 
-    /** How often it happened, and came to something. */
+    /** Returns how often this fault was injected and had an effect. */
     public synchronized long count(Fault fault) {
         return faults[fault.ordinal()];
     }
@@ -51,7 +51,7 @@ public final class Coverage {
         rollBacks[what.ordinal()]++;
     }
 
-    /** How often a directory became an earlier image of itself. */
+    /** Returns how often a directory was rolled back. */
     public synchronized long rollBacks() {
         return rollBacks[RollBack.MADE.ordinal()];
     }
@@ -60,7 +60,7 @@ public final class Coverage {
         damages[verdict.ordinal()]++;
     }
 
-    /** How often a directory was damaged so that opening it set it aside. */
+    /** Returns how often a directory was corrupted in a way that leads to quarantine. */
     public synchronized long damagesNoticed() {
         return damages[DamageVerdict.NOTICED.ordinal()];
     }
@@ -69,7 +69,7 @@ public final class Coverage {
         histories[yes ? 0 : 1]++;
     }
 
-    /** Histories of clients for which it could not be decided within the checker's budget whether they are linearizable. */
+    /** Returns the number of client histories that exhausted the linearizability checker's budget. */
     public synchronized long undecided() {
         return histories[1];
     }
@@ -82,7 +82,7 @@ public final class Coverage {
         return mark instanceof StorageMark ? Mark.values().length + mark.ordinal() : mark.ordinal();
     }
 
-    /** Adds those of a finished run. */
+    /** Adds the counts of a finished run. */
     public synchronized void add(Coverage run) {
         aimed += run.aimed;
         aimedRuns += run.aimed > 0 ? 1 : 0;
@@ -104,27 +104,27 @@ public final class Coverage {
         }
     }
 
-    /** How often it was taken. */
+    /** Returns how often the marked branch was taken. */
     public synchronized long count(Mark mark) {
         return counts[index(mark)];
     }
 
-    /** In how many runs it was taken: a {@link Mark}, or a {@link StorageMark}. */
+    /** Returns the number of runs that hit a {@link Mark} or {@link StorageMark}. */
     public synchronized long runs(Enum<?> mark) {
         return runs[index(mark)];
     }
 
-    /** Those that no run has taken. */
+    /** Returns the marks that no run has hit. */
     public synchronized List<Enum<?>> never() {
         return MARKS.stream().filter(mark -> runs[index(mark)] == 0).toList();
     }
 
-    /** One line for each mark. */
+    /** Returns a report with one line per mark. */
     public synchronized String marks() {
-        return MARKS.stream().map(this::told).collect(Collectors.joining());
+        return MARKS.stream().map(this::line).collect(Collectors.joining());
     }
 
-    private String told(Enum<?> mark) {
+    private String line(Enum<?> mark) {
         int at = index(mark);
         return String.format(Locale.ROOT, "  %-34s %8d in %6d runs%n", mark, counts[at], runs[at]);
     }
@@ -140,7 +140,7 @@ public final class Coverage {
         MARKS.stream()
                 .sorted(Comparator.comparingLong(mark -> runs[index(mark)]))
                 .limit(RAREST)
-                .forEach(mark -> text.append(told(mark)));
+                .forEach(mark -> text.append(line(mark)));
         for (Fault fault : Fault.values()) {
             text.append(String.format(
                     Locale.ROOT,
@@ -152,17 +152,14 @@ public final class Coverage {
         text.append(String.format(Locale.ROOT, "  fault %-22s %8d in %6d runs%n", "(aimed)", aimed, aimedRuns));
         for (DamageVerdict verdict : DamageVerdict.values()) {
             text.append(String.format(
-                    Locale.ROOT, "  directories damaged: %-10s %5d%n", verdict, damages[verdict.ordinal()]));
+                    Locale.ROOT, "  directories corrupted: %-10s %5d%n", verdict, damages[verdict.ordinal()]));
         }
         for (RollBack what : RollBack.values()) {
             text.append(String.format(
                     Locale.ROOT, "  directories rolled back: %-13s %5d%n", what, rollBacks[what.ordinal()]));
         }
         text.append(String.format(
-                Locale.ROOT,
-                "  histories of clients that are linearizable: %d, undecided: %d%n",
-                histories[0],
-                histories[1]));
+                Locale.ROOT, "  client histories linearizable: %d, undecided: %d%n", histories[0], histories[1]));
         return text.toString();
     }
 }

@@ -19,19 +19,20 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a crash would leave of a directory in the middle of what its process, or its opening, does; tried on a twin of the disk, so that the run goes on as if nothing had
- * been. The twin crashes; in half of the trials its next opening does, too; what the one after that finds is what may be found, and a power loss takes nothing of it away.
+ * Tests crash recovery before individual disk writes, on a copy of the disk so that the run is unaffected. The copy
+ * crashes, and in half of the trials crashes again during recovery. The next recovery must yield a state that the model
+ * allows, and that state must survive a power loss.
  *
- * <p>Before each change of the disk it may be tried: of what is seldom done (a log is cut, a snapshot is installed, a directory is condemned, a file gets another name) the first
- * time always, and the n-th time of its kind once in n; what all runs do all the time, a tenth as often: each trial takes as long as a hundred steps.
+ * <p>A trial costs about 100 steps, so trials are sampled. A rare change (truncation, snapshot installation, rollback
+ * marker, rename) is tested with probability 1/n on its n-th occurrence, and a common change with a tenth of that.
  */
 final class CrashTrials {
-    /** No opening makes more changes; most make fewer than half of it. */
+    /** An upper bound on the disk operations of one recovery. Most need fewer than half. */
     private static final int CHANGES_OF_AN_OPENING = 24;
 
     private final Options options;
     private final Model model;
-    /** Of each kind of change how often it was made in each moment, or in none. */
+    /** For each kind of change, its count per {@link DiskMoment}; index 0 is for no moment. */
     private final Map<String, int[]> times = new LinkedHashMap<>();
 
     private final @Nullable DiskMoment[] doing;
@@ -48,12 +49,12 @@ final class CrashTrials {
         this.doing = new @Nullable DiskMoment[options.peers + 1];
     }
 
-    /** From now on the disk of this peer does this; null for what it does most. */
+    /** Records the operation that this peer's disk is starting; null for an append. */
     void begins(int peer, @Nullable DiskMoment moment) {
         doing[peer] = moment;
     }
 
-    /** The disk of this peer is about to make this change. */
+    /** Called before each change to this peer's disk. */
     void changes(int peer, SimDisk disk, String what) {
         DiskMoment moment = doing[peer];
         int during = moment == null ? 0 : 1 + moment.ordinal();
@@ -61,29 +62,29 @@ final class CrashTrials {
         int nth = times.computeIfAbsent(kind, any -> new int[1 + DiskMoment.values().length])[during]++ + 1;
         boolean seldom =
                 what.startsWith("rename ") || (moment != null && moment.isRare() && moment != DiskMoment.OPENED);
-        // A source for each, so that a fault that is left out changes few of the others.
+        // A separate random source per trial, so that omitting a fault changes few other trials.
         SplittableRandom random = Randoms.of(options.seed, kind.hashCode(), during, peer, nth);
         if (random.nextInt(seldom ? nth : 10 * nth) == 0) {
             crash(model.peer(peer), disk.twin(random.split()), what, random);
         }
     }
 
-    /** Without numbers and what follows them: {@code write log/}. */
+    /** Strips the file name, so that all writes under {@code log/} are one kind. */
     private static String kind(String what) {
         int end = what.indexOf('/');
         return end < 0 ? what : what.substring(0, end);
     }
 
     private void crash(ModelPeer peer, SimDisk twin, String what, RandomGenerator random) {
-        StringBuilder told = new StringBuilder("crashes before " + what);
+        StringBuilder steps = new StringBuilder("crashes before " + what);
         try {
-            end(twin, random, told);
+            end(twin, random, steps);
             if (random.nextBoolean()) {
-                crashWhileOpening(peer, twin, random, told);
+                crashWhileOpening(peer, twin, random, steps);
             }
             Found found = open(peer, twin);
             model.mayRecover(peer, found.recovered, found.content);
-            told.append(", is opened, loses what was not synced");
+            steps.append(", recovers, loses unsynced data");
             twin.powerLossLosingAllUnsynced();
             Found again = open(peer, twin);
             model.mayRecover(peer, again.recovered, again.content);
@@ -94,45 +95,46 @@ final class CrashTrials {
                             .last()
                             .equals(found.recovered.range().last());
             if (!same) {
-                throw Violation.of("Recovery", "found %s, and then %s", found.recovered, again.recovered);
+                throw Violation.of(
+                        "Recovery", "recovered %s, but after a power loss %s", found.recovered, again.recovered);
             }
         } catch (IOException | RuntimeException | Violation e) {
-            Violation violation = Violation.of("Recovery", "a twin of disk%d %s: %s", peer.id(), told, e);
+            Violation violation = Violation.of("Recovery", "a copy of disk%d %s: %s", peer.id(), steps, e);
             violation.initCause(e);
             throw violation;
         }
     }
 
-    private static void end(SimDisk twin, RandomGenerator random, StringBuilder told) {
+    private static void end(SimDisk twin, RandomGenerator random, StringBuilder steps) {
         switch (random.nextInt(3)) {
             case 0 -> {
-                told.append(", is killed");
+                steps.append(", is killed");
                 twin.processCrash();
             }
             case 1 -> {
-                told.append(", loses power");
+                steps.append(", loses power");
                 twin.powerLoss();
             }
             default -> {
-                told.append(", loses what was not synced");
+                steps.append(", loses unsynced data");
                 twin.powerLossLosingAllUnsynced();
             }
         }
     }
 
-    private void crashWhileOpening(ModelPeer peer, SimDisk twin, RandomGenerator random, StringBuilder told)
+    private void crashWhileOpening(ModelPeer peer, SimDisk twin, RandomGenerator random, StringBuilder steps)
             throws IOException {
         twin.crashAtOperation(1 + random.nextInt(CHANGES_OF_AN_OPENING));
         try {
             open(peer, twin);
         } catch (SimulatedCrash crash) {
-            told.append(", crashes while it opens before ").append(crash.getMessage());
+            steps.append(", crashes during recovery before ").append(crash.getMessage());
         }
-        end(twin, random, told);
+        end(twin, random, steps);
     }
 
     private Found open(ModelPeer peer, SimDisk disk) throws IOException {
-        // Not closed: that would be one more change, and this process ends otherwise.
+        // Not closed: closing would change the disk, and this process is meant to crash.
         Store store = SimDirectories.PRODUCTION.open(
                 disk, PeerId.of(peer.id()), options.segmentBytes, Randoms.of(disk.operations(), "storage of a twin"));
         return new Found(store.recovered(), OpenedLog.content(store));

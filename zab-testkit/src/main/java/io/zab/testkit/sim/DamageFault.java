@@ -8,8 +8,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes of a peer's directory rot: while it is down, and its start notices; or while it runs, and a read or the next start does. One damage at a time for each
- * peer, and never of more peers than a cluster bears to lose.
+ * Corrupts a peer's directory, either while the peer is down or while it runs. A peer has at most one corruption at a
+ * time, and a quorum of directories always stays intact.
  */
 final class DamageFault {
     private final Simulation simulation;
@@ -24,7 +24,10 @@ final class DamageFault {
         this.trials = new RotTrials(simulation, options);
     }
 
-    /** If this peer may be lost, and its directory was ever of any account. Before a cluster has formed, a damaged directory stops it for good (decision 21). */
+    /**
+     * Corrupts the directory if it has been in use and the cluster can tolerate its loss. Does nothing before bootstrap
+     * completes, when corruption would block the cluster permanently (decision 21).
+     */
     boolean strike(int id) {
         trials.of(id);
         Model model = simulation.model();
@@ -53,7 +56,7 @@ final class DamageFault {
             return false;
         }
         disk.rot(rot);
-        // Harmless ones, too: with what a power loss takes away before the next start they may be noticed.
+        // Record harmless corruption too: a power loss before the next start may make it detectable.
         model.rotted(victim);
         return true;
     }

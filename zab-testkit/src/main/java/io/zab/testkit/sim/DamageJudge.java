@@ -16,17 +16,20 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiPredicate;
 
-/** Judges damages of a disk as it is now. Each is tried on copies, once as a process reads the disk and once as a power loss would leave it; what it holds without damage is read once for all. */
+/**
+ * Classifies corruptions of a disk in its current state. Each is tried on two copies: one as a running process sees the
+ * disk, and one as a power loss would leave it. The uncorrupted contents are read only once.
+ */
 final class DamageJudge {
     private record Opened(Recovered recovered, List<Batch> content) {}
 
     /**
-     * The disk without damage.
+     * The disk without corruption.
      *
-     * @param ofMedia as a power loss would leave it
-     * @param bound so much cannot look torn
-     * @param boundBySlot nor this much, also if the whole end of the log is lost
-     * @param tornSlot whether a write of {@code meta} was torn: then one good copy is left of it
+     * @param ofMedia whether this is the state after a power loss
+     * @param bound corruption up to this zxid cannot be mistaken for a torn write
+     * @param boundBySlot the same bound for when the whole end of the log is lost
+     * @param tornSlot whether a write of {@code meta} was torn, which leaves only one good copy
      */
     private record Sound(boolean ofMedia, Zxid bound, Zxid boundBySlot, boolean tornSlot, Opened opened) {}
 
@@ -39,8 +42,8 @@ final class DamageJudge {
     private final Sound onMedia;
 
     /**
-     * @param proof so much cannot look torn, whatever the directory says of itself
-     * @param leftByCrash whether the end of the last process, and nothing else, may have left this history
+     * @param proof the part of the log that must not be mistaken for a torn write, whatever the directory reports
+     * @param leftByCrash whether the crash of the last process alone could have left this history
      */
     DamageJudge(
             SimDisk disk, PeerId peer, int segmentBytes, Proof proof, BiPredicate<Recovered, List<Batch>> leftByCrash) {
@@ -59,19 +62,19 @@ final class DamageJudge {
             Inspection inspection = Inspection.of(copy);
             boolean tornSlot = inspection.notes().stream().anyMatch(note -> note.startsWith("meta: "));
             Opened opened = open(copy);
-            // Of a log that was cut, and whose process ended before it heard of that, nothing more is known.
+            // The proof is outdated if the log was truncated and the process ended before it saw the completion.
             boolean cut = opened.recovered.range().lacks(new Place(proof.byGroups(), 0));
             Zxid bound = cut ? inspection.bound() : Zxid.max(inspection.bound(), proof.byGroups());
             return new Sound(ofMedia, bound, cut ? Zxid.NONE : proof.bySlot(), tornSlot, opened);
         } catch (IOException | RuntimeException e) {
-            throw Violation.of("Damage", "peer %s is refused without any damage: %s", peer, e);
+            throw Violation.of("Damage", "peer %s cannot open its uncorrupted directory: %s", peer, e);
         }
     }
 
-    /** @throws Violation if the damage would be taken for what was written, or if the directory were refused */
+    /** @throws Violation if recovery accepts the corrupt data or refuses to open the directory */
     DamageVerdict of(Rot rot) {
         DamageVerdict read = of(rot, inCache);
-        // What is only in the cache proves nothing after a power loss.
+        // Unsynced data proves nothing after a power loss.
         DamageVerdict lost = of(rot, onMedia);
         return lost == DamageVerdict.LOOKS_TORN || read == DamageVerdict.LOOKS_TORN
                 ? DamageVerdict.LOOKS_TORN
@@ -85,7 +88,7 @@ final class DamageJudge {
         try {
             after = open(damaged);
         } catch (IOException | RuntimeException e) {
-            throw Violation.of("Damage", "peer %s with %s is refused: %s", peer, rot, e);
+            throw Violation.of("Damage", "peer %s cannot open its directory after corruption (%s): %s", peer, rot, e);
         }
         Recovered was = sound.opened.recovered;
         Recovered is = after.recovered;
@@ -99,24 +102,24 @@ final class DamageJudge {
         boolean tail = is.promise().equals(was.promise())
                 && !is.range().last().isBefore(bound)
                 && is.range().last().isBefore(was.range().last());
-        // A slot whose write was torn has one good copy, and nobody was told yet what it says.
+        // A torn slot has only one good copy, and its contents have not been acknowledged yet.
         boolean slot = rot.takesMoreThanABitOf("meta") || sound.tornSlot && rot.touches("meta");
-        // The slot before may know less of promises, or of a cut that has only just begun, and nothing less of the log;
-        // unless that is hit, too.
+        // The previous slot may lack an accepted epoch or a truncation that just began, but no records, unless the log
+        // is corrupt too.
         boolean noLess = !is.range().last().isBefore(was.range().last())
                 || rot.besides() != null
                         && (rot.touches("log/") || rot.besides().touches("meta"));
         if (tail || slot && noLess && !(proof.isMetaTwofold() && rot.besides() == null)) {
             return DamageVerdict.LOOKS_TORN;
         }
-        // A slot that was being written when the process ended might as well not have arrived.
+        // A slot that was being written when the process ended may legitimately be missing.
         if (rot.touches("meta") && leftByCrash.test(is, after.content)) {
             return DamageVerdict.LOOKS_TORN;
         }
-        throw Violation.of("Damage", "%s makes %s of %s, and nothing was noticed", rot, is, was);
+        throw Violation.of("Damage", "undetected corruption (%s): recovered %s instead of %s", rot, is, was);
     }
 
-    /** But for old log, below the snapshot, which may go at any time. */
+    /** Compares recovered states, ignoring log records covered by the snapshot, which may be deleted at any time. */
     private static boolean isSame(Opened before, Opened after) {
         Recovered was = before.recovered;
         Recovered is = after.recovered;

@@ -1,14 +1,14 @@
 package io.zab.testkit.sim;
 
-/** What opening a directory comes to whose bytes have rotted, as {@link DamageJudge} finds it. */
+/** The result of opening a corrupted directory, as determined by {@link DamageJudge}. */
 enum DamageVerdict {
-    /** The directory is set aside. */
+    /** The corruption is detected and the directory is quarantined. */
     NOTICED,
-    /** What is recovered is what was written: a copy, a leftover, or bytes that mean nothing. */
+    /** Recovery returns the original data: the corruption hit a redundant copy, a leftover file or unused bytes. */
     HARMLESS,
     /**
-     * A last group, or a last slot, that nothing later proves, looks as if its write had been torn: accepted by design, and a fault that no run may contain, since what
-     * it takes away may have been acknowledged.
+     * The corruption hit the last group or slot and looks like a torn write. Recovery accepts this by design, so runs
+     * must not inject it: the lost data may have been acknowledged.
      */
     LOOKS_TORN
 }

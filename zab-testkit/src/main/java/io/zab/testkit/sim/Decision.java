@@ -1,10 +1,10 @@
 package io.zab.testkit.sim;
 
 /**
- * One thing that went wrong in a run, by its own draw.
+ * One injected fault, which has its own random source.
  *
- * @param id equal in every run of the seed: {@code t7} is the seventh that time brings, {@code p2.3.5} is aimed at the fifth step that the third process of
- *     peer 2 takes on its way to a role
- * @param what happened, for people
+ * @param id stable across runs of a seed: {@code t7} is the seventh timed fault, and {@code p2.3.5} targets the fifth
+ *     failover step of the third process of peer 2
+ * @param what a description of the fault
  */
 public record Decision(String id, String what) {}

@@ -4,7 +4,8 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * What faults are drawn from: each decision has a source of its own, named by the seed and the decision. So one that is left out shifts none of the others.
+ * The random source for faults. Each decision gets its own stream, derived from the seed and the decision id, so
+ * omitting one decision does not change the others.
  */
 final class Dice implements RandomGenerator {
     private final long seed;
@@ -15,7 +16,7 @@ final class Dice implements RandomGenerator {
         this.current = Randoms.of(seed, "faults");
     }
 
-    /** From now on draws are this decision's, from its beginning. */
+    /** Switches to the start of this decision's stream. */
     void take(String decision) {
         current = Randoms.of(seed, "fault " + decision);
     }

@@ -10,9 +10,9 @@ import java.util.random.RandomGenerator;
 @FunctionalInterface
 public interface Directory {
     /**
-     * Opens, and makes if it is empty, the directory of a peer.
+     * Opens a peer's directory, and initializes it if it is empty.
      *
-     * @param random for the storage id
+     * @param random the source of the storage id
      */
     Store open(SimDisk disk, PeerId peer, int segmentBytes, RandomGenerator random) throws IOException;
 }

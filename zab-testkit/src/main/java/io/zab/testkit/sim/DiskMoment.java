@@ -3,9 +3,9 @@ package io.zab.testkit.sim;
 import io.zab.message.StoreOp;
 import org.jspecify.annotations.Nullable;
 
-/** When a disk does something in several steps, of which any may be its last. */
+/** A multi-step disk operation that a crash can interrupt at any step. */
 enum DiskMoment {
-    /** A directory is opened: recovered, or set aside and begun anew. */
+    /** Opening a directory: recovery, or quarantine and reinitialization. */
     OPENED,
     PROMISED,
     CUT,
@@ -14,7 +14,7 @@ enum DiskMoment {
     SNAPSHOT_PUBLISHED,
     CONDEMNED;
 
-    /** Which of them this operation is; null for an append, which is one group and one sync. */
+    /** Classifies an operation. Returns null for an append, which is one write and one sync. */
     static @Nullable DiskMoment of(StoreOp op) {
         if (op instanceof StoreOp.SavePromise) {
             return PROMISED;
@@ -34,12 +34,12 @@ enum DiskMoment {
         return op instanceof StoreOp.Condemn ? CONDEMNED : null;
     }
 
-    /** Whether it comes so seldom that nothing is lost if it nearly always fails. */
+    /** Whether the operation is so rare that a run still makes progress if it almost always fails. */
     boolean isRare() {
         return this == OPENED || this == CUT || this == SNAPSHOT_INSTALLED || this == CONDEMNED;
     }
 
-    /** So many operations it may take, and those that follow it. */
+    /** Returns an upper estimate of its disk operations, including those that follow it. */
     int operations() {
         return this == OPENED ? 24 : 8;
     }

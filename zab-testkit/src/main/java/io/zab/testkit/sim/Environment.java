@@ -7,82 +7,85 @@ import io.zab.message.StoreOp;
 import io.zab.testkit.model.Model;
 import org.jspecify.annotations.Nullable;
 
-/** What surrounds the processes: time, network, and those who watch. The simulator has one that draws delays; scenarios have one that waits for commands. */
+/**
+ * Provides time, the network and observers to simulated processes. The simulator's implementation uses random delays;
+ * the scenario implementation waits for commands.
+ */
 public interface Environment {
-    /** What a process does besides its rounds, each by a thread of its own in production. */
+    /** The kinds of work that a process schedules. In production they run on several threads. */
     enum Work {
         /** The protocol thread drains its mailbox. */
         ROUND,
-        /** The protocol thread wakes up because time has passed. */
+        /** The protocol thread wakes up on its timer. */
         TICK,
-        /** The log thread carries out what has queued. */
+        /** The log thread executes its queue. */
         LOG_WRITE,
-        /** The log thread carries out what has queued, and has to read first. */
+        /** The log thread executes its queue, starting with a read. */
         LOG_READ,
         /** The log thread syncs. */
         LOG_SYNC,
-        /** The log thread leaves word of what is durable, as it does once in a while. */
+        /** The log thread periodically records the durable position in {@code meta}. */
         PROVE,
-        /** The apply thread applies what has queued. */
+        /** The apply thread applies its queue. */
         APPLY,
-        /** A snapshot is written, a piece at a time. */
+        /** The snapshot thread performs one step of writing a snapshot. */
         SNAPSHOT
     }
 
-    /** Virtual monotonic nanoseconds. */
+    /** Returns the virtual time in nanoseconds. */
     long now();
 
-    /** What the monotonic clock of its machine shows to this process. */
+    /** Returns the reading of the monotonic clock on the process's machine. */
     default long clock(SimProcess process) {
         return now();
     }
 
-    /** Runs {@code action} later, unless the process is gone by then. */
+    /** Runs {@code action} later, unless the process has ended by then. */
     void schedule(SimProcess process, Work work, Runnable action);
 
-    /** A process sends. */
+    /** Sends a message. */
     void transmit(SimProcess from, PeerId to, long link, Message message);
 
-    /** A process breaks a link. */
+    /** Closes a link at the request of a process. */
     void disconnect(SimProcess from, PeerId to, long link, String why);
 
-    /** The process has crashed in the middle of something. */
+    /** Called when a process crashes during a disk operation. */
     void crashed(SimProcess process, String where);
 
-    /** It was told to leave and has closed itself. */
+    /** Called when a process has completed a graceful shutdown. */
     void closed(SimProcess process);
 
-    /** Its storage failed and it has closed itself. */
+    /** Called when a process has closed itself after a storage or state machine failure. */
     void failed(SimProcess process, String why);
 
-    /** Who knows what is true. */
+    /** Returns the global model that the invariants check. */
     Model model();
 
-    /** A line of the story: {@code detail} is made into text only if somebody reads it. */
+    /** Adds a trace line. {@code detail} is formatted only if the line is printed. */
     void note(int peer, String verb, Object detail, long hash);
 
-    /** A branch was taken: a {@link io.zab.protocol.Mark} or a {@link io.zab.storage.StorageMark}. */
+    /** Records a hit of a {@link io.zab.protocol.Mark} or {@link io.zab.storage.StorageMark}. */
     void mark(int peer, Enum<?> mark);
 
-    /** The log thread is about to carry this out. */
+    /** Called before the log thread executes an operation. */
     default void performs(SimProcess process, StoreOp op) {}
 
-    /** A step of a failover; the detail is for people. */
+    /** Records a failover step, with a readable detail. */
     void step(SimProcess process, FailoverStep.Kind kind, String detail);
 
-    /** Where what clients ask and are told is kept; null if nobody wants to know. */
+    /** Returns the client history, or null if none is recorded. */
     default @Nullable ClientHistory history() {
         return null;
     }
 
-    /** What a new process of the peer runs. */
+    /** Creates the state machine for a new process of the peer. */
     default Application application(PeerId peer) {
         return new Register();
     }
 
-    /** How many operations the log thread may take at once. */
+    /** Returns the maximum number of operations in one group commit. */
     int groupMax();
 
-    /** How many applied transactions make a snapshot worth while. */
+    /** Returns the number of transactions between snapshots. */
     int snapshotEvery();
 }

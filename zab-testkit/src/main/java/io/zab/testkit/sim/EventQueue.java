@@ -5,8 +5,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What will happen, in the order of virtual time; at equal times in the order in which it was asked for. A binary heap: that of the library does the same, and a run of the simulator takes 7 %
- * longer with it.
+ * Pending events, ordered by virtual time and then by insertion. This is a custom binary heap because the JDK's makes a
+ * run 7% slower.
  */
 final class EventQueue {
     private record Event(long at, long number, Runnable action) {
@@ -15,7 +15,7 @@ final class EventQueue {
         }
     }
 
-    /** The earliest first; the ones below {@code i}, not earlier than it, are {@code 2i + 1} and {@code 2i + 2}. */
+    /** A min-heap: the children of {@code i} are {@code 2i + 1} and {@code 2i + 2}. */
     private @Nullable Event[] heap = new @Nullable Event[256];
 
     private int size;
@@ -39,7 +39,7 @@ final class EventQueue {
         heap[place] = event;
     }
 
-    /** Takes the next event and moves the time to it; false if nothing is left. */
+    /** Advances the time to the next event and runs it. Returns false if the queue is empty. */
     boolean runNext() {
         if (size == 0) {
             return false;
@@ -55,7 +55,7 @@ final class EventQueue {
         return true;
     }
 
-    /** Puts it in from the top, where there is room. */
+    /** Sifts an event down from the vacant root. */
     private void sink(Event event) {
         int place = 0;
         for (int below = 1; below < size; below = 2 * place + 1) {

@@ -1,69 +1,69 @@
 package io.zab.testkit.sim;
 
-/** Faults, in the order of their weights. */
+/** The kinds of fault that the simulator injects. */
 public enum Fault {
     /** A process is killed. */
     KILL,
-    /** A machine loses power, and its disk what was not synced. */
+    /** A machine loses power, and its disk may lose unsynced data. */
     POWER_LOSS,
     /** All machines lose power at once. */
     POWER_LOSS_OF_ALL,
-    /** A process is killed at any disk operation, half done. */
+    /** A process is killed in the middle of a disk operation. */
     CRASH_AT_DISK_OPERATION,
-    /** The sync of a file fails. */
+    /** An fsync of a file fails. */
     SYNC_FAILURE,
-    /** A process ends, and its directory is emptied before the next one starts. */
+    /** A process ends, and its data directory is wiped before it restarts. */
     EMPTY_DIRECTORY,
     /** A connection breaks. */
     BREAK_LINK,
-    /** The peers are parted into two sides. */
+    /** The network is partitioned into two sides. */
     PARTITION,
-    /** A link is cut in one direction. */
+    /** A link is blocked in one direction. */
     ONE_WAY,
     /** A peer is cut off from all others. */
     ISOLATE,
-    /** What has been cut or slowed is whole again. Always on. */
+    /** All blocked and slow links are repaired. Always enabled. */
     HEAL,
-    /** A peer declares itself a candidate, whatever anybody votes. */
+    /** A peer tries to lead, regardless of the votes. */
     COUP,
-    /** A peer follows anybody. */
+    /** A peer tries to follow a random peer. */
     FOLLOW_ANYBODY,
-    /** A process stands still for a while. */
+    /** A process is paused for a while. */
     PAUSE,
-    /** A disk stands still for a while. */
+    /** A disk stalls for a while. */
     DISK_STALL,
     /** All links are slow for a while. */
     DELAY_SPIKE,
-    /** The leader is asked to hand over. */
+    /** The leader is asked to transfer leadership. */
     HAND_OVER,
-    /** A node is closed. */
+    /** A node shuts down gracefully. */
     CLOSE,
-    /** Files are damaged. */
+    /** Files are corrupted. */
     DAMAGE,
-    /** A clock jumps forward, or goes at another speed. */
+    /** A clock jumps forward or changes speed. */
     CLOCK,
-    /** A directory becomes an older copy of itself. */
+    /** A data directory is replaced by an older copy of itself. */
     ROLL_BACK,
     /** A disk is full for a while. */
     DISK_FULL,
-    /** An operation of a disk fails, other than the sync of a file. */
+    /** A disk operation other than the fsync of a file fails. */
     IO_ERROR,
     /** A state machine is slow. */
     SLOW_APPLY,
-    /** A state machine throws at one peer. */
+    /** The state machine throws on one peer. */
     APPLY_FAILURE,
     /** A link is slow. */
     SLOW_LINK,
-    /** Peers are cut off one after the other, and come back in another order. */
+    /** Peers are cut off one by one, then reconnected in a different order. */
     SWIZZLE,
-    /** The links are any graph, each direction for itself. */
+    /** Each direction of each link is independently blocked or open. */
     LINK_GRAPH,
-    /** More is asked for at once than is allowed. */
+    /** A burst of requests exceeds the usual limit on requests in flight. */
     BURST,
-    /** A process ends, and starts only when the others have gone on. */
+    /** A process ends and stays down long enough to fall behind. */
     OUTAGE,
     /** No file can be opened for a while. */
     NO_DESCRIPTORS,
-    /** A link, or all of one peer, come and go at a steady beat. */
+    /** One link, or all links of one peer, go down and up periodically. */
     FLAP
 }

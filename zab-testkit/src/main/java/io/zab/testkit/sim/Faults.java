@@ -8,8 +8,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What goes wrong: one fault after the other at random times, and some at the moments at which they hurt most. Each is a {@link Decision} with draws of its
- * own, so that it can be left out of a later run ({@link Reduction}) without a change of the others.
+ * Schedules faults at random times and at critical moments. Each fault is a {@link Decision} with its own random
+ * source, so a {@link Reduction} can omit it without changing the others.
  */
 final class Faults implements Later {
     private final Simulation simulation;
@@ -55,7 +55,7 @@ final class Faults implements Later {
         on = false;
     }
 
-    /** Once all that is to be healed is healed: leadership may still be handed over to anybody, also to one who will never have caught up. */
+    /** May request one last leadership transfer after healing, possibly to a peer that will never catch up. */
     void lastWish() {
         String id = "h";
         dice.take(id);
@@ -79,12 +79,12 @@ final class Faults implements Later {
         });
     }
 
-    /** Whether anything may still go wrong. */
+    /** Whether faults are still being injected. */
     boolean areOn() {
         return on;
     }
 
-    /** What has gone wrong so far, in this order. */
+    /** Returns the faults injected so far, in order. */
     List<Decision> decisions() {
         return decisions;
     }
@@ -110,10 +110,12 @@ final class Faults implements Later {
                 return fault;
             }
         }
-        throw new IllegalStateException("the weights of faults are less than their sum");
+        throw new IllegalStateException("the fault weights do not add up to their total");
     }
 
-    /** Whether it came to anything: what it hits may be down already, or be all that is left. */
+    /**
+     * Injects a fault and returns whether it had an effect. Its target may already be down, or be needed for a quorum.
+     */
     private boolean strike(Fault fault, int id) {
         return switch (fault) {
             case KILL, POWER_LOSS, POWER_LOSS_OF_ALL, PAUSE, OUTAGE -> machines.strike(fault, id);
@@ -135,35 +137,35 @@ final class Faults implements Later {
         };
     }
 
-    /** A process has taken a step: perhaps this is the moment. */
+    /** Called at each failover step. */
     void atStep(SimProcess process, FailoverStep.Kind kind) {
         if (mayStrike() && simulation.now() >= inWaitUntil) {
             aimed.atStep(process, kind);
         }
     }
 
-    /** A process has sent something. */
+    /** Called after a process sends a message. */
     void atMessage(SimProcess from, int to, Message message) {
         if (options.aim != null && mayStrike()) {
             aimed.atMessage(from, to, message);
         }
     }
 
-    /** A process has gone a way that has a story of its own. */
+    /** Called after a process takes a marked branch. */
     void atMark(int peer, Enum<?> mark) {
         if (options.aim != null && mayStrike()) {
             aimed.atMark(peer, mark);
         }
     }
 
-    /** A disk is about to do this. */
+    /** Called before a disk operation. */
     void atDisk(int peer, int life, @Nullable DiskMoment moment) {
         if (moment != null && moment == options.diskMoment && mayStrike()) {
             aimed.atDisk(peer, life, moment);
         }
     }
 
-    /** To form, all voters must be there together; most runs are about what comes after. */
+    /** Bootstrap needs all voters at once, so most runs inject no faults until it completes. */
     private boolean mayStrike() {
         return on
                 && simulation.now() >= calmUntil

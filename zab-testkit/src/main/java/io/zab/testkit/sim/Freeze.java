@@ -3,7 +3,7 @@ package io.zab.testkit.sim;
 import io.zab.testkit.disk.SimDisk;
 import java.util.SplittableRandom;
 
-/** The moment at which a core is healed, and everything else is left for ever as it is, or made worse. */
+/** Starts the liveness phase: heals the healthy quorum, and leaves all other faults in place or makes them worse. */
 final class Freeze {
     private static final long FOR_EVER = 1L << 60;
 
@@ -37,8 +37,8 @@ final class Freeze {
                 if (healthyQuorum.has(a) && healthyQuorum.has(b)) {
                     simulation.network().heal(a, b);
                 } else {
-                    // Over a slow link one from outside may lead, and take as long as it likes for each record: no
-                    // bound of time would say what is wrong.
+                    // No link stays slow: an outside leader on a slow link could take arbitrarily long per record, so
+                    // no time bound would be valid.
                     simulation.network().hurry(a, b);
                     leave(a, b);
                 }
@@ -63,8 +63,8 @@ final class Freeze {
                 simulation.machines().pause(id, FOR_EVER);
             }
             case 3 -> {
-                // Not beside others from outside, of whom one could lead with a quorum that needs this disk: see
-                // docs/internals/simulator.md, on what is not claimed.
+                // Only if no other outside peer is up, since that peer could lead a quorum that needs this disk. See
+                // the limits in docs/internals/simulator.md.
                 outsideIsDown = true;
                 simulation.note(id, "stays", "with a disk that stands still", how);
                 simulation.machines().stallDisk(id, FOR_EVER);

@@ -7,23 +7,23 @@ import io.zab.testkit.model.Model;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What must have come true of each peer that a leader serves, once a core has been healed. What is missed is told by the first of them. */
+/** The liveness goals for each peer that the leader serves after healing. A violation names the first unmet goal. */
 enum Goal {
-    /** L1: there is a leader at all, established, that a quorum follows up to date. */
+    /** L1: an established leader has a quorum of up-to-date followers. */
     SOMEBODY_LEADS("SomebodyLeads", "L1") {
         @Override
         boolean isReached(SimProcess process, PeerStatus status, PeerStatus leader, Model model) {
-            return true; // Else there were no leader to ask this of.
+            return true; // Goals are checked only once there is a leader.
         }
     },
-    /** L5: whoever has promised more than the leader's epoch is let in. */
+    /** L5: no peer stays excluded because its accepted epoch is higher than the leader's epoch. */
     NOBODY_IS_LOCKED_OUT("NobodyIsLockedOut", "L5") {
         @Override
         boolean isReached(SimProcess process, PeerStatus status, PeerStatus leader, Model model) {
             return status.promisedEpoch() <= leader.epoch();
         }
     },
-    /** L3: it is with the leader, and has logged and applied all that is committed. */
+    /** L3: the peer follows the leader and has logged and applied every committed record. */
     ALL_IS_APPLIED("AllIsApplied", "L3") {
         @Override
         boolean isReached(SimProcess process, PeerStatus status, PeerStatus leader, Model model) {
@@ -35,7 +35,7 @@ enum Goal {
                     && process.model().asked().tip() == model.committed();
         }
     },
-    /** L2: it serves, and whatever was asked of it has an outcome. */
+    /** L2: the peer is ready, and all its requests and reads have an outcome. */
     ALL_IS_ANSWERED("AllIsAnswered", "L2") {
         @Override
         boolean isReached(SimProcess process, PeerStatus status, PeerStatus leader, Model model) {
@@ -49,14 +49,14 @@ enum Goal {
                     && status.reads() == 0;
         }
     },
-    /** B7: its directory counts, also if it was begun anew. */
+    /** B7: the peer is a voting member, even if its directory was replaced. */
     ITS_DIRECTORY_COUNTS("ItsDirectoryCounts", "B7") {
         @Override
         boolean isReached(SimProcess process, PeerStatus status, PeerStatus leader, Model model) {
             return status.counts();
         }
     },
-    /** L6: none of its threads has anything left to do. */
+    /** L6: the peer's threads have no work left. */
     QUEUES_ARE_EMPTY("QueuesAreEmpty", "L6") {
         @Override
         boolean isReached(SimProcess process, PeerStatus status, PeerStatus leader, Model model) {
@@ -64,7 +64,7 @@ enum Goal {
         }
     };
 
-    /** All but what comes and goes with every input. */
+    /** The goals that ordinary input does not temporarily undo. */
     static final List<Goal> LASTING =
             List.of(NOBODY_IS_LOCKED_OUT, ALL_IS_APPLIED, ALL_IS_ANSWERED, ITS_DIRECTORY_COUNTS);
 
@@ -72,25 +72,25 @@ enum Goal {
 
     static final List<Goal> AT_REST = List.of(values());
 
-    private final String told;
+    private final String label;
     private final String rule;
 
-    Goal(String told, String rule) {
-        this.told = told;
+    Goal(String label, String rule) {
+        this.label = label;
         this.rule = rule;
     }
 
-    /** Its number in {@code docs/internals/rules.md}. */
+    /** Returns the rule id used in {@code docs/internals/rules.md}. */
     String rule() {
         return rule;
     }
 
     @Override
     public String toString() {
-        return told;
+        return label;
     }
 
-    /** Whether it has come true of this process, which that leader serves. */
+    /** Whether the goal is met for a process that the given leader serves. */
     abstract boolean isReached(SimProcess process, PeerStatus status, PeerStatus leader, Model model);
 
     private static boolean isSame(@Nullable PeerId one, @Nullable PeerId other) {

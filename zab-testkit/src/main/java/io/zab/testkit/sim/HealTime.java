@@ -1,26 +1,27 @@
 package io.zab.testkit.sim;
 
 /**
- * How long one healed cluster took.
+ * The recovery times of one run after healing.
  *
- * @param timeoutNanos its follower timeout
- * @param fits whether its timeouts are as docs/internals/protocol.md wants them, measured by how fast its network and its disks are
- * @param all whether all were healed, or a core only
- * @param wasLed whether it had a leader all the time
- * @param ledNanos until a leader was established and a quorum followed it, up to date
- * @param restedNanos until everybody had applied everything, and every request was answered
+ * @param timeoutNanos the follower timeout
+ * @param fits whether the timeouts are long enough for the run's network and disk latencies, as
+ *     docs/internals/protocol.md requires
+ * @param all whether all peers were healed, rather than only a quorum
+ * @param wasLed whether the cluster already had a leader
+ * @param ledNanos the time until an established leader had a quorum of up-to-date followers
+ * @param restedNanos the time until all records were applied and all requests answered
  */
 public record HealTime(long timeoutNanos, boolean fits, boolean all, boolean wasLed, long ledNanos, long restedNanos) {
     HealTime(Options options, boolean all, boolean wasLed, long ledNanos, long restedNanos) {
         this(options.timings.followerTimeout().toNanos(), options.fits(), all, wasLed, ledNanos, restedNanos);
     }
 
-    /** In follower timeouts. */
+    /** Returns the time until there was a leader, in follower timeouts. */
     double led() {
         return (double) ledNanos / timeoutNanos;
     }
 
-    /** In follower timeouts. */
+    /** Returns the time until the cluster was idle, in follower timeouts. */
     double rested() {
         return (double) restedNanos / timeoutNanos;
     }

@@ -8,11 +8,11 @@ import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
-/** How long the clusters of many runs took to have a leader once they, or a core of them, were healed. From any thread. */
+/** Collects the recovery times of many runs. Thread-safe. */
 public final class HealTimes {
     private final List<HealTime> times = new ArrayList<>();
 
-    /** Adds one, if the run came so far. */
+    /** Adds the times of one run. Ignores null, which means that the run ended before recovery. */
     public synchronized void add(@Nullable HealTime time) {
         if (time != null) {
             times.add(time);
@@ -21,12 +21,12 @@ public final class HealTimes {
 
     @Override
     public synchronized String toString() {
-        return line("led, leaderless before", time -> !time.wasLed(), HealTime::led)
-                + line("  and its timeouts fit", time -> !time.wasLed() && time.fits(), HealTime::led)
-                + line("  all healed, fits", time -> !time.wasLed() && time.fits() && time.all(), HealTime::led)
-                + line("  core healed, fits", time -> !time.wasLed() && time.fits() && !time.all(), HealTime::led)
-                + line("at rest", time -> true, HealTime::rested)
-                + line("  and its timeouts fit", HealTime::fits, HealTime::rested);
+        return line("leader elected", time -> !time.wasLed(), HealTime::led)
+                + line("  with adequate timeouts", time -> !time.wasLed() && time.fits(), HealTime::led)
+                + line("  and all peers healed", time -> !time.wasLed() && time.fits() && time.all(), HealTime::led)
+                + line("  and a quorum healed", time -> !time.wasLed() && time.fits() && !time.all(), HealTime::led)
+                + line("idle", time -> true, HealTime::rested)
+                + line("  with adequate timeouts", HealTime::fits, HealTime::rested);
     }
 
     private String line(String name, Predicate<HealTime> which, ToDoubleFunction<HealTime> value) {

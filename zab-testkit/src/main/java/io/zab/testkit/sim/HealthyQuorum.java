@@ -10,17 +10,21 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Those who are able to go on by themselves, once nothing is wrong among them: a quorum of peers whose directories count, and whoever is with them.
+ * The peers that are healed for the liveness phase. They include a quorum of voting members, so they must make progress
+ * on their own.
  *
- * @param peers their ids, in order
- * @param size of the whole cluster
+ * @param peers their ids, in ascending order
+ * @param size the size of the whole cluster
  */
 record HealthyQuorum(List<Integer> peers, int size) {
     HealthyQuorum {
         peers = List.copyOf(peers);
     }
 
-    /** In half of the runs all peers; else a random quorum of those that have not lost their directory, and some of the rest. To form, all are needed. */
+    /**
+     * Chooses all peers in half of the runs, and always if bootstrap is incomplete. Otherwise chooses a random quorum
+     * of peers with intact directories, plus some of the rest.
+     */
     static HealthyQuorum draw(Options options, Model model, SplittableRandom random) {
         TreeSet<Integer> core = new TreeSet<>();
         List<Integer> rest = new ArrayList<>();
@@ -41,7 +45,7 @@ record HealthyQuorum(List<Integer> peers, int size) {
         return new HealthyQuorum(new ArrayList<>(core), options.peers);
     }
 
-    /** All of so many peers. */
+    /** Returns all peers of a cluster. */
     static HealthyQuorum all(int size) {
         return new HealthyQuorum(IntStream.rangeClosed(1, size).boxed().toList(), size);
     }

@@ -9,11 +9,12 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer is away while the others write snapshots, and may cut their logs behind them. Then so many of them are gone for ever that without it there is no quorum: if it needs a snapshot, nobody leads
- * before it was given one, however long that takes.
+ * Keeps one peer down while the others write snapshots and compact their logs. Then kills enough of the others
+ * permanently that the quorum needs this peer. If it needs a snapshot, no leader can be established until the transfer
+ * completes, however long it takes.
  */
 final class LastQuorum {
-    /** Of the others, in which they write a few snapshots. */
+    /** Enough steps for the other peers to write a few snapshots. */
     private static final int STEPS = 3000;
 
     private final Simulation simulation;
@@ -36,7 +37,7 @@ final class LastQuorum {
         }
     }
 
-    /** Who is left in the end; null if the run is not one of these, or ends before. */
+    /** Runs the sequence and returns the remaining peers, or null if it does not apply or the run ends first. */
     @Nullable
     HealthyQuorum await(long until) {
         if (peers.isEmpty()) {

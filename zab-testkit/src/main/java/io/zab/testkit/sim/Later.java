@@ -1,13 +1,13 @@
 package io.zab.testkit.sim;
 
-/** What follows a fault, as long as anything may go wrong. */
+/** Schedules follow-up faults and quiet periods during the fault phase. */
 interface Later {
-    /** Another one, after so many nanoseconds. */
+    /** Injects a fault after a delay, unless the fault phase has ended. */
     void after(long nanos, Runnable fault);
 
-    /** Nothing else for so long. */
+    /** Suppresses new faults for the given time. */
     void calm(long nanos);
 
-    /** Nothing else for so long, but at what the run {@linkplain Aim aims} at. */
+    /** Suppresses timed faults and faults at failover steps for the given time. The run's {@link Aim} stays active. */
     void lieInWait(long nanos);
 }

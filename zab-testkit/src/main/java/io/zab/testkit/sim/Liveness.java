@@ -9,18 +9,22 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must become true once a core is healed: every {@link Goal} within its time; and then it must remain so: {@link NothingChanges}, {@link QuietIsQuiet}.
+ * Checks liveness after healing. Every {@link Goal} must be met within its time limit, and the cluster must then stay
+ * stable ({@link NothingChanges}) and quiet ({@link QuietIsQuiet}).
  */
 final class Liveness {
-    /** In follower timeouts: so long after the healing there must be a leader, and all be at rest. */
+    /** The time limits for electing a leader and for becoming idle, in follower timeouts. */
     private static final int LED = 10;
 
     private static final int RESTED = 20;
-    /** What does not depend on the timeouts of a run: whoever failed three times rests for a second or more, and who looks repeats itself each second. */
+    /**
+     * Allows for delays that do not scale with the timeouts: a peer backs off for at least a second after three failed
+     * attempts, and a looking peer resends its vote every second.
+     */
     private static final long FIXED_NANOS = 3_000_000_000L;
 
     private static final int QUIET = 3;
-    /** So often those outside of the core may lead for a while. */
+    /** The number of leader changes tolerated because of peers outside the healthy quorum. */
     private static final int CHANGES = 20;
 
     private final Simulation simulation;
@@ -62,7 +66,9 @@ final class Liveness {
 
     private record Asked(SimProcess process, SimRequest request, SimRead read) {}
 
-    /** Without a deadline that could end them: what gets stuck among what went wrong is found out. */
+    /**
+     * Submits a request and a read at each peer with no effective deadline, so that a timeout cannot hide a stuck one.
+     */
     private List<Asked> askAll() {
         List<Asked> asked = new ArrayList<>();
         for (int id : healthyQuorum.peers()) {
@@ -74,7 +80,7 @@ final class Liveness {
         return asked;
     }
 
-    /** But for those whose process has ended, and whom a leader from outside need not reach. */
+    /** Requires that they completed, except at processes that ended or that an outside leader cannot reach. */
     private void requireAnswered(List<Asked> asked) {
         List<Integer> served = state.servedBy(leader());
         for (Asked each : asked) {
@@ -83,12 +89,15 @@ final class Liveness {
                 throw new Violation(
                         Goal.ALL_IS_ANSWERED.toString(),
                         "L2",
-                        each.request + " was not applied, or " + each.read + " has not run: " + state.told());
+                        each.request + " was not applied or " + each.read + " has not run: " + state.told());
             }
         }
     }
 
-    /** What has rotted under a process that runs must hinder nobody but itself; what its next start finds comes after that. */
+    /**
+     * Restarts peers whose directories were corrupted while they ran, so that recovery detects it. Until now the
+     * corruption must not have blocked any other peer.
+     */
     private boolean restartRotten() {
         boolean any = false;
         for (int id : healthyQuorum.peers()) {
@@ -101,7 +110,7 @@ final class Liveness {
         return any;
     }
 
-    /** A request or read that nothing hinders is not just answered but applied or run. False if the run ends before. */
+    /** Checks that new requests and reads succeed, rather than merely complete. Returns false if the run ends first. */
     private boolean isServed(long until) {
         Map<Integer, SimRequest> requests = new TreeMap<>();
         Map<Integer, SimRead> reads = new TreeMap<>();
@@ -115,7 +124,7 @@ final class Liveness {
         if (!comesToRest(until)) {
             return false;
         }
-        // Whom a leader from outside has served another need not reach.
+        // The leader may have changed to one that cannot reach the same peers.
         requests.keySet().retainAll(state.servedBy(leader()));
         reads.keySet().retainAll(state.servedBy(leader()));
         if (!requests.values().stream().allMatch(SimRequest::isApplied)
@@ -123,18 +132,18 @@ final class Liveness {
             throw new Violation(
                     Goal.ALL_IS_ANSWERED.toString(),
                     "L2",
-                    "not all of " + requests + " were applied, or not all of " + reads + " have run");
+                    "some of the requests " + requests + " or reads " + reads + " did not succeed");
         }
         return true;
     }
 
-    /** How long it took; null if the run ended before. */
+    /** Returns the recovery times, or null if the run ended first. */
     @Nullable
     HealTime time() {
         return restedAfter < 0 ? null : new HealTime(options, healthyQuorum.isAll(), wasLed, ledAfter, restedAfter);
     }
 
-    /** False if the run ends before. */
+    /** Runs until there is a leader. Returns false if the run ends first. */
     private boolean isLed(long until) {
         while (state.leader() == null) {
             for (int i = 0; i < 10; i++) {
@@ -150,7 +159,7 @@ final class Liveness {
         return true;
     }
 
-    /** False if the run ends before. */
+    /** Runs until the cluster is idle. Returns false if the run ends first. */
     private boolean comesToRest(long until) {
         return comesToRest(simulation.now(), until);
     }
@@ -170,12 +179,15 @@ final class Liveness {
         return true;
     }
 
-    /** The default timeouts have to do without; those that are drawn may be a twentieth of the fixed times. */
+    /** Extra time for random timeouts, which may be a twentieth of the fixed delays. The default timeouts get none. */
     private long slackNanos() {
         return options.defaultTimeouts ? 0 : FIXED_NANOS;
     }
 
-    /** What is outstanding may have to go one by one, if batches and windows are small: a round trip each, and two disks. And somebody may need a snapshot. */
+    /**
+     * Extra time for the backlog. With small batches and windows, each request may need its own round trip and two disk
+     * syncs. A peer may also need a snapshot.
+     */
     private long workNanos() {
         long outstanding = 0;
         for (int id = 1; id <= options.peers; id++) {
@@ -188,7 +200,7 @@ final class Liveness {
 
     private Violation miss(long since) {
         Goal unmet = state.unmet(Goal.AT_REST);
-        Goal goal = unmet == null ? Goal.SOMEBODY_LEADS : unmet; // Now, and a while ago nobody led yet.
+        Goal goal = unmet == null ? Goal.SOMEBODY_LEADS : unmet; // A leader appeared only after the deadline.
         long millis = (simulation.now() - since) / 1_000_000;
         return new Violation(
                 goal.toString(),
@@ -197,7 +209,10 @@ final class Liveness {
                         + ": " + state.told());
     }
 
-    /** A leader of the core stays. One from outside may lose its quorum once more; whoever is elected instead need not be of the core either, but some day it is. */
+    /**
+     * Checks stability. A leader in the healthy quorum must stay. One outside it may lose its quorum, and so may its
+     * successor, but not indefinitely.
+     */
     private void staysSo(long until) {
         for (int i = 0; i < CHANGES; i++) {
             NothingChanges changes = new NothingChanges(simulation, healthyQuorum, leader());
@@ -208,7 +223,7 @@ final class Liveness {
                     return;
                 }
             }
-            // Those outside of the core may have load of their own.
+            // Peers outside the healthy quorum may still have requests in flight.
             if (!healthyQuorum.isAll() && !comesToRest(until)) {
                 return;
             }
@@ -218,8 +233,7 @@ final class Liveness {
                 return;
             }
         }
-        throw new Violation(
-                "NothingChanges", "L4", "the leader has changed again and again, for peers outside of the core");
+        throw new Violation("NothingChanges", "L4", "peers outside the healthy quorum keep causing leader changes");
     }
 
     private void answersAtOnce(long until) {
@@ -233,7 +247,7 @@ final class Liveness {
         SimProcess leader = state.leader();
         if (leader == null) {
             throw new Violation(
-                    Goal.SOMEBODY_LEADS.toString(), "L1", "there was a leader, and it did not stay: " + state.told());
+                    Goal.SOMEBODY_LEADS.toString(), "L1", "the cluster lost its leader after healing: " + state.told());
         }
         return leader;
     }

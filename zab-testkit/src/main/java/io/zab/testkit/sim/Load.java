@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
-/** Requests: at each peer bursts of them, with deadlines, for as long as the load is on; and beside them reads. */
+/** Generates bursts of requests with deadlines at each peer, and starts the {@link ReadLoad}. */
 final class Load {
     private final Simulation simulation;
     private final Options options;
@@ -64,7 +64,7 @@ final class Load {
         }
     }
 
-    /** As many at once, whatever is outstanding: also at a peer that nobody reaches. */
+    /** Submits {@code count} requests at once, ignoring the in-flight limit, even at an isolated peer. */
     void burst(SimProcess process, int count, RandomGenerator source) {
         for (int i = 0; i < count && submitted++ < options.reduction.requestsMax(); i++) {
             submit(process, 1 + source.nextLong(4 * options.deadlineNanos), source);
@@ -78,7 +78,7 @@ final class Load {
         submit(process, wait);
     }
 
-    /** One more request, whatever is outstanding. */
+    /** Submits one request, ignoring the in-flight limit. */
     SimRequest submit(SimProcess process, long waitNanos) {
         return submit(process, waitNanos, random);
     }
@@ -93,7 +93,7 @@ final class Load {
                 .submit(payload.flip(), number, process.clock() + waitNanos, reads.tellsClientOf(number));
     }
 
-    /** One more linearizable read, whatever is outstanding. */
+    /** Submits one linearizable read, ignoring the in-flight limit. */
     SimRead read(SimProcess process, long waitNanos) {
         return reads.read(process, null, waitNanos);
     }

@@ -4,7 +4,7 @@ import io.zab.testkit.disk.SimDisk;
 import io.zab.testkit.model.ModelPeer;
 import java.util.random.RandomGenerator;
 
-/** What goes wrong with a machine: its process, its power, its disk. */
+/** Injects faults into a machine's process, power supply, clock and disk. */
 final class MachineFaults {
     private final Simulation simulation;
     private final Options options;
@@ -32,7 +32,7 @@ final class MachineFaults {
         this.clock = new ClockFault(simulation, victims, random);
     }
 
-    /** Whether anything came of it. */
+    /** Injects a fault and returns whether it had an effect. */
     boolean strike(Fault fault, int id) {
         Machines machines = simulation.machines();
         boolean running = machines.process(id) != null;
@@ -73,7 +73,7 @@ final class MachineFaults {
             case CLOCK -> clock.strike(id);
             case PAUSE -> machines.pause(id, victims.aWhile());
             case DISK_STALL -> machines.stallDisk(victims.leaderOr(id), 2 * victims.aWhile());
-            default -> throw new IllegalArgumentException("not of a machine: " + fault);
+            default -> throw new IllegalArgumentException("not a machine fault: " + fault);
         }
         return true;
     }
@@ -83,7 +83,7 @@ final class MachineFaults {
         simulation.machines().restartLater(id, victims.aWhile());
     }
 
-    /** It is away until the others have gone on for long without it: what it lacks then may be in their log no more. */
+    /** Keeps the peer down while the others continue, so that their logs may no longer hold the records it needs. */
     private void outage(int id) {
         long away = random.nextLong(1, 3 * options.timings.followerTimeout().toNanos());
         simulation.machines().kill(id, random.nextBoolean(), false);
@@ -92,7 +92,7 @@ final class MachineFaults {
         later.after(away / 2, () -> protocol.burstAtTheLeader(away));
     }
 
-    /** Whoever writes finds no room, at once or soon, and for a while. */
+    /** Limits the disk's free space for a while, so that writes fail immediately or soon. */
     private void fill(int id) {
         SimDisk disk = simulation.machines().disk(id);
         int room = random.nextInt(random.nextBoolean() ? 500 : 20_000);
@@ -103,7 +103,7 @@ final class MachineFaults {
         simulation.after(3 * victims.aWhile(), disk::makeRoom);
     }
 
-    /** All descriptors of the machine are in use for a while. */
+    /** Exhausts the machine's file descriptors for a while. */
     private void openNothing(int id) {
         SimDisk disk = simulation.machines().disk(id);
         simulation.note(id, "disk", "opens nothing", 1);
@@ -111,7 +111,10 @@ final class MachineFaults {
         simulation.after(3 * victims.aWhile(), () -> disk.mayOpen(true));
     }
 
-    /** Within what a cluster bears; and often one that has lost its directory already, and learns or is being bound again. */
+    /**
+     * Wipes a directory if the cluster can tolerate it. Often picks a peer that has already lost one and is still a
+     * learner.
+     */
     private boolean emptyDirectory(int preferred) {
         ModelPeer victim = simulation.model().peer(preferred);
         if (random.nextBoolean()) {
@@ -126,7 +129,7 @@ final class MachineFaults {
             long back = down + random.nextLong(1, options.linkedNanos());
             Aim.Beginning aimedAt = options.aim == null ? null : options.aim.beginning();
             if (random.nextInt(4) == 0 || aimedAt == Aim.Beginning.DISCOVERY) {
-                // It counts no more, and is made to lead all the same.
+                // Make it try to lead although it is no longer a voting member.
                 int id = victim.id();
                 later.after(back, () -> protocol.coupOfAll(id));
                 later.lieInWait(back);

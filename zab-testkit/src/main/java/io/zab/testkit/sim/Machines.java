@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The machines of a cluster: each has a disk, and one process after the other. */
+/** The machines of a cluster. Each has a disk and a clock, and runs one process at a time. */
 final class Machines {
     private final Simulation simulation;
     private final Options options;
@@ -30,10 +30,10 @@ final class Machines {
     private final CrashTrials trials;
     private final StartTrials starts;
 
-    /** What a process would do, did it not stand still. */
+    /** Work deferred by a pause or a stall. */
     private record Parked(SimProcess process, Environment.Work work, Runnable action) {}
 
-    /** One peer across its processes. */
+    /** The state of one peer that outlives its processes. */
     private static final class Machine {
         private final int id;
         private final SimDisk disk;
@@ -55,9 +55,7 @@ final class Machines {
         }
     }
 
-    /**
-     * @param random when things happen
-     */
+    /** @param random the source of delays */
     Machines(Simulation simulation, Options options, Model model, SplittableRandom random) {
         this.simulation = simulation;
         this.options = options;
@@ -89,13 +87,13 @@ final class Machines {
         return machines[id].disk;
     }
 
-    /** How much the directory of this peer, at least, says of itself. */
+    /** Returns a lower bound on what this peer's directory proves to be durable. */
     Proof proof(int id) {
         SimProcess process = machines[id].process;
         return process == null ? machines[id].proof : process.proof();
     }
 
-    /** Judges damages of this peer's disk as it is now. */
+    /** Returns a classifier for corruptions of this peer's disk in its current state. */
     DamageJudge judge(int id) {
         return new DamageJudge(
                 disk(id),
@@ -109,12 +107,12 @@ final class Machines {
         return machines[id].clock;
     }
 
-    /** What a crash would leave is tried on twins of the disks. */
+    /** Returns the crash trials, which run on copies of the disks. */
     CrashTrials trials() {
         return trials;
     }
 
-    // ---- starting
+    // ---- Starting
 
     void startAll() {
         for (int id = 1; id <= options.peers; id++) {
@@ -123,7 +121,7 @@ final class Machines {
         }
     }
 
-    /** Whoever is down is started after {@code nanos}; nothing if that is planned already. */
+    /** Starts the peer after {@code nanos} if it is down. Does nothing if a start is already scheduled. */
     void restartLater(int id, long nanos) {
         Machine machine = machines[id];
         if (!machine.restartPlanned) {
@@ -142,7 +140,7 @@ final class Machines {
             return;
         }
         if (machine.stalledUntil > simulation.now()) {
-            restartLater(machine.id, machine.stalledUntil - simulation.now()); // it hangs until its disk answers
+            restartLater(machine.id, machine.stalledUntil - simulation.now()); // wait for the disk
             return;
         }
         machine.lives++;
@@ -173,11 +171,11 @@ final class Machines {
             process.start();
         } catch (SimulatedCrash crash) {
             simulation.note(machine.id, "crashes while it starts", String.valueOf(crash.getMessage()), 2);
-            stillborn(machine);
+            startFailed(machine);
         } catch (IOException | RuntimeException e) {
             if (String.valueOf(e).contains(SimDisk.FAILURE)) {
                 simulation.note(machine.id, "cannot start", e.toString(), 2);
-                stillborn(machine);
+                startFailed(machine);
                 return;
             }
             Violation violation = Violation.of("Recovery", "peer %d cannot open its directory: %s", machine.id, e);
@@ -186,8 +184,8 @@ final class Machines {
         }
     }
 
-    /** It did not come to life; another one tries. */
-    private void stillborn(Machine machine) {
+    /** Handles a process that failed during startup, and schedules another attempt. */
+    private void startFailed(Machine machine) {
         model.crashed(model.peer(machine.id));
         machine.proof = machine.proof.onceOpened();
         down(machine, random.nextBoolean());
@@ -210,44 +208,44 @@ final class Machines {
                 options.limits);
     }
 
-    // ---- what happens to them
+    // ---- Faults
 
     void pause(int id, long nanos) {
         Machine machine = machines[id];
         machine.pausedUntil = simulation.now() + nanos;
-        simulation.at(machine.pausedUntil, () -> goOn(machine));
+        simulation.at(machine.pausedUntil, () -> resume(machine));
     }
 
     void stallDisk(int id, long nanos) {
         Machine machine = machines[id];
         machine.stalledUntil = simulation.now() + nanos;
-        simulation.at(machine.stalledUntil, () -> goOn(machine));
+        simulation.at(machine.stalledUntil, () -> resume(machine));
     }
 
-    /** Its application takes its time; everything else goes on. */
+    /** Stalls the apply thread only. */
     void stallApply(int id, long nanos) {
         Machine machine = machines[id];
         machine.applyStalledUntil = Math.max(machine.applyStalledUntil, simulation.now() + nanos);
         simulation.note(id, "applies nothing for", nanos / 1000 + " us", nanos);
-        simulation.at(machine.applyStalledUntil, () -> goOn(machine));
+        simulation.at(machine.applyStalledUntil, () -> resume(machine));
     }
 
-    /** Whether it stands still altogether. */
+    /** Whether the whole process is paused. */
     boolean isPaused(int id) {
         return machines[id].pausedUntil > simulation.now();
     }
 
-    /** Whether the process may do this now; if it stands still, or its disk does, {@code action} is for later. */
+    /** Returns whether the work may run now. If a pause or stall prevents it, defers {@code action}. */
     boolean mayRun(SimProcess process, Environment.Work work, Runnable action) {
         Machine machine = machines[process.id()];
-        if (!standsStill(machine, work)) {
+        if (!isBlocked(machine, work)) {
             return true;
         }
         machine.parked.add(new Parked(process, work, action));
         return false;
     }
 
-    private boolean standsStill(Machine machine, Environment.Work work) {
+    private boolean isBlocked(Machine machine, Environment.Work work) {
         long until = switch (work) {
             case LOG_READ, LOG_WRITE, LOG_SYNC, PROVE, SNAPSHOT -> machine.stalledUntil;
             case APPLY -> machine.applyStalledUntil;
@@ -256,7 +254,7 @@ final class Machines {
         return machine.pausedUntil > simulation.now() || until > simulation.now();
     }
 
-    private void goOn(Machine machine) {
+    private void resume(Machine machine) {
         List<Parked> parked = List.copyOf(machine.parked);
         machine.parked.clear();
         parked.forEach(one -> simulation.whenItRuns(one.process, one.work, one.action));
@@ -272,13 +270,13 @@ final class Machines {
         }
     }
 
-    /** Its process is killed, and its directory becomes what {@code image} holds. */
+    /** Kills the process and replaces its directory with {@code image}. */
     void rollBack(int id, SimDisk image) {
         kill(id, false, false);
         machines[id].disk.become(image);
     }
 
-    /** Kills this very process, unless it is gone already, and starts another. */
+    /** Kills this process and schedules a restart, unless it has already ended. */
     void killIfStill(SimProcess process, boolean power) {
         if (!process.dead()) {
             kill(process.id(), power, false);
@@ -302,7 +300,7 @@ final class Machines {
         }
     }
 
-    /** All is well with this machine again, and if it has no process it gets one. */
+    /** Clears all faults of the machine, and starts a process if none is running. */
     void heal(int id) {
         Machine machine = machines[id];
         machine.disk.crashNever();
@@ -313,19 +311,19 @@ final class Machines {
         machine.applyStalledUntil = 0;
         machine.staysDown = false;
         machine.clock.goesAsUsual(simulation.now());
-        goOn(machine);
+        resume(machine);
         if (machine.process == null) {
             simulation.after(random.nextLong(1, options.timings.heartbeat().toNanos()), () -> start(machine));
         }
     }
 
-    /** Its process ends, and no other is started. */
+    /** Kills the process without restarting it. */
     void killForEver(int id, boolean power) {
         machines[id].staysDown = true;
         kill(id, power, false);
     }
 
-    // ---- what processes do to themselves
+    // ---- Processes that end by themselves
 
     void crashed(SimProcess process, String where) {
         if (!process.dead()) {
@@ -338,7 +336,8 @@ final class Machines {
     void closed(SimProcess process) {
         SimClients clients = process.clients();
         if (clients.outstanding() > 0 || clients.unanswered() > 0 || clients.openReads() > 0) {
-            throw Violation.of("L2", "%s is closed, but something has no outcome", process.model());
+            throw Violation.of(
+                    "L2", "%s closed with an unfinished request, read or leadership transfer", process.model());
         }
         simulation.note(process.id(), "is closed", "", 5);
         down(machines[process.id()], false);
@@ -347,7 +346,7 @@ final class Machines {
 
     void failed(SimProcess process, String why) {
         if (!why.contains(SimDisk.FAILURE) && !process.model().rotten()) {
-            throw Violation.of("Storage", "%s fails without a fault: %s", process.model(), why);
+            throw Violation.of("Storage", "%s failed without an injected fault: %s", process.model(), why);
         }
         if (!process.dead()) {
             down(machines[process.id()], false);

@@ -3,20 +3,20 @@ package io.zab.testkit.sim;
 import io.zab.message.Message;
 import io.zab.message.RecordKind;
 
-/** When a message is sent after which it hurts most if something goes wrong. */
+/** The protocol messages after which a fault is most likely to expose a bug. */
 enum Moment {
-    /** A leader has chosen its epoch, and promised it itself. */
+    /** A leader has chosen and accepted its new epoch, and offers it. */
     EPOCH_OFFERED,
-    /** A follower tells that it has promised. */
+    /** A follower reports that it has accepted the epoch. */
     EPOCH_PROMISED,
-    /** A leader is about to fetch a better history. */
+    /** A leader requests a more recent history from a follower. */
     PULLED,
-    /** A leader has decided how to bring a follower to its history. */
+    /** A leader has chosen how to synchronize a follower. */
     SYNC_PLANNED,
     SNAPSHOT_SENT,
-    /** NEWLEADER. */
+    /** A leader sends its epoch record (NEWLEADER in ZooKeeper). */
     EPOCH_RECORD_SENT,
-    /** A follower acknowledges the epoch record, and nothing behind it so far. */
+    /** A follower acknowledges the epoch record and no later record. */
     EPOCH_RECORD_ACKNOWLEDGED,
     UP_TO_DATE_TOLD,
     CONFIGURATION_SENT,

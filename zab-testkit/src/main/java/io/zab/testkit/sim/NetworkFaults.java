@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** What goes wrong between machines. What is cut stays cut until all is healed. */
+/** Injects network faults. A blocked link stays blocked until it is healed. */
 final class NetworkFaults {
     private final Simulation simulation;
     private final Options options;
@@ -21,7 +21,7 @@ final class NetworkFaults {
         this.later = later;
     }
 
-    /** Whether anything came of it. */
+    /** Injects a fault and returns whether it had an effect. */
     boolean strike(Fault fault, int id) {
         if (options.peers == 1) {
             return false;
@@ -37,7 +37,7 @@ final class NetworkFaults {
             case FLAP -> flap(victims.leaderOr(id));
             case LINK_GRAPH -> anyGraph();
             case DELAY_SPIKE -> simulation.network().delaySpike(simulation.now() + victims.aWhile() / 4);
-            default -> throw new IllegalArgumentException("not of the network: " + fault);
+            default -> throw new IllegalArgumentException("not a network fault: " + fault);
         }
         return true;
     }
@@ -50,7 +50,7 @@ final class NetworkFaults {
         }
     }
 
-    /** From all others. */
+    /** Cuts the peer off from all others. */
     void isolate(int id) {
         for (int other = 1; other <= options.peers; other++) {
             if (other != id) {
@@ -70,7 +70,7 @@ final class NetworkFaults {
         }
     }
 
-    /** What may be under way at once takes up to some follower timeouts. */
+    /** Slows a link so that a full window takes up to four follower timeouts. */
     private void slow(int from, int to) {
         long nanos = random.nextLong(1, 4 * options.timings.followerTimeout().toNanos());
         simulation.network().slow(from, to, nanos);
@@ -79,7 +79,7 @@ final class NetworkFaults {
         }
     }
 
-    /** Some peers are cut off, one after the other, and in another order come back. */
+    /** Cuts off some peers one by one, then reconnects them in a different order. */
     private void swizzle() {
         List<Integer> peers = new ArrayList<>();
         for (int id = 1; id <= options.peers; id++) {
@@ -100,7 +100,7 @@ final class NetworkFaults {
         }
     }
 
-    /** With a beat near a timeout the same attempt is broken off again and again. */
+    /** Toggles links periodically. A period close to a timeout interrupts the same attempt repeatedly. */
     private void flap(int id) {
         int other = victims.otherThan(id);
         boolean all = random.nextBoolean();
@@ -137,7 +137,7 @@ final class NetworkFaults {
         }
     }
 
-    /** Each direction of each link, for itself, is cut or not: of few peers all graphs occur, of more all kinds. */
+    /** Blocks each direction of each link independently, so that small clusters see every connectivity graph. */
     private void anyGraph() {
         int eighths = 1 + random.nextInt(7);
         StringBuilder cuts = new StringBuilder();

@@ -4,8 +4,9 @@ import io.zab.protocol.Mark;
 import io.zab.testkit.model.Violation;
 
 /**
- * L4: without a fault in the core its leader stays, and its epoch does. Whatever peers outside of it do, who are cut off, flap or stand still, changes neither; but for a voter that
- * is locked out by a promise of its own (L5), and an epoch that is full, for which the same leader begins another.
+ * Checks L4: while the healthy quorum has no faults, its leader and epoch do not change, even if other peers are cut
+ * off, flapping or paused. The same leader may start a new epoch only to admit a voter with a higher accepted epoch
+ * (L5), or because the epoch is full.
  */
 final class NothingChanges {
     private final Simulation simulation;
@@ -14,7 +15,7 @@ final class NothingChanges {
     private final long epoch;
     private final long excuses;
 
-    /** From now on. */
+    /** Starts observing now. */
     NothingChanges(Simulation simulation, HealthyQuorum healthyQuorum, SimProcess leader) {
         this.simulation = simulation;
         this.healthyQuorum = healthyQuorum;
@@ -28,7 +29,7 @@ final class NothingChanges {
         return taken.count(Mark.LOCKED_OUT_VOTER) + taken.count(Mark.HANDED_OVER_TO_ITSELF);
     }
 
-    /** Whether it has stayed so. False if not, and that was nobody's fault in the core. */
+    /** Returns whether the leader is unchanged. Returns false for a permitted change, and throws for any other. */
     boolean check(CoreState state) {
         SimProcess now = state.leader();
         Goal unmet = state.unmet(Goal.LASTING);
@@ -37,14 +38,13 @@ final class NothingChanges {
         if (same && unmet == null) {
             return true;
         }
-        // One that begins anew for others is elected again, unless somebody of the core still believes one from
-        // outside.
+        // A leader that starts a new epoch is re-elected, unless a healthy peer still trusts an outside leader.
         if (healthyQuorum.has(leader) && !excused) {
             throw new Violation(
                     "NothingChanges",
                     "L4",
                     "peer " + leader + " led in epoch " + epoch
-                            + ", and without any fault in the core it did not stay so: " + state.told());
+                            + ", but the cluster changed without a fault in the healthy quorum: " + state.told());
         }
         return false;
     }
@@ -53,7 +53,7 @@ final class NothingChanges {
         return now.status().epoch() == epoch;
     }
 
-    /** Whether there has been no other epoch since. */
+    /** Whether no permitted epoch change has occurred. */
     boolean nothing() {
         return excuses() == excuses;
     }

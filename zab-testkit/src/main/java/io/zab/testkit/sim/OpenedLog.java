@@ -11,11 +11,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What an opened directory holds, read as the protocol reads it. */
+/** Reads the log of an opened directory through the interface that the protocol uses. */
 final class OpenedLog {
     private OpenedLog() {}
 
-    /** All batches behind the base. */
+    /** Returns all batches after the log's base. */
     static List<Batch> content(Store store) throws IOException {
         Recovered found = store.recovered();
         List<Batch> all = new ArrayList<>();
@@ -23,7 +23,7 @@ final class OpenedLog {
         while (!at.equals(found.range().last())) {
             ReadResult read = store.read(new ReadOp.ReadLog(at, 1 << 20));
             if (!(read instanceof ReadResult.Batches batches)) {
-                throw Violation.of("Recovery", "the log cannot be read behind %s: %s", at, read);
+                throw Violation.of("Recovery", "the log cannot be read after %s: %s", at, read);
             }
             all.addAll(batches.batches());
             at = all.get(all.size() - 1).last();

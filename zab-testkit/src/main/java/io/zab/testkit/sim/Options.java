@@ -8,14 +8,18 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a run is made of, all of it drawn from the seed: durations, latencies, bounds, load, and which faults happen how often. Each fault is off
- * in about half of the seeds, so that every mixture of the others occurs; directories are emptied in a third, and a fourth has faults while it forms.
+ * The parameters of a run, derived from its seed: timeouts, latencies, limits, load and fault weights. Each fault is
+ * disabled in about half of the seeds so that many combinations occur. A quarter of the seeds inject faults during
+ * bootstrap.
  */
 public final class Options {
-    /** Mostly what people have; the others for what is special about them: nobody else, no majority without all, an even number, many. */
+    /**
+     * Mostly common sizes, plus edge cases: a single peer, a quorum that needs all peers, even sizes and a large
+     * cluster.
+     */
     private static final int[] PEERS = {1, 2, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 4, 4, 5, 5, 5, 5, 6, 7};
 
-    /** Those of a node that was given no timeouts. */
+    /** The default timeouts of a production node. */
     public static final PeerSettings.Timings DEFAULT_TIMINGS = new PeerSettings.Timings(
             Duration.ofMillis(100),
             Duration.ofSeconds(1),
@@ -27,7 +31,10 @@ public final class Options {
             Duration.ofSeconds(1),
             Duration.ofMillis(300));
 
-    /** Their follower timeout is five times the mean of the drawn ones. Faults and load are spread as much, else a run would be over before the first timeout. */
+    /**
+     * The default follower timeout is five times the mean random one. Faults and load are slowed by the same factor, or
+     * a run would end before the first timeout.
+     */
     private static final int DEFAULT_PACE = 5;
 
     final long seed;
@@ -53,7 +60,10 @@ public final class Options {
     final int payloadMax;
     final long deadlineNanos;
     final int snapshotEvery;
-    /** How long each piece of a snapshot takes: in some seeds one is under way for longer than all timeouts. Not those of an application, which may be of any length. */
+    /**
+     * The transfer time of each snapshot chunk. In some seeds a transfer outlasts every timeout. Zero for user state
+     * machines, whose snapshots have no size bound.
+     */
     final long chunkNanos;
 
     final int segmentBytes;
@@ -61,23 +71,25 @@ public final class Options {
     final int[] faultWeights;
     final boolean faultsWhileForming;
     final int targeted;
-    /** What else they are aimed at. */
+    /** The trigger for targeted faults other than failover steps. */
     final @Nullable Aim aim;
 
-    /** So many reads of a hundred take a disk longer than all else. */
+    /** The percentage of disk reads that are unusually slow. */
     final int slowReads;
 
     final @Nullable DiskMoment diskMoment;
-    /** A disk fails in so many of a hundred such moments. */
+    /** The probability of a fault at each {@link #diskMoment}, in percent. */
     final int diskAimed;
 
     final int stale;
     final long readNanos;
     final int readBurstMax;
-    /** Whether clients read again as soon as they are answered. */
+    /** Whether clients issue the next read as soon as the previous one completes. */
     final boolean eagerReads;
 
-    /** After so many steps each peer is asked for its status; that takes longer than a step, so only some seeds ask after each. */
+    /**
+     * The number of steps between status checks. A check costs more than a step, so few seeds check after every step.
+     */
     final int statusEvery;
 
     final int clockDrift;
@@ -85,13 +97,17 @@ public final class Options {
     final boolean healsAll;
 
     /**
-     * @param peers 0 to let the seed decide, between 1 and 7
+     * Derives all options from the seed.
+     *
+     * @param peers the cluster size, or 0 to let the seed choose from 1 to 7
      */
     public Options(long seed, int peers, int steps) {
         this(seed, peers, steps, Reduction.NONE, Setup.DRAWN);
     }
 
-    /** The same, with less in it, and with something of it fixed. */
+    /**
+     * Derives the options from the seed, omitting what {@code reduction} removes and keeping what {@code setup} fixes.
+     */
     public Options(long seed, int peers, int steps, Reduction reduction, Setup setup) {
         this.reduction = reduction;
         this.healsAll = setup.healsAll();
@@ -101,7 +117,7 @@ public final class Options {
         this.peers = peers == 0 ? drawn : peers;
         this.aim = setup.faults() == null ? Aim.draw(Randoms.of(seed, "aim"), this.peers) : null;
         Aim.Beginning beginning = aim == null ? null : aim.beginning();
-        // What seldom begins is given the time to; of many peers each event is a smaller step.
+        // Give rare procedures time to occur. A larger cluster needs more events for the same progress.
         this.steps = beginning == null ? steps : steps * Math.max(2, this.peers / 2 + 1);
         PeerSettings.Timings odd = oddTimings(random);
         this.defaultTimeouts = setup.defaultTimeouts()
@@ -145,7 +161,7 @@ public final class Options {
         SplittableRandom chunks = Randoms.of(seed, "long snapshots");
         this.chunkNanos = chunks.nextInt(8) == 0 && !healsAll ? log(chunks, follower / 50, follower / 4) : 0;
         int often = (int) log(random, 3, 120);
-        // Else whoever was away lacks nothing that is not in the log of the others any more.
+        // Snapshot often, so that a returning peer needs records that the others have already compacted.
         boolean soon = chunkNanos > 0 || beginning != null && beginning.fault == Fault.OUTAGE;
         int every = soon ? Math.min(often, 10) : often;
         this.snapshotEvery = setup.snapshotEvery() == 0 ? every : setup.snapshotEvery();
@@ -154,9 +170,9 @@ public final class Options {
         this.faultNanos = pace * log(random, millis(3), millis(60));
         this.faultWeights = new int[Fault.values().length];
         for (Fault fault : Fault.values()) {
-            // A source for each, so that one more shifts none of the others.
+            // A separate random source per fault, so that adding a kind does not change the other weights.
             SplittableRandom own = Randoms.of(seed, "weight of " + fault);
-            // One after which nothing else happens for a while should not come often.
+            // An outage suppresses other faults for a while, so keep it rare.
             int most = fault == Fault.OUTAGE ? 40 : 100;
             faultWeights[fault.ordinal()] = own.nextBoolean() ? (int) log(own, 1, most) : 0;
         }
@@ -167,7 +183,7 @@ public final class Options {
             int drawnToo = faultWeights[beginning.fault.ordinal()];
             faultWeights[beginning.fault.ordinal()] = Math.max(drawnToo, beginning.weight);
         }
-        // What has been cut must be able to come back while the run goes on, else little happens in it.
+        // Always heal links from time to time, or the run would make little progress.
         faultWeights[Fault.HEAL.ordinal()] = 30 + random.nextInt(60);
         this.faultsWhileForming = random.nextInt(4) == 0;
         int atSteps = random.nextBoolean() ? 1 + random.nextInt(25) : 0;
@@ -202,7 +218,10 @@ public final class Options {
                 Duration.ofNanos(heartbeat * (2 + random.nextInt(8))));
     }
 
-    /** Small ones, else there would seldom be half a snapshot. An application's own state may be large, and is to arrive in time. */
+    /**
+     * Small chunks make partial transfers common. A user's state may be large and must arrive in time, so it gets large
+     * ones.
+     */
     private int snapshotPiece(int drawn) {
         return healsAll ? 1 << 16 : drawn;
     }
@@ -214,22 +233,22 @@ public final class Options {
         }
     }
 
-    /** What latencies are drawn from. */
+    /** Returns the seed for latencies. */
     long timingSeed() {
         return seed + reduction.timing() * 0x9E3779B97F4A7C15L;
     }
 
-    /** How long a snapshot is under way, if it is as large as they become. */
+    /** Returns the transfer time of the largest possible snapshot. */
     long snapshotNanos() {
         return chunkNanos * (Register.SNAPSHOT_BYTES_MAX / limits.snapshotChunkBytes() + 1);
     }
 
-    /** By then, mostly, whoever has started is linked with all others. */
+    /** Returns the time within which a started peer has usually connected to all others. */
     long linkedNanos() {
         return 2 * (redialNanos + 4 * (netNanos + hopNanos));
     }
 
-    /** Whether the follower timeout is as much longer than what messages and syncs take as it should be. */
+    /** Whether the follower timeout is long enough for the message and fsync latencies. */
     boolean fits() {
         long hop = netNanos + netJitterNanos / 2 + 2 * hopNanos;
         return timings.followerTimeout().toNanos() >= 8 * hop + 8 * syncNanos + 2 * redialNanos;

@@ -3,11 +3,12 @@ package io.zab.testkit.sim;
 import io.zab.testkit.model.Violation;
 
 /**
- * L2: where nothing is wrong, a request waits for messages and disks alone, and for no timer: it is applied everywhere before the next heartbeat would have had
- * to tell of it. Asked where latencies are so much shorter than heartbeats that the two can be told apart.
+ * Checks L2: in a healthy cluster, a request waits only for messages and disks, never for a timer. It must be applied
+ * everywhere before a heartbeat could have announced the commit. Checked only if latencies are much shorter than the
+ * heartbeat interval.
  */
 final class Promptness {
-    /** Of the delay of a message: what is drawn beyond the least is no more than so many quarters of the jitter. */
+    /** The maximum extra delay of a message, in quarters of the jitter. */
     private static final int QUARTERS_MAX = 7;
 
     private final Simulation simulation;
@@ -20,19 +21,22 @@ final class Promptness {
         this.state = state;
     }
 
-    /** Whether it can be asked of this run: an epoch that is full begins anew, which takes time. */
+    /** Whether the check applies. It does not if epochs can fill up, because starting a new one takes time. */
     boolean isMeasurable() {
         return nanos() < options.timings.heartbeat().toNanos() / 2 && options.limits.epochRecordsMax() >= 1_000_000;
     }
 
-    /** Forwarded, sent to the followers, acknowledged, committed: four messages, the rounds that they cause, two disks that may be in the middle of something, one apply. */
+    /**
+     * Returns the time limit: four messages (forward, proposal, ack, commit), the rounds they trigger, two disks that
+     * may be busy, and the apply.
+     */
     private long nanos() {
         long message = options.netNanos + QUARTERS_MAX * options.netJitterNanos / 4;
         long disk = 2 * (options.writeNanos + options.syncNanos);
         return 4 * message + 10 * 2 * options.hopNanos + 4 * disk + 2 * 2 * options.applyNanos;
     }
 
-    /** Of one request at any peer. Nothing if the run ends before. */
+    /** Checks one request and one read at an arbitrary peer. Does nothing if the run ends first. */
     void check(Load load, long until) {
         int id = 1 + (int) Math.floorMod(options.seed, (long) options.peers);
         SimProcess process = simulation.process(id);
@@ -49,8 +53,8 @@ final class Promptness {
                         "Promptness",
                         "L2",
                         request + " is not applied everywhere, or " + read + " has not run, after " + passed / 1000
-                                + " us, and nothing takes longer than " + nanos() / 1000
-                                + " us but to wait for a timer: " + state.told());
+                                + " us; only waiting for a timer can exceed " + nanos() / 1000
+                                + " us: " + state.told());
             }
             if (!simulation.stepOn(until)) {
                 return;

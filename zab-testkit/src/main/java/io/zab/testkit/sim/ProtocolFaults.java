@@ -4,7 +4,7 @@ import io.zab.PeerId;
 import io.zab.Role;
 import java.util.random.RandomGenerator;
 
-/** What people and other programs do to a cluster: leadership that is handed over, processes told to leave; and elections that go as they never should. */
+/** Injects leadership transfers, graceful shutdowns, request bursts and wrong election results. */
 final class ProtocolFaults {
     private final Simulation simulation;
     private final Options options;
@@ -18,7 +18,7 @@ final class ProtocolFaults {
         this.random = random;
     }
 
-    /** Whether anything came of it. */
+    /** Injects a fault and returns whether it had an effect. */
     boolean strike(Fault fault, int id) {
         SimProcess process = simulation.process(id);
         if (fault == Fault.HAND_OVER) {
@@ -35,12 +35,12 @@ final class ProtocolFaults {
             }
             case BURST -> simulation.load().burst(process, 1 + random.nextInt(3 * options.outstandingMax), random);
             case CLOSE -> process.leave();
-            default -> throw new IllegalArgumentException("not of the protocol: " + fault);
+            default -> throw new IllegalArgumentException("not a protocol fault: " + fault);
         }
         return true;
     }
 
-    /** As many requests as may be under way there, from a source of their own. */
+    /** Submits the maximum number of in-flight requests at each leader, using a separate random source. */
     void burstAtTheLeader(long source) {
         for (int id = 1; id <= options.peers; id++) {
             SimProcess process = simulation.process(id);
@@ -50,7 +50,7 @@ final class ProtocolFaults {
         }
     }
 
-    /** To anybody, now and then to whoever is fittest. */
+    /** Requests a transfer to a random peer or, sometimes, to the best target. */
     private boolean transfer(int id) {
         SimProcess process = simulation.process(victims.leaderOr(id));
         if (process != null) {
@@ -59,7 +59,7 @@ final class ProtocolFaults {
         return process != null;
     }
 
-    /** A coup without draws: all who are up follow. */
+    /** Makes the peer a candidate and all running peers its followers. Consumes no random numbers. */
     void coupOfAll(int id) {
         SimProcess process = simulation.process(id);
         if (process != null) {

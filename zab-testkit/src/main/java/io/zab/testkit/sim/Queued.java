@@ -4,9 +4,12 @@ import io.zab.message.Message;
 import io.zab.message.StoreOp;
 import io.zab.protocol.PeerSettings;
 
-/** How long the queues of a process and of a link may become, in bytes, and what counts there: the windows of the protocol, told a second time from outside. */
+/**
+ * Computes the size limits for the queues of a process and its links. This restates the protocol's flow-control windows
+ * independently.
+ */
 final class Queued {
-    /** Of a batch and a record; more than they take. The limit of a batch is for what is packed into it (seed 757778283098). */
+    /** An upper bound on batch and record headers, which the batch size limit does not include. */
     private static final int HEADERS_BYTES = 128;
 
     private static final int HEARTBEATS = 32;
@@ -15,16 +18,14 @@ final class Queued {
     private final long batch;
     private final long chunks;
 
-    /**
-     * @param payloadBytesMax of the largest request: a batch holds as much as its limit says, or one such request
-     */
+    /** @param payloadBytesMax the largest payload; a batch may exceed its size limit to hold one such request */
     Queued(PeerSettings.Limits limits, long payloadBytesMax) {
         this.limits = limits;
         this.batch = Math.max(limits.batchBytesMax(), payloadBytesMax) + HEADERS_BYTES;
         this.chunks = 17L * limits.snapshotChunkBytes();
     }
 
-    /** A configuration and its seal wait for no window (seed 668307613571); rule S29 lets one configuration come at a time. */
+    /** Configuration and seal records bypass the window. Rule S29 allows only one pending configuration. */
     static long bytes(StoreOp op) {
         if (op instanceof StoreOp.Append append) {
             return switch (append.batch().kind()) {
@@ -46,25 +47,26 @@ final class Queued {
     }
 
     /**
-     * Under way on a link in one direction: so many as rounds of reads may send to one that does not answer, and those that time brings; clocks may go at double speed.
+     * Returns the limit on heartbeats in flight in one direction: those that read rounds may send to a silent follower,
+     * plus the periodic ones from a clock at up to double speed.
      *
-     * @param usual how often a heartbeat was due since the first of them was sent
+     * @param usual the number of heartbeat intervals since the oldest one was sent
      */
     static long heartbeats(long usual) {
         return HEARTBEATS + 2 * usual + 8;
     }
 
-    /** Handed to the application: a window, the batch that passes it, and what one read of the log brings. */
+    /** The limit for the apply queue: one window, the batch that exceeds it, and one log read. */
     long apply() {
         return limits.applyWindowBytes() + 2 * batch;
     }
 
-    /** Given to the log: what a leader may have undurable, or may send to a follower, records and a snapshot. */
+    /** The limit for the log queue: a leader's unsynced tail, or the records and snapshot chunks sent to a follower. */
     long log() {
         return Math.max(limits.undurableTailBytes() + batch, sent());
     }
 
-    /** Under way on a link in one direction: history as a leader, requests as a follower. */
+    /** The limit for one direction of a link: history sent as a leader plus requests forwarded as a follower. */
     long link() {
         return sent() + limits.forwardCreditBytes() + batch;
     }

@@ -2,7 +2,7 @@ package io.zab.testkit.sim;
 
 import io.zab.testkit.model.Violation;
 
-/** L7: nothing is asked of those in the core, and they say no more to each other than that they are there. */
+/** Checks L7: without requests, the peers of the healthy quorum exchange little more than heartbeats. */
 final class QuietIsQuiet {
     private final Simulation simulation;
     private final Options options;
@@ -11,7 +11,7 @@ final class QuietIsQuiet {
     private final long messages;
     private final long committed;
 
-    /** From now on. */
+    /** Starts counting now. */
     QuietIsQuiet(Simulation simulation, Options options, HealthyQuorum healthyQuorum) {
         this.simulation = simulation;
         this.options = options;
@@ -26,8 +26,8 @@ final class QuietIsQuiet {
     }
 
     /**
-     * Several times what is needed, since what was under way comes to its end; and for each record that was still committed, of peers outside of the core, what it takes to
-     * tell, acknowledge and commit it, and once more for a link that was made anew meanwhile.
+     * Allows several times the minimum, because earlier exchanges may still be finishing. Each record committed for an
+     * outside peer adds a proposal, an ack, a commit and one resend after a reconnect.
      */
     void check() {
         long said = simulation.messagesAmong(healthyQuorum) - messages;
@@ -38,7 +38,7 @@ final class QuietIsQuiet {
             throw new Violation(
                     "QuietIsQuiet",
                     "L7",
-                    said + " messages in " + beats + " heartbeats of a quiet cluster, of " + healthyQuorum);
+                    said + " messages in " + beats + " heartbeat intervals of an idle cluster, after " + healthyQuorum);
         }
     }
 }

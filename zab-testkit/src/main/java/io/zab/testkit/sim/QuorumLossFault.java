@@ -20,9 +20,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * More than a cluster bears: so many directories are emptied or damaged at once that those left are no quorum, or none is left at all. What is promised then is little, and
- * matters the more: nobody goes on as if nothing had been, least of all with an empty history; each says in words what is wrong; and once the directories have
- * been put back, everything that was acknowledged is there.
+ * Wipes or corrupts so many directories at once that the rest are not a quorum. Checks the guarantees that remain: no
+ * peer serves, least of all from an empty history; each peer reports the reason; and all acknowledged records are
+ * present once the directories are restored.
  */
 final class QuorumLossFault {
     private static final int WAIT = 10;
@@ -45,7 +45,7 @@ final class QuorumLossFault {
         this.random = Randoms.of(options.seed, "disaster");
     }
 
-    /** Directories are lost, of so many peers that the others are no quorum. */
+    /** Destroys enough directories that the survivors are not a quorum. */
     void strike() {
         model.lossesBeyondTheBudget();
         int survivors = random.nextInt(options.peers - options.peers / 2);
@@ -56,40 +56,40 @@ final class QuorumLossFault {
         for (int i = peers.size() - 1; i > 0; i--) {
             Collections.swap(peers, i, random.nextInt(i + 1));
         }
-        // The last one tells the others of the data if nobody else does: it must be one whose directory has some.
+        // Put a peer with data last: if no other directory shows that data existed, its corrupt one will.
         for (int i = 0; i < peers.size(); i++) {
             if (model.peer(peers.get(i)).durable().tip().sealed()) {
                 Collections.swap(peers, i, peers.size() - 1);
                 break;
             }
         }
-        boolean told = false;
+        boolean dataRemains = false;
         for (int i = 0; i < peers.size(); i++) {
             int id = peers.get(i);
             if (i < survivors) {
                 ModelBatch tip = model.peer(id).durable().tip();
-                told |= tip.sealed();
+                dataRemains |= tip.sealed();
                 boolean startsAgain = random.nextBoolean();
-                // Whoever starts again reads in its log what a seal proves; who goes on may have got that a moment ago,
-                // without word of what is committed.
+                // A restarted peer infers the commit from the seal in its log. A running peer may have just received
+                // the seal without a commit point.
                 dataIsSeen |= tip.sealed() && (startsAgain || tip.last().counter() > 0);
                 if (startsAgain) {
                     simulation.machines().kill(id, random.nextBoolean(), false);
                 }
             } else {
-                // If all that is left were empty, nothing would tell the peers from those of a new cluster.
-                boolean last = i == peers.size() - 1 && !told;
-                told |= lose(id, random.nextBoolean() || last, last);
+                // If every directory were empty, the peers could not be distinguished from a new cluster.
+                boolean last = i == peers.size() - 1 && !dataRemains;
+                dataRemains |= lose(id, random.nextBoolean() || last, last);
             }
             simulation.machines().restartLater(id, random.nextLong(1, 4 * timeout()));
         }
         simulation.note(0, "DISASTER", before.keySet() + " are lost", survivors);
     }
 
-    /** Whether it is damaged; else it has been emptied, unless it was to be damaged at any cost. */
+    /** Corrupts or wipes a directory and returns whether it was corrupted. With {@code atAnyCost}, never wipes it. */
     private boolean lose(int id, boolean damage, boolean atAnyCost) {
         SimDisk disk = simulation.machines().disk(id);
-        // With its power, so that what would be noticed after a power loss is noticed.
+        // Cut the power too, so that corruption that shows only after a power loss is detected.
         simulation.machines().kill(id, true, false);
         Rot rot = damage ? noticeable(disk, id) : null;
         if (rot == null && atAnyCost) {
@@ -108,12 +108,12 @@ final class QuorumLossFault {
     }
 
     private @Nullable Rot noticeable(SimDisk disk, int id) {
-        // A second damage may hide a first one, like a slot of meta that told how far a log must reach.
+        // A second corruption could hide the first, for example in the meta slot that records the log's end.
         if (!disk.exists("identity") || model.peer(id).rotten()) {
             return null;
         }
         DamageJudge judge = simulation.machines().judge(id);
-        // What little stands in a directory that has just been begun is of hardly any account.
+        // A new directory holds so little that most corruptions are harmless.
         for (int i = 0; i < TRIES; i++) {
             Rot rot = disk.drawRot(random);
             if (rot != null && judge.of(rot) == DamageVerdict.NOTICED) {
@@ -123,7 +123,7 @@ final class QuorumLossFault {
         return null;
     }
 
-    /** Long enough for all to have seen each other; false if the run ends before. */
+    /** Runs long enough for all peers to connect. Returns false if the run ends first. */
     boolean isOver(long until) {
         long end = simulation.now() + WAIT * timeout() + FIXED_NANOS;
         while (simulation.now() < end) {
@@ -147,41 +147,44 @@ final class QuorumLossFault {
         }
     }
 
-    /** Nobody serves, and all who can know say why. */
+    /** Checks that no peer serves, and that every peer that can know the reason reports it. */
     void checkRefusal() {
         if (options.peers - before.size() > options.peers / 2) {
-            return; // What was to be damaged was nothing yet: that was no disaster.
+            return; // The directory to corrupt held no data yet, so a quorum survived.
         }
         for (int id = 1; id <= options.peers; id++) {
             SimProcess process = simulation.process(id);
             if (process == null) {
-                throw Violation.of("Refusal", "peer %d is not up", id);
+                throw Violation.of("Refusal", "peer %d is down", id);
             }
             PeerStatus status = process.status();
             if (status.established() || status.ready()) {
                 throw Violation.of(
                         "Refusal",
-                        "peer %d goes on, although the directories of %s are lost: %s",
+                        "peer %d is serving although the directories of %s are lost: %s",
                         id,
                         before.keySet(),
                         status);
             }
             if (!saysSo.contains(id) && mustKnow(process.model())) {
                 throw Violation.of(
-                        "Refusal", "peer %d does not say what is wrong: %s", id, String.valueOf(status.missing()));
+                        "Refusal",
+                        "peer %d does not report the lost directories: %s",
+                        id,
+                        String.valueOf(status.missing()));
             }
         }
     }
 
     /**
-     * Whose directory is empty cannot know of data, unless it meets somebody whose log does not end with the record of an epoch, which any attempt to form leaves
-     * behind, or who knows of something that is committed.
+     * Whether the peer must know that the cluster had data. A peer with an empty directory learns that only from a peer
+     * that knows of a commit, or whose log does not end with an epoch record (any bootstrap attempt leaves one).
      */
     private boolean mustKnow(ModelPeer peer) {
         return dataIsSeen || damaged.contains(peer.id()) || peer.durable().tip().sealed();
     }
 
-    /** What the refusals ask for: the directories are put back. */
+    /** Restores the directories, as the peers' status messages request. */
     void putBack() {
         simulation.note(0, "HEAL", "the directories of " + before.keySet() + " are put back", before.size());
         before.forEach((id, disk) -> {

@@ -3,11 +3,13 @@ package io.zab.testkit.sim;
 import io.zab.testkit.model.Mix;
 import java.util.SplittableRandom;
 
-/** One random source for each purpose, all from one seed: a draw more in one does not shift the others. */
+/**
+ * Derives an independent random source for each purpose from one seed, so that using one does not affect the others.
+ */
 public final class Randoms {
     private Randoms() {}
 
-    /** The source of that seed for that purpose. */
+    /** Returns the source for a seed and a purpose. */
     public static SplittableRandom of(long seed, String purpose) {
         long hash = Mix.in(0x5EEDL, seed);
         for (int i = 0; i < purpose.length(); i++) {
@@ -16,7 +18,7 @@ public final class Randoms {
         return new SplittableRandom(hash);
     }
 
-    /** The same for what is drawn so often that to name it in words would take longer than to draw. */
+    /** Takes a numeric purpose, for hot paths where building a string would cost too much. */
     static SplittableRandom of(long seed, int... purpose) {
         long hash = Mix.in(0x5EEDL, seed);
         for (int part : purpose) {

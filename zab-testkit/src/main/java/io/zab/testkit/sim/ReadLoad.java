@@ -8,8 +8,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads: at each peer bursts of them, of clients that go from peer to peer and remember what they have seen. Some must see everything acknowledged before, some
- * what their client has seen, and some are content with whatever there is.
+ * Generates bursts of reads from clients that move between peers and remember the last zxid they saw. A read is
+ * linearizable, requires the client's last zxid, or accepts any state.
  */
 final class ReadLoad {
     private final Simulation simulation;
@@ -71,14 +71,14 @@ final class ReadLoad {
         }
     }
 
-    /** Somebody who asks again once answered: rounds come as fast as a quorum answers. */
+    /** Issues reads back to back, so that read rounds run as fast as the quorum responds. */
     private void again(SimProcess process) {
         if (on && !process.dead() && begun++ < options.reduction.readsMax()) {
             process.clients().read(0, null, process.clock() + options.deadlineNanos, zxid -> again(process));
         }
     }
 
-    /** A leader has been established: whoever does not know yet that it no longer leads is asked now, and some round trips later. */
+    /** Reads at every peer shortly after a leader is established, to catch a deposed leader that still serves reads. */
     void everywhereSoon() {
         for (int id = 1; id <= options.peers; id++) {
             int peer = id;
@@ -107,7 +107,7 @@ final class ReadLoad {
         return process.clients().read(client, atLeast, process.clock() + waitNanos, zxid -> saw(client, zxid));
     }
 
-    /** The client that makes this request remembers where it was applied. */
+    /** Returns a callback that records the request's zxid as seen by its client. */
     Consumer<Zxid> tellsClientOf(long request) {
         int client = Predicates.client(request);
         return zxid -> saw(client, zxid);

@@ -5,38 +5,38 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is left out of the run of a seed, so that there is less to read. All that remains is drawn as before.
+ * The parts of a seed's run to omit when shrinking. The remaining random choices are unchanged.
  *
- * @param only the decisions that may go wrong, by their ids; null for all
- * @param without kinds of faults that do not happen
- * @param requestsMax how many requests there are, of all peers together
- * @param readsMax how many reads
- * @param timing 0 for the latencies that the seed draws, another number for others
+ * @param only the ids of the fault decisions to keep, or null for all
+ * @param without the kinds of fault to omit
+ * @param requestsMax the maximum number of requests across all peers
+ * @param readsMax the maximum number of reads across all peers
+ * @param timing 0 for the seed's own latencies; any other value selects different ones
  */
 public record Reduction(@Nullable Set<String> only, Set<Fault> without, int requestsMax, int readsMax, long timing) {
-    /** Leaves nothing out. */
+    /** Omits nothing. */
     public static final Reduction NONE = new Reduction(null, new TreeSet<>(), Integer.MAX_VALUE, Integer.MAX_VALUE, 0);
 
     boolean allows(String decision) {
         return only == null || only.contains(decision);
     }
 
-    /** These decisions alone, of what is left. */
+    /** Returns a copy that keeps only these decisions. */
     public Reduction only(Set<String> decisions) {
         return new Reduction(decisions, without, requestsMax, readsMax, timing);
     }
 
-    /** Without these kinds of faults. */
+    /** Returns a copy that omits these kinds of fault. */
     public Reduction without(Set<Fault> kinds) {
         return new Reduction(only, kinds, requestsMax, readsMax, timing);
     }
 
-    /** With at most so many requests and reads. */
+    /** Returns a copy with these limits on requests and reads. */
     public Reduction load(int requests, int reads) {
         return new Reduction(only, without, requests, reads, timing);
     }
 
-    /** With other latencies. */
+    /** Returns a copy with different latencies. */
     public Reduction timing(long number) {
         return new Reduction(only, without, requestsMax, readsMax, number);
     }

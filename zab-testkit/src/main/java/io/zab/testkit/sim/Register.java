@@ -10,15 +10,18 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** The replicated application: sixteen registers, each a hash over all that was written to it, so that any difference in order or content stays visible. */
+/**
+ * The default state machine: 16 registers, each holding a hash of all writes to it, so that any difference in order or
+ * content persists.
+ */
 final class Register implements Application {
     private static final int SIZE = 16;
     private static final int PADDING = 400;
-    /** With the head of the file, and a table of seven peers. */
+    /** Includes the file header and a peer table for seven peers. */
     static final int SNAPSHOT_BYTES_MAX = 4096;
 
     private final long[] values = new long[SIZE];
-    /** For each key the last request that wrote to it, and where. */
+    /** For each key, the last request that wrote it and that request's zxid. */
     private final long[] writers = new long[ClientHistory.KEYS];
 
     private final long[] versions = new long[ClientHistory.KEYS];
@@ -38,7 +41,7 @@ final class Register implements Application {
         return ByteBuffer.allocate(Long.BYTES).putLong(digest).array();
     }
 
-    /** What a client that reads this key is told. */
+    /** Returns the response to a read of this key. */
     KeyValueOutput<Long> read(int key) {
         return versions[key] == 0
                 ? new KeyValueOutput.Missing<>()
@@ -75,7 +78,7 @@ final class Register implements Application {
             out.writeLong(writers[key]);
             out.writeLong(versions[key]);
         }
-        // Grows with the state, so that a snapshot has many chunks.
+        // The padding grows with the state, so that a snapshot has many chunks.
         for (int i = 0; i < Math.min(count, PADDING); i++) {
             out.writeLong(Mix.in(digest, i));
         }
@@ -98,7 +101,7 @@ final class Register implements Application {
             }
         }
         if (in.read() != -1) {
-            throw new IOException("something follows the snapshot's state");
+            throw new IOException("the snapshot has trailing bytes");
         }
     }
 }

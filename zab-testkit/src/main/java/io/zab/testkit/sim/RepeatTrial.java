@@ -15,8 +15,9 @@ import io.zab.testkit.model.Violation;
 import java.nio.ByteBuffer;
 
 /**
- * Rules A1 and A2 for themselves: no history repeats a request as long as rule A5 holds, so the latest ones are given once more to a twin of the table of peers.
- * None may have an effect, of the present process of a peer or of a former one.
+ * Tests deduplication (rules A1 and A2) directly, because rule A5 keeps duplicates out of real histories. Replays the
+ * latest requests against a copy of the peer table. None may take effect, whether it came from a peer's current process
+ * or an earlier one.
  */
 final class RepeatTrial implements Applier.Sink {
     private static final int BATCHES = 16;
@@ -27,7 +28,7 @@ final class RepeatTrial implements Applier.Sink {
         this.peer = peer;
     }
 
-    /** @param table of a snapshot that this process takes now */
+    /** @param table the header of the snapshot that the process is taking */
     static void of(SimProcess process, SnapshotHeader table) {
         RequestBlock.Builder again = new RequestBlock.Builder(1024);
         ModelBatch at = process.model().applied();
@@ -59,7 +60,7 @@ final class RepeatTrial implements Applier.Sink {
 
     @Override
     public byte[] transaction(int mount, Transaction transaction) {
-        throw Violation.of("A1, A2", "%s would apply a request of peer %s once more", peer, transaction.proposer());
+        throw Violation.of("A1, A2", "%s would apply a request from peer %s twice", peer, transaction.proposer());
     }
 
     @Override

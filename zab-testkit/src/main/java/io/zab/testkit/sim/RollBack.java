@@ -1,11 +1,11 @@
 package io.zab.testkit.sim;
 
-/** What becomes of directories that are rolled back. */
+/** The rollback events that {@link Coverage} counts. */
 enum RollBack {
-    /** A directory has become an earlier image of itself. */
+    /** A directory was replaced by an older copy. */
     MADE,
-    /** The peer has set it aside, and begun another. */
+    /** The peer quarantined the directory and started a new one. */
     SET_ASIDE,
-    /** Something was decided with it by those who could not know; the run is over. */
+    /** Peers that could not detect the rollback counted the directory in a quorum, which ends the run. */
     BEYOND_NOTICE
 }

@@ -16,13 +16,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A directory becomes what it was at an earlier moment of the run, as when somebody puts back a copy of it or a machine returns to a snapshot of its disk: the same storage id,
- * an older promise and history. Of a peer whose directory may be lost, and only if a living process of another one has been shown more: nobody can notice the rest.
+ * Replaces a directory with an earlier copy, as restoring a backup or a VM snapshot would. The storage id stays the
+ * same, but the accepted epoch and history are older. Applies only if the cluster can tolerate losing the directory and
+ * another running peer has seen its newer state; otherwise the rollback is undetectable.
  */
 final class RollBackFault {
     private static final int COPY_EVERY = 3;
 
-    /** What was durable at some moment. Most copies are never put back, so only one that may be is opened, to see what it holds. */
+    /** The durable contents of a directory at some point. Most copies are never used, so they are opened lazily. */
     private static final class Copy {
         private final SimDisk disk;
         private final StorageId storage;
@@ -36,10 +37,10 @@ final class RollBackFault {
     }
 
     /**
-     * A copy whose content is known.
+     * An opened copy.
      *
-     * @param promise in it
-     * @param last where its log ends
+     * @param promise its accepted epoch
+     * @param last the end of its log
      */
     private record Image(SimDisk disk, StorageId storage, Promise promise, Zxid last) {}
 
@@ -49,7 +50,7 @@ final class RollBackFault {
     private final RandomGenerator random;
     private final ProtocolFaults protocol;
     private final Later later;
-    /** Apart from what the faults draw, so that one that is left out changes no copy. */
+    /** Separate from the faults' random source, so that omitting a fault does not change the copies. */
     private final RandomGenerator copies;
 
     private final @Nullable Copy[] made;
@@ -71,7 +72,7 @@ final class RollBackFault {
         this.made = new @Nullable Copy[options.peers + 1];
     }
 
-    /** Time has passed: now and then somebody makes a copy of a directory. */
+    /** Called at each timed fault; sometimes copies a directory. */
     void timePasses() {
         if (options.faultWeights[Fault.ROLL_BACK.ordinal()] > 0
                 && copies.nextInt(COPY_EVERY) == 0
@@ -81,9 +82,9 @@ final class RollBackFault {
         }
     }
 
-    /** Rolls back one of the peers, this one rather than another; false if there is none that may be. */
+    /** Rolls back a peer, preferably this one. Returns false if no peer qualifies. */
     boolean strike(int id) {
-        // Mostly one of whom a leader knows, since that one notices: what others know is lost once they are left out.
+        // Prefer a peer whose newer state a leader has seen. What other peers know is lost if they are left out.
         for (boolean anybody : new boolean[] {false, true}) {
             for (int i = 0; i < options.peers; i++) {
                 if (rollBack((id + i - 1) % options.peers + 1, anybody)) {
@@ -117,12 +118,14 @@ final class RollBackFault {
         simulation.machines().restartLater(id, down);
         long linked = down + random.nextLong(1, options.linkedNanos());
         switch (options.peers > 1 ? random.nextInt(5) : -1) {
-            case 0 -> coup(linked, id); // Others know better than it what it has promised.
+            case 0 -> coup(linked, id); // Other peers remember a higher accepted epoch than it does.
             case 1, 2, 3 ->
-                coup(random.nextLong(1, linked), ignorant(victim, image)); // Who leads then has it from others.
+                coup(
+                        random.nextLong(1, linked),
+                        ignorant(victim, image)); // The new leader must learn of the rollback from others.
             default -> {}
         }
-        // Else whoever could notice is often gone before it has anything to notice.
+        // Pause faults, or the witnesses would often be killed before they can detect the rollback.
         if (random.nextInt(4) > 0) {
             later.calm(linked + options.timings.followerTimeout().toNanos());
         }
@@ -143,7 +146,7 @@ final class RollBackFault {
         return simulation.model().sightings().of(peer, image.storage).isMoreThan(image.promise, image.last);
     }
 
-    /** Another one that was not shown that the directory is older, as long as there is one. */
+    /** Returns another peer, preferably one that has not seen the directory's newer state. */
     private int ignorant(ModelPeer victim, Image image) {
         int any = victims.otherThan(victim.id());
         return simulation.model().peers().stream()
@@ -153,7 +156,7 @@ final class RollBackFault {
                 .orElse(any);
     }
 
-    /** What a power loss would leave of this directory now; null if there is none, or one of no account. */
+    /** Copies the directory as a power loss would leave it. Returns null if it is missing, corrupt or rolled back. */
     private @Nullable Copy make(int id) {
         ModelPeer peer = simulation.model().peer(id);
         StorageId storage = peer.storage();
@@ -164,7 +167,7 @@ final class RollBackFault {
         return disk.exists("identity") ? new Copy(disk, storage) : null;
     }
 
-    /** What a copy holds; null if it is another directory's. */
+    /** Opens a copy. Returns null if it has a different storage id. */
     private @Nullable Image open(ModelPeer peer, Copy copy) {
         if (!copy.opened) {
             copy.opened = true;
@@ -185,7 +188,7 @@ final class RollBackFault {
                             found.range().last())
                     : null;
         } catch (IOException | RuntimeException e) {
-            throw Violation.of("Recovery", "what a power loss would leave of %s cannot be opened: %s", peer, e);
+            throw Violation.of("Recovery", "the directory of %s cannot be opened after a power loss: %s", peer, e);
         }
     }
 

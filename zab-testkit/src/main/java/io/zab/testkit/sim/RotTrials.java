@@ -16,8 +16,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Damages that are tried on copies of a disk only: more than a cluster would bear, of any peer, and whatever they come to. Each is judged as {@link DamageJudge} does; and a
- * process that has opened the directory before reads what was written, or is told that it cannot.
+ * Tries corruptions on copies of a disk, so they need not be ones that the cluster can tolerate. {@link DamageJudge}
+ * checks each one. In addition, a process that opened the directory before the corruption must read the original data
+ * or get an error.
  */
 final class RotTrials {
     private static final int EACH_TIME = 4;
@@ -32,7 +33,7 @@ final class RotTrials {
         this.options = options;
     }
 
-    /** Tries some, if this peer's directory was ever of any account and is as it was written. */
+    /** Tries a few corruptions if this peer's directory is initialized and intact. */
     void of(int id) {
         ModelPeer peer = simulation.model().peer(id);
         SimDisk disk = simulation.machines().disk(id);
@@ -54,7 +55,7 @@ final class RotTrials {
                     if (judge.of(rot) == DamageVerdict.NOTICED) {
                         after.isSetAside(rot, sound.recovered());
                     }
-                    // What somebody reads who opened the directory before.
+                    // Read through a store that was opened before the corruption.
                     SimDisk rotten = copy(disk);
                     Store store = open(rotten, id);
                     rotten.rot(rot);
@@ -79,11 +80,11 @@ final class RotTrials {
             return;
         }
         if (!found.equals(written)) {
-            throw Violation.of("Damage", "peer %d, with %s while it runs, reads what was never written", id, rot);
+            throw Violation.of("Damage", "peer %d read corrupt data without an error (%s)", id, rot);
         }
     }
 
-    /** As it would be sent to another peer; empty if there is none. */
+    /** Reads the snapshot as it would be sent to a peer. Returns an empty buffer if there is none. */
     private static ByteBuffer snapshot(Store store) throws IOException {
         if (!(store.read(new ReadOp.OpenSnapshot()) instanceof ReadResult.SnapshotOpened opened)) {
             return ByteBuffer.allocate(0);
@@ -93,8 +94,8 @@ final class RotTrials {
         while (all.hasRemaining()) {
             ReadResult read = store.read(new ReadOp.ReadSnapshot(zxid, all.position(), PIECE));
             if (!(read instanceof ReadResult.SnapshotBytes piece)) {
-                // Whoever needs it would ask again for ever, and nobody would learn of the damage.
-                throw Violation.of("Damage", "the snapshot at %s was opened, and is %s", zxid, read);
+                // The receiver would retry forever, and the corruption would never be reported.
+                throw Violation.of("Damage", "the snapshot at %s was opened, but reading it returned %s", zxid, read);
             }
             all.put(piece.bytes());
         }

@@ -9,11 +9,11 @@ import io.zab.testkit.model.Mix;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Messages and operations in the field's words, short; and as a number for the trace hash. */
+/** Formats messages and storage operations for traces, and hashes messages for the trace hash. */
 public final class Say {
     private Say() {}
 
-    /** A message. */
+    /** Formats a message. */
     public static String message(Message message) {
         if (message instanceof Message.Notify m) {
             return "NOTIFY " + m.state() + " own " + m.own().last() + (m.vote() == null ? "" : " vote " + m.vote())
@@ -88,7 +88,7 @@ public final class Say {
         return batch.count() == 1 ? batch.first().toString() : batch.first() + ".." + batch.last();
     }
 
-    /** An operation. */
+    /** Formats a storage operation. */
     public static String operation(StoreOp op) {
         if (op instanceof StoreOp.Append append) {
             return "append " + range(append.batch());
@@ -108,7 +108,7 @@ public final class Say {
         return op.toString();
     }
 
-    /** A number that is the same in every JVM. */
+    /** Returns a hash that is the same in every JVM. */
     static long hash(Message message) {
         if (message instanceof Message.Records m) {
             return Mix.in(

@@ -4,13 +4,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What of the options is not left to the seed.
+ * The options that are fixed rather than derived from the seed.
  *
- * @param payloadBytesMax of a request, 0 to draw it
- * @param snapshotEvery how many transactions make a snapshot worth while, 0 to draw it
- * @param faults the only kinds there are, null to draw them
- * @param healsAll whether in the end nothing stays wrong anywhere
- * @param defaultTimeouts whether they are those of a node that was given none; else the seed decides
+ * @param payloadBytesMax the maximum payload size, or 0 to let the seed choose
+ * @param snapshotEvery the number of transactions between snapshots, or 0 to let the seed choose
+ * @param faults the enabled kinds of fault, or null to let the seed choose
+ * @param healsAll whether all peers are healed at the end, rather than possibly only a quorum
+ * @param defaultTimeouts whether to use the production timeouts, rather than let the seed choose
  */
 public record Setup(
         int payloadBytesMax,
@@ -18,13 +18,13 @@ public record Setup(
         @Nullable Set<Fault> faults,
         boolean healsAll,
         boolean defaultTimeouts) {
-    /** All is left to the seed. */
+    /** Derives everything from the seed. */
     public static final Setup DRAWN = new Setup(0, 0, null, false);
 
-    /** All but the timeouts. */
+    /** Uses the production timeouts and derives everything else from the seed. */
     public static final Setup DEFAULT_TIMEOUTS = new Setup(0, 0, null, false, true);
 
-    /** With the timeouts that the seed draws. */
+    /** Creates a setup whose timeouts are derived from the seed. */
     public Setup(int payloadBytesMax, int snapshotEvery, @Nullable Set<Fault> faults, boolean healsAll) {
         this(payloadBytesMax, snapshotEvery, faults, healsAll, false);
     }

@@ -21,7 +21,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** The apply thread of a process, and the one that writes its snapshots, piece by piece. */
+/** Simulates the apply thread and the snapshot thread of a process. */
 final class SimApplyThread implements Applier.Sink {
     private final SimProcess process;
     private final Environment environment;
@@ -73,7 +73,7 @@ final class SimApplyThread implements Applier.Sink {
         plan();
     }
 
-    /** The n-th transaction from now is more than the state machine bears. */
+    /** Makes the state machine throw on the n-th transaction from now. */
     void failAt(int transaction) {
         failIn = transaction;
     }
@@ -149,16 +149,16 @@ final class SimApplyThread implements Applier.Sink {
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // two requests may have equal answers
+    @SuppressWarnings("ReferenceEquality") // two requests may have equal results
     public void completed(long sequence, Zxid zxid, byte[] result) {
         if (result != answer) {
             throw new Violation(
-                    "ClientPromises", "S26", model + " answers " + zxid + " with what another one returned");
+                    "ClientPromises", "S26", model + " completed " + zxid + " with the result of another request");
         }
         process.clients().completed(sequence, zxid);
     }
 
-    // ---- snapshots
+    // ---- Snapshots
 
     private void restore(SnapshotHeader header) {
         try {
@@ -167,7 +167,7 @@ final class SimApplyThread implements Applier.Sink {
             if (String.valueOf(e.getMessage()).contains(SimDisk.FAILURE)) {
                 process.storageFailed(e);
             } else {
-                // It has waited here for so long that the next leader's has replaced it, which follows.
+                // A snapshot from the next leader replaced this one while it was queued. That one is restored next.
                 environment.note(process.id(), "no longer there", header, 1);
                 unopened = e;
                 awaitLater(e);
@@ -184,7 +184,10 @@ final class SimApplyThread implements Applier.Sink {
         reads.runThrough(zxid);
     }
 
-    /** As the runtime does after ten seconds, if none follows; here it is known whether that one is lost. */
+    /**
+     * Waits for the replacement snapshot. The runtime gives up after ten seconds; the simulator fails only if the model
+     * shows corruption.
+     */
     private void awaitLater(IOException e) {
         environment.schedule(process, Environment.Work.SNAPSHOT, () -> {
             if (unopened == e && model.rotten()) {
@@ -238,14 +241,15 @@ final class SimApplyThread implements Applier.Sink {
         });
     }
 
-    /** One that cannot be written costs nothing but itself; a later one is tried. */
+    /** Runs one step of a snapshot write. A failure discards only this snapshot; a later one is attempted. */
     private void writing(SnapshotHeader header, SimProcess.DiskWork work) {
         process.onDisk(() -> {
             try {
                 work.run();
             } catch (IOException e) {
                 if (!String.valueOf(e.getMessage()).contains(SimDisk.FAILURE) && !model.rotten()) {
-                    throw Violation.of("Storage", "%s cannot write a snapshot, and no disk is to blame: %s", model, e);
+                    throw Violation.of(
+                            "Storage", "%s failed to write a snapshot without an injected disk fault: %s", model, e);
                 }
                 snapshotting = false;
                 environment.note(
@@ -255,7 +259,7 @@ final class SimApplyThread implements Applier.Sink {
         });
     }
 
-    /** What the application throws. */
+    /** An injected state machine failure. */
     private static final class ApplyFailure extends RuntimeException {
         private static final long serialVersionUID = 1;
 

@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** What the application of a process has asked of it: requests, reads, another leader; and that each is answered once. */
+/** Tracks the requests, reads and leadership transfers submitted to a process, and checks that each completes once. */
 public final class SimClients {
     private final SimProcess process;
     private final Environment environment;
@@ -34,7 +34,7 @@ public final class SimClients {
 
     private record Wish(@Nullable PeerId target) implements Transfer {}
 
-    /** Put into words only if somebody reads the story. */
+    /** A trace detail that is formatted lazily. */
     private record Told(Object first, String between, Object second) {
         @Override
         public String toString() {
@@ -49,9 +49,9 @@ public final class SimClients {
         this.history = environment.history();
     }
 
-    // ---- asked
+    // ---- Submission
 
-    /** The application submits a request; {@code told} is told where it was applied. */
+    /** Submits a request. {@code told} receives the zxid at which it is applied. */
     public SimRequest submit(ByteBuffer payload, long number, long deadlineNanos, Consumer<Zxid> told) {
         SimRequest request = new SimRequest(number, payload, deadlineNanos, told);
         submitted++;
@@ -64,7 +64,7 @@ public final class SimClients {
         return request;
     }
 
-    /** The application reads; without {@code atLeast} it must see everything acknowledged before. */
+    /** Submits a read, which is linearizable if {@code atLeast} is null. */
     public SimRead read(int client, @Nullable Zxid atLeast, long deadlineNanos, Consumer<Zxid> told) {
         ModelRead asked = new ModelRead(Predicates.request(process.id(), process.life(), reads++), client, atLeast);
         SimRead read = new SimRead(asked, deadlineNanos, told);
@@ -83,39 +83,39 @@ public final class SimClients {
         return read;
     }
 
-    /** The application wants another peer to lead; null for the fittest. */
+    /** Requests a leadership transfer. A null target selects the best one. */
     public void transfer(@Nullable PeerId target) {
         Wish wish = new Wish(target);
         wishes.add(wish);
         process.input(core -> core.peer().transfer(wish));
     }
 
-    /** How many requests it has submitted. */
+    /** Returns the number of requests submitted. */
     public int submitted() {
         return submitted;
     }
 
-    /** Requests without an outcome. */
+    /** Returns the number of requests without an outcome. */
     public int outstanding() {
         return outstanding;
     }
 
-    /** How many reads it has begun. */
+    /** Returns the number of reads submitted. */
     public int reads() {
         return reads;
     }
 
-    /** Reads without an outcome. */
+    /** Returns the number of reads without an outcome. */
     public int openReads() {
         return openReads;
     }
 
-    /** Wishes for another leader that have no answer. */
+    /** Returns the number of leadership transfers without an outcome. */
     public int unanswered() {
         return wishes.size();
     }
 
-    // ---- answered
+    // ---- Completion
 
     void numbered(Request request, long sequence) {
         numbered.put(sequence, (SimRequest) request);
@@ -150,7 +150,7 @@ public final class SimClients {
         }
     }
 
-    /** The own apply of a request. */
+    /** Called when this process applies one of its own requests. */
     void completed(long sequence, Zxid zxid) {
         SimRequest request = numbered.remove(sequence);
         if (request != null && request.complete()) {
@@ -171,12 +171,16 @@ public final class SimClients {
         }
     }
 
-    /** What is given up before its time would look like bad luck to whoever asked. */
+    /**
+     * Checks that the reported cause of a failure is true. A client could not tell an early timeout from a real one.
+     */
     private void requireTrue(Outcome.Cause cause, Object asked, long deadlineNanos) {
         boolean so = cause == Outcome.Cause.DEADLINE ? process.clock() - deadlineNanos >= 0 : process.ends();
         if (!so) {
             throw new Violation(
-                    "ClientPromises", "L2", model + " gives up " + asked + " for " + cause + ", and that is not so");
+                    "ClientPromises",
+                    "L2",
+                    model + " failed " + asked + " with cause " + cause + ", which did not occur");
         }
     }
 
@@ -188,7 +192,7 @@ public final class SimClients {
         }
     }
 
-    /** A read has its turn, and the application stands at {@code seen}. */
+    /** Called when a read runs against the state at {@code seen}. */
     void ran(SimRead read, Zxid seen, Application application) {
         if (read.complete()) {
             openReads--;
@@ -203,7 +207,7 @@ public final class SimClients {
 
     void transferred(Transfer wish, @Nullable String why) {
         if (!wishes.removeIf(each -> each == wish)) {
-            throw new Violation("L2", "core", model + " answers a wish twice: " + wish);
+            throw new Violation("L2", "core", model + " completed a leadership transfer twice: " + wish);
         }
         String to = wish.target() == null ? "anybody" : "peer " + wish.target();
         environment.note(

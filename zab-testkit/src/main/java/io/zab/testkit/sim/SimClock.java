@@ -1,6 +1,9 @@
 package io.zab.testkit.sim;
 
-/** The monotonic clock of one machine: it began anywhere, below zero too, goes faster or slower than time, and now and then jumps forward. It never goes back. */
+/**
+ * The monotonic clock of one machine. It has an arbitrary, possibly negative origin, may run fast or slow, and may jump
+ * forward.
+ */
 final class SimClock {
     private static final int RIGHT = 1000;
 
@@ -10,8 +13,8 @@ final class SimClock {
     private long shown;
 
     /**
-     * @param shown at the beginning of time
-     * @param usual how fast it goes when nothing is wrong with it: 1000 is right
+     * @param shown the reading at virtual time zero
+     * @param usual the rate without faults, in permille of virtual time
      */
     SimClock(long shown, int usual) {
         this.shown = shown;
@@ -19,24 +22,24 @@ final class SimClock {
         this.permille = usual;
     }
 
-    /** What it shows. May run over {@link Long#MAX_VALUE}, as {@link System#nanoTime} may: only differences mean anything. */
+    /** Returns the reading. Like {@link System#nanoTime}, it may overflow, so only differences are meaningful. */
     long at(long now) {
         return shown + (now - since) * permille / RIGHT;
     }
 
-    /** So long it takes until it has gone on by {@code nanos}. */
+    /** Returns the virtual time that this clock needs to advance by {@code nanos}. */
     long untilItShows(long nanos) {
         return nanos * RIGHT / permille;
     }
 
-    /** From now on it goes so fast. */
+    /** Sets the rate, in permille. */
     void goes(long now, int fast) {
         shown = at(now);
         since = now;
         permille = fast;
     }
 
-    /** From now on it goes as it did at first. */
+    /** Restores the initial rate. */
     void goesAsUsual(long now) {
         goes(now, usual);
     }

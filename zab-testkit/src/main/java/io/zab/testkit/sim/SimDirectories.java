@@ -4,7 +4,7 @@ import io.zab.message.StorageId;
 import io.zab.storage.DiskStore;
 import java.util.UUID;
 
-/** How the simulator opens directories. */
+/** Opens data directories for the simulator. */
 public final class SimDirectories {
     /** The production storage code. */
     public static final Directory PRODUCTION = (disk, peer, segmentBytes, random) -> DiskStore.open(

@@ -21,7 +21,9 @@ import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.Violation;
 import org.jspecify.annotations.Nullable;
 
-/** What the core of a process wants done: told to the model, and passed on to those who do it. */
+/**
+ * Reports the effects of a simulated peer to the model and dispatches them to the network, the log and the application.
+ */
 final class SimEffects implements Effects {
     private final SimProcess process;
     private final Environment environment;
@@ -45,17 +47,17 @@ final class SimEffects implements Effects {
         this.id = process.id();
     }
 
-    /** Grows whenever the core does anything that could be noticed. */
+    /** Returns a counter that increases with every observable effect. */
     long stirred() {
         return stirred;
     }
 
-    /** How many messages the core has dropped. */
+    /** Returns the number of messages that the peer has dropped. */
     long drops() {
         return drops;
     }
 
-    /** Whether the core has said that it leads established, and not yet that it does no more. */
+    /** Whether the peer currently reports itself as an established leader. */
     boolean leads() {
         return leads;
     }
@@ -63,11 +65,11 @@ final class SimEffects implements Effects {
     private void stir() {
         stirred++;
         if (!process.inRound()) {
-            throw new Violation("Effects", "core", model + " asks for something outside of a round");
+            throw new Violation("Effects", "core", model + " emitted an effect outside a round");
         }
     }
 
-    // ---- links
+    // ---- Links
 
     @Override
     public void send(PeerId to, long link, Message message) {
@@ -83,7 +85,7 @@ final class SimEffects implements Effects {
         environment.disconnect(process, to, link, why);
     }
 
-    // ---- log
+    // ---- Log
 
     @Override
     public void store(long number, StoreOp op) {
@@ -99,7 +101,7 @@ final class SimEffects implements Effects {
         log.offer(read, op);
     }
 
-    // ---- application
+    // ---- Application
 
     @Override
     public void apply(Batch batch) {
@@ -145,7 +147,7 @@ final class SimEffects implements Effects {
         clients.transferred(wish, why);
     }
 
-    // ---- told
+    // ---- Notifications
 
     @Override
     public void roleChanged(

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The log thread of a process: takes what has queued, carries it out in order, and syncs once for all of it. */
+/** Simulates the log thread of a process: executes queued operations in order and syncs once per group. */
 final class SimLogThread {
     private sealed interface Waiting {
         record Op(long number, StoreOp op) implements Waiting {}
@@ -30,7 +30,7 @@ final class SimLogThread {
         this.store = store;
     }
 
-    /** From now on it leaves word of what is durable once in a while. That takes no time of its own. */
+    /** Starts recording the durable position periodically. Doing so takes no virtual time. */
     void start() {
         environment.schedule(process, Environment.Work.PROVE, () -> {
             provesNext = true;

@@ -10,9 +10,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Links as the transport makes them: one connection per pair, two lanes, first in first out, loss only by breaking. What is blocked is held back, not lost.
- * The two ends of a connection learn at different times that it is up or down, and what was under way when it broke may still arrive, for a
- * while, or come late, when another connection has taken its place.
+ * Simulates the transport: one connection per pair of peers, with two FIFO lanes. Messages are lost only when a
+ * connection breaks; a blocked link delays them. The two ends see connection changes at different times. Messages in
+ * flight on a broken connection may still arrive, even after a new connection has replaced it.
  */
 final class SimNetwork {
     private static final int HEADER_BYTES = 40;
@@ -22,7 +22,7 @@ final class SimNetwork {
     private final SplittableRandom random;
     private final Pair[][] pairs;
     private long delaySpikeUntil;
-    /** Whether one message in a hundred takes up to 32 times as long, and holds up those behind it. */
+    /** Whether 1% of messages take up to 32 times as long and delay those behind them. */
     private boolean stragglers;
 
     SimNetwork(Simulation simulation, Options options) {
@@ -39,7 +39,7 @@ final class SimNetwork {
         }
     }
 
-    /** Begins to dial. */
+    /** Starts connecting all pairs. */
     void start() {
         for (int a = 1; a <= options.peers; a++) {
             for (int b = a + 1; b <= options.peers; b++) {
@@ -68,20 +68,23 @@ final class SimNetwork {
         }
     }
 
-    /** From now on each byte takes so long that what may be under way at once takes so many nanoseconds. Urgent messages take hardly any longer than usual. */
+    /** Limits the bandwidth so that a full window takes {@code nanos}. Urgent messages are barely affected. */
     void slow(int from, int to, long nanos) {
         long window = new Queued(options.limits, Long.BYTES + options.payloadMax).link();
         channel(from, to).nanosPerByte = Math.max(1, nanos / window);
     }
 
-    /** Nothing is blocked or slow between these two. What waits for its turn on a slow link would take too long: another connection takes its place. */
+    /**
+     * Unblocks a link and restores its speed. A connection with a backlog is replaced, since draining it would take too
+     * long.
+     */
     void heal(int a, int b) {
         block(a, b, false);
         block(b, a, false);
         hurry(a, b);
     }
 
-    /** Nothing is slow between these two any more. */
+    /** Restores the speed of a link. */
     void hurry(int a, int b) {
         boolean late = channel(a, b).isLate() || channel(b, a).isLate();
         channel(a, b).nanosPerByte = 0;
@@ -95,12 +98,12 @@ final class SimNetwork {
         return from < to ? pairs[from][to].forth : pairs[from][to].back;
     }
 
-    /** Whether both directions between these two are open, and as fast as they should be. */
+    /** Whether the link is unblocked and at full speed in both directions. */
     boolean isOpen(int a, int b) {
         return !channel(a, b).isFaulty() && !channel(b, a).isFaulty() && !pairs[a][b].flaps;
     }
 
-    /** From now on, and for ever, the link between these two comes and goes. */
+    /** Makes the link go down and up for the rest of the run. */
     void flap(int a, int b, long periodNanos) {
         pairs[a][b].flaps = true;
         simulation.after(random.nextLong(1, 2 * periodNanos), () -> {
@@ -123,13 +126,13 @@ final class SimNetwork {
         delaySpikeUntil = until;
     }
 
-    /** Nothing takes much longer than usual any more. */
+    /** Ends delay spikes and stragglers. */
     void calm() {
         delaySpikeUntil = 0;
         stragglers = false;
     }
 
-    /** The process is gone: the other ends learn of it, soon if its machine lives. */
+    /** Breaks the connections of a dead process. The other ends notice quickly, unless {@code silently} is set. */
     void processGone(int id, boolean silently) {
         for (int other = 1; other <= options.peers; other++) {
             if (other != id) {
@@ -150,7 +153,7 @@ final class SimNetwork {
         return connection != null && !connection.broken && connection.low.up && connection.high.up;
     }
 
-    // ---- What processes do
+    // ---- Called by processes
 
     void send(SimProcess from, PeerId to, long link, Message message) {
         Connection connection = pairs[from.id()][to.value()].connection;
@@ -176,13 +179,13 @@ final class SimNetwork {
     }
 
     /**
-     * One message under way.
+     * A message in flight.
      *
-     * @param hash of the message; once for both ends, since most of them are put into words for it
+     * @param hash the message's hash, computed once for both ends because that usually requires formatting it
      */
     private record Flight(Connection connection, End from, End to, Message message, long hash, long lostAfter) {}
 
-    /** One direction of a pair. Outlives connections: what is blocked stays blocked. */
+    /** One direction between two peers. It outlives connections, so a block persists across reconnects. */
     private final class Channel {
         private boolean blocked;
         private long lastBulk;
@@ -213,7 +216,10 @@ final class SimNetwork {
             simulation.at(at, () -> arrive(flight));
         }
 
-        /** Urgent ones wait for each other only; what is sent behind them waits for all. */
+        /**
+         * Returns the arrival time on a slow link. Urgent messages queue only behind each other; others queue behind
+         * all.
+         */
         private long slowed(long at, Message message) {
             long takes = (HEADER_BYTES + Queued.bytes(message)) * nanosPerByte;
             freeAt = Math.max(freeAt, simulation.now()) + takes;
@@ -232,7 +238,7 @@ final class SimNetwork {
             return blocked || nanosPerByte > 0;
         }
 
-        /** What an earlier connection still has under way must not hold up the next one. */
+        /** Resets the queues, so that an earlier connection's backlog does not delay the new one. */
         private void begin() {
             lastBulk = 0;
             lastUrgent = 0;
@@ -265,16 +271,16 @@ final class SimNetwork {
         private final SimProcess process;
         private final long link;
         private final PeerId other;
-        /** For the story, and for who complains. */
+        /** Labels for trace lines and violation messages. */
         private final String from;
 
         private final String name;
         private final Deque<Flight> early = new ArrayDeque<>();
         private boolean up;
         private boolean down;
-        /** Sent from here and not yet there. */
-        private long underWay;
-        /** When those heartbeats of a leader's session that are under way from here were sent. */
+        /** The bytes in flight from this end. */
+        private long inFlight;
+        /** The send times of the current session's heartbeats that are still in flight. */
         private final Deque<Long> beats = new ArrayDeque<>();
 
         private long beating;
@@ -288,8 +294,8 @@ final class SimNetwork {
         }
 
         void sends(Message message) {
-            underWay += Queued.bytes(message);
-            process.queued(name, underWay, process.bounds().link());
+            inFlight += Queued.bytes(message);
+            process.queued(name, inFlight, process.bounds().link());
             if (message instanceof Message.Heartbeat beat) {
                 if (beat.session() != beating) {
                     beating = beat.session();
@@ -303,7 +309,7 @@ final class SimNetwork {
         }
 
         void hasArrived(Message message) {
-            underWay -= Queued.bytes(message);
+            inFlight -= Queued.bytes(message);
             if (message instanceof Message.Heartbeat beat && beat.session() == beating) {
                 beats.remove();
             }
@@ -315,7 +321,7 @@ final class SimNetwork {
             }
             if (down) {
                 if (random.nextInt(100) < options.stale) {
-                    // Now and when another connection has taken its place: only then could it be taken for that one's.
+                    // Deliver it now and again after a reconnect, when it could be mistaken for a current message.
                     deliverStale(flight);
                     simulation.after(
                             random.nextLong(1, 4 * (options.netNanos + options.redialNanos)),
@@ -385,7 +391,7 @@ final class SimNetwork {
         }
     }
 
-    /** One connection, from its handshake until both ends know that it is broken. */
+    /** One connection, from its handshake until both ends have seen it break. */
     private final class Connection {
         private final Pair pair;
         private final End low;

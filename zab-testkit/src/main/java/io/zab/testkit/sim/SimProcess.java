@@ -31,8 +31,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One life of one peer, driven as the runtime drives it: rounds of the protocol thread, a log thread that takes all that has queued and syncs once, an
- * apply thread, and a thread that writes snapshots; here they take turns in the order of virtual time.
+ * One process incarnation of a peer. It has the same threads as the runtime (protocol, log, apply and snapshot), but
+ * they take turns in virtual time.
  */
 public final class SimProcess {
     private final Environment environment;
@@ -61,7 +61,7 @@ public final class SimProcess {
     private ModelBatch provenBySlot;
     private boolean isMetaTwofold;
 
-    /** A new process on an opened directory. */
+    /** Creates a process on an opened directory. */
     public SimProcess(Environment environment, PeerSettings settings, int life, Store store, RandomGenerator random)
             throws IOException {
         this.environment = environment;
@@ -90,64 +90,64 @@ public final class SimProcess {
                 clock());
     }
 
-    // ---- What surrounds it asks
+    // ---- Accessors
 
-    /** Which peer. */
+    /** Returns the peer id. */
     public int id() {
         return id.value();
     }
 
-    /** Which process of that peer, from 1. */
+    /** Returns the incarnation number, starting at 1. */
     public int life() {
         return life;
     }
 
-    /** Its directory, and what it found there. */
+    /** Returns the identity and recovered state of the directory. */
     public Opening opening() {
         return opening;
     }
 
-    /** Whose word its messages are. */
+    /** Returns the sender that the model records for this process's messages. */
     public Sender sender() {
         return new Sender(model, opening.storage(), rolledBack);
     }
 
-    /** Whether it is gone. */
+    /** Whether the process has ended. */
     public boolean dead() {
         return dead;
     }
 
-    /** What its application asks of it. */
+    /** Returns the tracker of this process's requests and reads. */
     public SimClients clients() {
         return clients;
     }
 
     /**
-     * Whether its log, apply or snapshot thread has work. The inbox is left out: a round takes all of it, so nothing can stay there, and heartbeats
-     * put something in again and again (seed 968759650392); that a quiet cluster does not send without end is what L7 counts.
+     * Whether the log, apply or snapshot thread has work. The inbox is excluded: each round drains it, and heartbeats
+     * keep refilling it. L7 separately limits the traffic of an idle cluster.
      */
     public boolean busy() {
         return log.busy() || apply.busy();
     }
 
-    /** What it says of itself. */
+    /** Returns the status that the peer reports. */
     public PeerStatus status() {
         return peer.status();
     }
 
-    /** What the model knows of it. */
+    /** Returns the model's view of the peer. */
     public ModelPeer model() {
         return model;
     }
 
-    /** The formation that it would name in a hello. */
+    /** Returns the cluster identity that the process would send in a handshake. */
     public @Nullable FormationId formation() {
         return watched.formation();
     }
 
     // ---- The protocol thread
 
-    /** The first input. */
+    /** Starts the peer and its timers. */
     public void start() {
         guarded(() -> watched.start(clock()));
         log.start();
@@ -193,7 +193,7 @@ public final class SimProcess {
             environment.model().tell().leads(model, hearing, epochRecordsMax);
         }
         if (condemned && !dead && !log.busy()) {
-            // Its log thread has carried out what it was given, as the runtime's does at the end of a node.
+            // The log thread has drained its queue, as it does when a real node stops.
             guarded(() -> peer.close(Reason.CLOSED));
             environment.closed(this);
             return;
@@ -204,12 +204,12 @@ public final class SimProcess {
         }
     }
 
-    /** What its clock shows: the only time that it, and what its application asks of it, knows. */
+    /** Returns the machine's clock reading, the only time visible to the process and its clients. */
     public long clock() {
         return environment.clock(this);
     }
 
-    /** Wall clocks differ, and one of them runs backwards. */
+    /** Wall clocks differ between peers, and peer 2's runs backwards. */
     private long wallMillis() {
         long millis = environment.now() / 1_000_000;
         return id.value() == 2 ? 2_000_000_000_000L - millis : 1_700_000_000_000L + id.value() * 60_000L + millis;
@@ -228,7 +228,7 @@ public final class SimProcess {
         }
     }
 
-    /** The peer has condemned its directory, and takes no part any more. */
+    /** Called when the peer marks its directory as rolled back and stops participating. */
     void condemned() {
         condemned = true;
     }
@@ -237,7 +237,7 @@ public final class SimProcess {
         return inRound;
     }
 
-    /** A message of a link that is up. */
+    /** Delivers a message from a current link. */
     public void message(PeerId from, long link, Message message) {
         input(core -> {
             hearing.heard(from, message);
@@ -245,7 +245,7 @@ public final class SimProcess {
         });
     }
 
-    /** A message of a link or a session that is no longer the current one; nothing may follow from it. */
+    /** Delivers a message from an outdated link or session. It must have no effect. */
     void staleMessage(PeerId from, long link, Message message) {
         input(core -> {
             long before = effects.stirred();
@@ -258,38 +258,41 @@ public final class SimProcess {
         });
     }
 
-    // ---- Its end
+    // ---- Shutdown
 
-    /** The application is about to close it, and submits nothing more. */
+    /** Starts a graceful shutdown. The application submits nothing more. */
     public void leave() {
         leaving = true;
         input(WatchedPeer::leave);
     }
 
-    /** Whether it was told to leave. */
+    /** Whether a graceful shutdown has started. */
     public boolean leaving() {
         return leaving;
     }
 
-    /** Whether it is about to end, or its core has ended. */
+    /** Whether the process is shutting down or its peer has stopped. */
     boolean ends() {
         return leaving || condemned || model.role() == Role.STOPPED;
     }
 
-    /** The process ends here. Nothing of it happens any more. */
+    /** Ends the process immediately and discards its pending work. */
     public void die() {
         dead = true;
         inbox.clear();
     }
 
-    /** A write or sync has failed: what the runtime does then. */
+    /** Closes the peer after a failed write or sync, as the runtime does. */
     void storageFailed(IOException e) {
         environment.note(id.value(), "storage failed", e.getMessage() == null ? e.toString() : e.getMessage(), 1);
         guarded(() -> peer.close(Reason.STORAGE_FAILED));
         environment.failed(this, e.toString());
     }
 
-    /** The n-th transaction that is applied from now on makes the state machine throw: as the runtime does, the process ends, and the next one applies it again. */
+    /**
+     * Makes the state machine throw on the n-th transaction from now. As in the runtime, the process ends, and the next
+     * one applies the transaction again.
+     */
     public void failApply(int transaction) {
         apply.failAt(transaction);
     }
@@ -300,18 +303,18 @@ public final class SimProcess {
         environment.failed(this, SimDisk.FAILURE + " of the state machine");
     }
 
-    // ---- for its other threads
+    // ---- Used by the other threads
 
     Queued bounds() {
         return bounds;
     }
 
-    /** So much waits there now. */
+    /** Reports the current size of a queue to the model. */
     void queued(String queue, long bytes, long bound) {
         environment.model().tell().queued(model, queue, bytes, bound);
     }
 
-    /** Something that touches the disk: a crash or a failure in it ends the process. */
+    /** Runs disk work. A crash or an I/O error ends the process. */
     void onDisk(DiskWork work) {
         try {
             work.run();
@@ -322,16 +325,16 @@ public final class SimProcess {
         }
     }
 
-    /** Something that touches the disk. */
+    /** Work that accesses the disk. */
     interface DiskWork {
         void run() throws IOException;
     }
 
     /**
-     * All up to this operation is durable.
+     * Called when all operations up to {@code number} are durable.
      *
-     * @param proves whether a group or a slot was written, which says what was durable before; a piece of a snapshot says nothing of that, nor does one that is published when a later one has
-     *     taken its place
+     * @param proves whether a log group or a meta slot was written, which proves that earlier data was durable.
+     *     Receiving a snapshot chunk does not, nor does publishing a superseded snapshot.
      */
     void stored(long number, boolean proves) {
         if (proves) {
@@ -342,20 +345,20 @@ public final class SimProcess {
         input(core -> core.stored(number));
     }
 
-    /** Word of all that is durable was left in {@code meta}. */
+    /** Called when the durable position has been recorded in {@code meta}. */
     void proved() {
         provenByGroups = model.durable().tip();
         provenBySlot = provenByGroups;
         isMetaTwofold = true;
     }
 
-    /** Its directory is about to change, and with it {@code meta}, unless this only adds to the log. */
+    /** Called before a storage operation. Any operation but an append may change {@code meta}. */
     void performs(StoreOp op) {
         isMetaTwofold &= op instanceof StoreOp.Append;
         environment.performs(this, op);
     }
 
-    /** What its directory says of itself, at least. */
+    /** Returns a lower bound on what the directory proves to be durable. */
     Proof proof() {
         return new Proof(held(provenByGroups), held(provenBySlot), isMetaTwofold);
     }
@@ -368,7 +371,7 @@ public final class SimProcess {
         return held.last();
     }
 
-    /** The answer to a read. */
+    /** Delivers the result of a log read. */
     void answer(long read, ReadResult result) {
         input(core -> core.read(read, result));
     }

@@ -5,7 +5,7 @@ import io.zab.protocol.Barrier;
 import io.zab.testkit.model.ModelRead;
 import java.util.function.Consumer;
 
-/** A read of the load. */
+/** A simulated client read. */
 public final class SimRead implements Barrier {
     private final ModelRead read;
     private final long deadlineNanos;
@@ -13,21 +13,19 @@ public final class SimRead implements Barrier {
     private boolean done;
     private boolean ran;
 
-    /**
-     * @param client told what it saw
-     */
+    /** @param client receives the zxid that the read saw */
     SimRead(ModelRead read, long deadlineNanos, Consumer<Zxid> client) {
         this.read = read;
         this.deadlineNanos = deadlineNanos;
         this.client = client;
     }
 
-    /** What the model knows of it. */
+    /** Returns the model's view of the read. */
     public ModelRead read() {
         return read;
     }
 
-    /** Whether this is the first answer. */
+    /** Marks the read as complete and returns whether this is its first outcome. */
     boolean complete() {
         boolean first = !done;
         done = true;

@@ -5,7 +5,7 @@ import io.zab.protocol.PendingReads;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The reads of a process that wait for its application, and what becomes of them on its apply thread. */
+/** The reads that wait on a process's apply thread until their zxid is applied. */
 final class SimReads {
     private final SimProcess process;
     private final Application application;

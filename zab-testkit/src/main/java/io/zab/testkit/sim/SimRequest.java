@@ -5,7 +5,7 @@ import io.zab.protocol.Request;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/** A request of the load. */
+/** A simulated client request. */
 public final class SimRequest implements Request {
     private final long number;
     private final ByteBuffer payload;
@@ -14,9 +14,7 @@ public final class SimRequest implements Request {
     private boolean done;
     private boolean applied;
 
-    /**
-     * @param client told where it was applied
-     */
+    /** @param client receives the zxid at which the request is applied */
     SimRequest(long number, ByteBuffer payload, long deadlineNanos, Consumer<Zxid> client) {
         this.number = number;
         this.payload = payload;
@@ -24,12 +22,12 @@ public final class SimRequest implements Request {
         this.client = client;
     }
 
-    /** Its number, as its payload has it. */
+    /** Returns the request number, which is also the start of the payload. */
     public long number() {
         return number;
     }
 
-    /** Whether this is the first answer. */
+    /** Marks the request as complete and returns whether this is its first outcome. */
     boolean complete() {
         boolean first = !done;
         done = true;
@@ -41,7 +39,7 @@ public final class SimRequest implements Request {
         client.accept(zxid);
     }
 
-    /** Applied where a snapshot has come first: nobody is told its result. */
+    /** Called if the request was applied as part of a snapshot, so that its result is unavailable. */
     void resultLost() {
         applied = true;
     }

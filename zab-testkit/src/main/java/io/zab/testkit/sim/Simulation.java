@@ -16,8 +16,10 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run: a cluster under load and faults for a number of steps, every promise checked after every one; then everything is healed and must come to rest
- * as it should. A step is one event. Throws {@link Violation}; {@link #story(int)} then tells what happened.
+ * One simulated run. The cluster runs under load and faults for a number of steps (events), with invariants checked
+ * throughout. The run then heals a quorum and checks liveness.
+ *
+ * <p>A failed check throws {@link Violation}, and {@link #story(int)} returns the trace.
  */
 public final class Simulation implements Environment {
 
@@ -36,7 +38,7 @@ public final class Simulation implements Environment {
     private final Coverage coverage = new Coverage();
     private final @Nullable ClientHistory history;
     private final SplittableRandom latencies;
-    /** For the story; made once, since most of its lines are of messages. */
+    /** Precomputed trace labels, because most trace lines are messages. */
     private final String[] to;
 
     private long steps;
@@ -48,20 +50,20 @@ public final class Simulation implements Environment {
     private @Nullable HealTime healTime;
 
     /**
-     * A run that has not begun.
+     * Creates a run of the default workload.
      *
-     * @param trace where every event goes, null for none
+     * @param trace receives every event; may be null
      */
     public Simulation(Options options, @Nullable PrintStream trace) {
         this(options, Workload.REGISTERS, trace, KEPT);
     }
 
     /**
-     * A run that has not begun.
+     * Creates a run.
      *
-     * @param workload what is replicated
-     * @param trace where every event goes, null for none
-     * @param kept how many events can be told of afterwards
+     * @param workload the state machine and its requests
+     * @param trace receives every event; may be null
+     * @param kept the number of recent events to keep for reports
      */
     public Simulation(Options options, Workload workload, @Nullable PrintStream trace, int kept) {
         this(options, workload, trace, kept, false);
@@ -86,21 +88,21 @@ public final class Simulation implements Environment {
     }
 
     /**
-     * A run that has not begun, in which in the end more is lost than a cluster bears.
+     * Creates a run that ends with a loss of quorum.
      *
-     * @param trace where every event goes, null for none
-     * @param kept how many events can be told of afterwards
+     * @param trace receives every event; may be null
+     * @param kept the number of recent events to keep for reports
      */
     public static Simulation beyondBudget(Options options, @Nullable PrintStream trace, int kept) {
         return new Simulation(options, Workload.REGISTERS, trace, kept, true);
     }
 
-    /** Runs to the end, or to step {@code until}; from where it stopped, if it has run before. */
+    /** Runs to the end or to step {@code until}. A later call continues from there. */
     public void run(long until) {
         try {
             runThrough(until);
         } catch (Violation e) {
-            // What follows from a roll-back that nobody could know of is no mistake: its predicate has just said so.
+            // A violation that follows an undetectable rollback is expected.
             if (!isBeyond()) {
                 throw e;
             }
@@ -144,8 +146,9 @@ public final class Simulation implements Environment {
     }
 
     /**
-     * More than it bears, and then all of it back; false if the run ends before. A cluster that has not formed has nothing to lose; and what is said of putting a
-     * directory back is not meant for one that was put back from a copy already, and not found out so far.
+     * Causes a loss of quorum and then restores the directories. Returns false if the run ends first. Skipped before
+     * bootstrap, when there is nothing to lose, and during an undetected rollback, which the restore guarantee does not
+     * cover.
      */
     private boolean isBorne(long until) {
         if (!model.committed().sealed() || model.peers().stream().anyMatch(ModelPeer::rolledBack)) {
@@ -157,7 +160,7 @@ public final class Simulation implements Environment {
         new Freeze(this, options, all, Randoms.of(options.seed, "freeze")).begin();
         for (ModelPeer peer : model.peers()) {
             if (peer.rotten()) {
-                machines.kill(peer.id(), false, false); // Its next start finds what has rotted.
+                machines.kill(peer.id(), false, false); // The restart detects the corruption.
                 machines.heal(peer.id());
             }
         }
@@ -175,7 +178,7 @@ public final class Simulation implements Environment {
         steps++;
         try {
             if (!events.runNext()) {
-                throw Violation.of("Liveness", "nothing will ever happen again");
+                throw Violation.of("Liveness", "the event queue is empty");
             }
         } catch (RuntimeException e) {
             Violation violation = Violation.of("NeverThrows", "%s", e);
@@ -187,12 +190,12 @@ public final class Simulation implements Environment {
         }
     }
 
-    /** Whether nothing is promised any more, since a decision rests on a directory of which nobody could know that it was rolled back. */
+    /** Whether the guarantees no longer apply because a quorum included an undetectably rolled-back directory. */
     private boolean isBeyond() {
         return model.beyond() != null;
     }
 
-    /** For the liveness phase: one more step; false if the run ends here. */
+    /** Runs one step of the liveness phase. Returns false if the run has ended. */
     boolean stepOn(long until) {
         if (steps >= until || isBeyond()) {
             return false;
@@ -210,7 +213,7 @@ public final class Simulation implements Environment {
         }
     }
 
-    /** Ends the load and all new faults; what has gone wrong outside of the core stays as it is. */
+    /** Stops the load and new faults, and heals a quorum. Faults outside that quorum remain. */
     private HealthyQuorum heal(long until) {
         faults.stop();
         network.calm();
@@ -225,7 +228,7 @@ public final class Simulation implements Environment {
         return healthyQuorum;
     }
 
-    // ---- Its parts
+    // ---- Components
 
     Machines machines() {
         return machines;
@@ -288,7 +291,7 @@ public final class Simulation implements Environment {
         return slow ? options.timings.heartbeat().toNanos() : options.writeNanos;
     }
 
-    /** Now, or when it no longer stands still. */
+    /** Runs the work now, or once the process is no longer paused or stalled. */
     void whenItRuns(SimProcess process, Work work, Runnable action) {
         if (process.dead() || !machines.mayRun(process, work, action)) {
             return;
@@ -305,8 +308,8 @@ public final class Simulation implements Environment {
         faults.atMessage(from, to.value(), message);
     }
 
-    /** The same message often goes to several, and is asked for once more on its way. */
-    @SuppressWarnings("ReferenceEquality") // this very message, so that it need not be looked at
+    /** Caches the last hash, because a message is often broadcast and is hashed again by the network. */
+    @SuppressWarnings("ReferenceEquality") // an identity check avoids reading the message
     long hash(Message message) {
         if (message != said) {
             said = message;
@@ -358,7 +361,7 @@ public final class Simulation implements Environment {
         doesNow(process.id(), process.life(), DiskMoment.of(op));
     }
 
-    /** A process is about to open its directory. */
+    /** Called before a process opens its directory. */
     void opens(int peer, int life) {
         doesNow(peer, life, DiskMoment.OPENED);
     }
@@ -396,17 +399,17 @@ public final class Simulation implements Environment {
 
     // ---- Results
 
-    /** Events so far. */
+    /** Returns the number of events executed. */
     public long steps() {
         return steps;
     }
 
-    /** How many peers there are. */
+    /** Returns the cluster size. */
     public int peers() {
         return options.peers;
     }
 
-    /** How many messages those of a core have sent to each other so far. */
+    /** Returns the number of messages sent between members of the healthy quorum. */
     long messagesAmong(HealthyQuorum healthyQuorum) {
         long sum = 0;
         for (int from : healthyQuorum.peers()) {
@@ -417,37 +420,37 @@ public final class Simulation implements Environment {
         return sum;
     }
 
-    /** A number that two runs of the same seed have in common, in any JVM. */
+    /** Returns a hash of the trace, which is equal for runs of the same seed in any JVM. */
     public long traceHash() {
         return hash;
     }
 
-    /** What has gone wrong so far, in this order. */
+    /** Returns the faults injected so far, in order. */
     public List<Decision> decisions() {
         return List.copyOf(faults.decisions());
     }
 
-    /** How long it took to come to rest in the end; null if it has not come so far. */
+    /** Returns the recovery times, or null if the run has not reached that point. */
     public @Nullable HealTime healTime() {
         return healTime;
     }
 
-    /** Branches taken. */
+    /** Returns the branch and fault counts. */
     public Coverage coverage() {
         return coverage;
     }
 
-    /** How many lines the story has so far, beside heartbeats and pings. */
+    /** Returns the number of trace lines, excluding heartbeats and pings. */
     public long lines() {
         return timeline.lines();
     }
 
-    /** The options and at most {@code lines} lines of the story: the last ones, and of those before whatever matters most. */
+    /** Returns the options and at most {@code lines} trace lines: the last ones and the most important earlier ones. */
     public String told(int lines) {
         return options + "\n" + timeline.condensed(lines);
     }
 
-    /** The options and the last {@code lines} lines of the story. */
+    /** Returns the options and the last {@code lines} trace lines. */
     public String story(int lines) {
         return options + "\n" + timeline.tail(lines);
     }

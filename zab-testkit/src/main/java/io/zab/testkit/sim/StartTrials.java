@@ -15,13 +15,13 @@ import java.util.SplittableRandom;
 import java.util.zip.CRC32C;
 
 /**
- * Starts that must be refused, tried on a copy of a directory that has just been opened: as another peer, after a newer version has written to it,
- * and with another limit for payloads than the cluster was formed with.
+ * Checks, on a copy of a newly opened directory, that invalid starts are refused: with another peer id, with a newer
+ * disk format, or with a payload limit that differs from the cluster's.
  */
 final class StartTrials {
-    /** Of so many starts one is tried in each way. */
+    /** Each trial runs on one in this many starts. */
     private static final int EVERY = 24;
-    /** Of one copy of a slot in {@code meta}: three letters, the format, a checksum, and the rest. */
+    /** The size of one copy of a {@code meta} slot: three magic bytes, the format version, a checksum and the body. */
     private static final int SLOT_BYTES = 256;
 
     private final Options options;
@@ -42,7 +42,7 @@ final class StartTrials {
         }
     }
 
-    /** In these words, and nothing of it is changed. */
+    /** Requires that opening fails with the given message and leaves the directory unchanged. */
     private void requireRefused(SimDisk copy, PeerId as, String why) throws IOException {
         long before = copy.operations();
         String said = "nothing";
@@ -54,7 +54,7 @@ final class StartTrials {
         if (!said.contains(why) || copy.operations() != before) {
             throw Violation.of(
                     "Refusal",
-                    "%s %s; peer %s makes %d changes to it, and says: %s",
+                    "%s %s and must be refused unchanged, but peer %s made %d changes and reported: %s",
                     copy.describe(),
                     why,
                     as,
@@ -86,7 +86,7 @@ final class StartTrials {
         if (twin.status().formed() && twin.status().role() != Role.STOPPED) {
             throw Violation.of(
                     "Refusal",
-                    "peer %s would take part with payloads of %d bytes, in a cluster formed with %d",
+                    "peer %s would join with a payload limit of %d bytes, but the cluster's is %d",
                     right.self(),
                     limit,
                     right.payloadBytesMax());

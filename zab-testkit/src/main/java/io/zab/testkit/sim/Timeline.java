@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The last things that happened, kept as they are and made into text only if somebody reads them. */
+/** A ring buffer of recent trace events, which are formatted only when printed. */
 final class Timeline {
     private final int kept;
     private final long[] steps;
@@ -21,8 +21,8 @@ final class Timeline {
     private long lines;
 
     /**
-     * @param live where every line goes at once, null if only the tail is wanted
-     * @param kept how many lines
+     * @param live receives each line immediately; may be null
+     * @param kept the capacity in lines
      */
     Timeline(@Nullable PrintStream live, int kept) {
         this.live = live;
@@ -47,7 +47,7 @@ final class Timeline {
         }
     }
 
-    /** The last {@code count} lines, without ticks and pings. */
+    /** Returns the last {@code count} lines, excluding heartbeats and pings. */
     String tail(int count) {
         StringBuilder all = new StringBuilder();
         int lines = 0;
@@ -62,12 +62,12 @@ final class Timeline {
         return all.toString();
     }
 
-    /** How many lines there were, without ticks and pings. */
+    /** Returns the total number of lines, excluding heartbeats and pings. */
     long lines() {
         return lines;
     }
 
-    /** At most {@code count} lines: the last ones, and of the earlier those that weigh most, in their order. */
+    /** Returns at most {@code count} lines, in order: the last ones and the most important earlier ones. */
     String condensed(int count) {
         List<Integer> all = new ArrayList<>();
         for (long i = Math.max(0, next - kept); i < next; i++) {
@@ -88,7 +88,7 @@ final class Timeline {
             }
         }
         if (left > 0) {
-            text.append("        (").append(left).append(" lines are left out; --trace tells all)\n");
+            text.append("        (").append(left).append(" lines omitted; --trace prints all)\n");
         }
         return text.toString();
     }

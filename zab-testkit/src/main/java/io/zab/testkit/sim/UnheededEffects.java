@@ -19,7 +19,7 @@ import io.zab.protocol.Request;
 import io.zab.protocol.Transfer;
 import org.jspecify.annotations.Nullable;
 
-/** Nothing comes of what a peer asks, but for what a subclass heeds. */
+/** An {@link Effects} implementation that does nothing. Subclasses override the methods they need. */
 public class UnheededEffects implements Effects {
     @Override
     public void send(PeerId to, long link, Message message) {}

@@ -3,7 +3,7 @@ package io.zab.testkit.sim;
 import io.zab.Role;
 import java.util.random.RandomGenerator;
 
-/** Whom a fault hits, and for how long. */
+/** Chooses the target and duration of a fault. */
 final class Victims {
     private final Simulation simulation;
     private final Options options;
@@ -19,7 +19,7 @@ final class Victims {
         return 1 + random.nextInt(options.peers);
     }
 
-    /** Now and then one whose directory does not count. */
+    /** Sometimes returns a running peer that has lost its directory, otherwise {@code id}. */
     int impairedOr(int id) {
         int found = id;
         for (int each = 1; each <= options.peers; each++) {
@@ -35,7 +35,7 @@ final class Victims {
         return other >= id ? other + 1 : other;
     }
 
-    /** Mostly whoever leads, where that makes the more interesting stories. */
+    /** Usually returns the leader, if there is one, otherwise {@code id}. */
     int leaderOr(int id) {
         int found = id;
         for (int each = 1; each <= options.peers && random.nextInt(8) > 0; each++) {

@@ -9,16 +9,16 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How much a line of the story tells, for one who must do with few. */
+/** The importance of a trace line, used to condense a trace. The most important comes first. */
 enum Weight {
-    /** What went wrong, who came and went, who took which role. */
+    /** Faults, process starts and exits, and role changes. */
     TURN,
-    /** The steps on the way to a role, and what changes a log. */
+    /** Failover steps and log changes. */
     STEP,
     MESSAGE,
     DETAIL;
 
-    /** So many of the last lines are told whatever they weigh. */
+    /** The number of final lines that are always kept. */
     private static final int LAST = 20;
 
     static Weight of(@Nullable String verb, @Nullable Object detail) {
@@ -56,7 +56,7 @@ enum Weight {
         };
     }
 
-    /** Which of the lines to tell, at most {@code count}. */
+    /** Selects at most {@code count} lines to keep. */
     static List<Boolean> choose(List<Weight> lines, int count) {
         List<Boolean> chosen = new ArrayList<>(Collections.nCopies(lines.size(), false));
         int left = count;

@@ -4,9 +4,9 @@ import io.zab.PeerId;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
-/** What the cluster of one run replicates, and what is asked of it. */
+/** The state machine that a run replicates, and the requests submitted to it. */
 public interface Workload {
-    /** zab's own: registers that are written to. */
+    /** The default workload, which writes to registers. */
     Workload REGISTERS = new Workload() {
         @Override
         public Application application(PeerId peer) {
@@ -24,16 +24,16 @@ public interface Workload {
         public void end() {}
     };
 
-    /** For a new process of the peer: it has applied nothing. */
+    /** Creates an empty state machine for a new process of the peer. */
     Application application(PeerId peer);
 
     /**
-     * The next request; the simulator puts eight bytes before it.
+     * Generates the next payload. The simulator prepends an eight-byte request number.
      *
-     * @param bytesMax its length is less
+     * @param bytesMax an exclusive upper bound on its length
      */
     byte[] request(RandomGenerator random, int bytesMax);
 
-    /** All is at rest, and the run is over. */
+    /** Called at the end of the run, when the cluster is idle. */
     void end();
 }

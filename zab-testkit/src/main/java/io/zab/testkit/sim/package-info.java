@@ -1,17 +1,20 @@
 /**
- * A whole cluster in one thread, with virtual time and one seed: real peers, real appliers, the production storage code on simulated disks, and
- * faults of every kind.
+ * Internal: the deterministic cluster simulator. Only {@link io.zab.testkit.sim.Fault} is meant for applications.
  *
- * <pre>
- *   Options (drawn from the seed) ──▶ Simulation ── events in the order of virtual time ──▶ Machines ──▶ SimProcess (one life of one peer)
- *                                      │    │                                              │ drives Peer, Applier, Store as the runtime does
- *                                      │    └─ SimNetwork, Load, Faults            SimEffects: what the core wants done
- *                                      └─ Timeline, Coverage                               ▼
- *                                                                          Model and predicates
- * </pre>
+ * <p>It runs the production protocol, applier and storage code on simulated disks, in one thread and in virtual time.
+ * Start reading at {@link io.zab.testkit.sim.Simulation}.
  *
- * Start at {@link io.zab.testkit.sim.Simulation}. Everything that is random comes from the seed by a source of its own for each purpose, and nothing here
- * iterates over an unordered collection: the same seed gives the same run in every JVM.
+ * <ul>
+ *   <li>{@code Options} derives the parameters of a run from its seed.
+ *   <li>{@code Machines} runs one {@code SimProcess} per peer, connected by {@code SimNetwork}.
+ *   <li>{@code Load} submits requests, and {@code Faults} injects faults.
+ *   <li>{@code SimEffects} reports each peer's actions to the model, where the invariants check them.
+ *   <li>{@code Liveness} checks recovery after healing.
+ *   <li>{@code Timeline} and {@code Coverage} record the run.
+ * </ul>
+ *
+ * <p>Each purpose has its own random source derived from the seed, and no code iterates over an unordered collection. A
+ * seed therefore produces the same run in every JVM.
  */
 @NullMarked
 package io.zab.testkit.sim;

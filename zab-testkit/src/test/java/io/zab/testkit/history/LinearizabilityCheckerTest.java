@@ -66,7 +66,7 @@ class LinearizabilityCheckerTest {
 
         assertThat(verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
         assertThat(explanation())
-                .contains("certainly: \"b\" at 1:2")
+                .contains("state after that operation: \"b\" at 1:2")
                 .contains("==> " + history.get(3))
                 .doesNotContain("\"c\"")
                 .doesNotContain("put \"a\"");
@@ -120,7 +120,7 @@ class LinearizabilityCheckerTest {
         assertThat(verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
         assertThat(explanation())
                 .contains("    " + history.get(2))
-                .contains("once that had returned it was certainly: \"b\" at 1:2")
+                .contains("state after that operation: \"b\" at 1:2")
                 .contains("==> " + history.get(3));
     }
 
@@ -180,7 +180,9 @@ class LinearizabilityCheckerTest {
         ok(6, 7, get(), found("a", "1:1"));
 
         assertThat(verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
-        assertThat(explanation()).contains("certainly: \"b\" at 1:2").doesNotContain("unknown");
+        assertThat(explanation())
+                .contains("state after that operation: \"b\" at 1:2")
+                .doesNotContain("unknown");
     }
 
     @Test

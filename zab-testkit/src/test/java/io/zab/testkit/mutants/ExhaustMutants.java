@@ -19,7 +19,7 @@ final class ExhaustMutants {
     private static final int MINUTES_MAX = 5;
     private static final Pattern PROTOCOL = Pattern.compile("zab-core/src/main/java/io/zab/(protocol|message)/.*");
     private static final Pattern BROKEN =
-            Pattern.compile("broken after (\\d+) choices from (\\w+) .*, the (\\d+)\\. state");
+            Pattern.compile("violated after (\\d+) choices from (\\w+) .*, at state (\\d+)");
     private static final Pattern VIOLATION = Pattern.compile("\\w+ \\(([^)]+)\\): .*");
     private static final Pattern GRAPH = Pattern.compile("of \\d:.*: .*");
 
