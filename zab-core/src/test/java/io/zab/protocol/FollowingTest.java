@@ -84,6 +84,7 @@ class FollowingTest {
     /** Otherwise a follower that returns to an idle leader would never receive {@code UpToDate}. */
     @Test
     void acknowledgesLogEndAfterEmptyDiff() {
+        // Regression, found by the simulator: a follower that rejoined with a complete log sent no acknowledgement.
         long session = peer.followingIn(3, 2);
         peer.receive(3, new Message.Sync(session, 2, new SyncPlan.Diff(Zxid.of(2, 3)), null))
                 .durable();

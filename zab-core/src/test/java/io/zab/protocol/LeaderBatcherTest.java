@@ -113,6 +113,8 @@ class LeaderBatcherTest {
     /** The disk stall limit is one second. */
     @Test
     void pausesAtHalfTheDiskStallLimit() {
+        // Regression, found by the simulator: under a burst, a slow disk counted as stalled and each leader in turn
+        // stepped down.
         forward(1, 1, 100);
         peer.round(1);
         assertThat(proposed()).hasSize(1);

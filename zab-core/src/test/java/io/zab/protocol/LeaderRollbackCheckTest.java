@@ -148,6 +148,8 @@ class LeaderRollbackCheckTest {
     /** The follower may have missed the rejection, and a later accepted epoch would hide the rollback. */
     @Test
     void rejectsRolledBackFollowerAgainAfterItAcceptsLaterEpoch() {
+        // Regression, found by the simulator: a rolled-back peer missed its rejection, and voted once it had accepted a
+        // later epoch.
         hasAcknowledged();
         leader.receive(2, info(8, promise(2, 1), "1:5"));
         leader.receive(2, info(9, promise(3, 2), "1:5"));
@@ -275,6 +277,8 @@ class LeaderRollbackCheckTest {
     /** Ignoring its acceptance is not enough: in an open session its acknowledgements would still be counted. */
     @Test
     void expelsFollowerDetectedByAnotherLeader() {
+        // Regression, found by the simulator: acknowledgements counted although another leader had detected the peer's
+        // rollback.
         leads();
         leader.receive(3, ack(3, 2, of(2, storage(2)).forgetful())).receive(4, ack(4, 2));
         assertThat(leader.ops).as("1, 3 and 4 are a quorum").hasSize(2);
@@ -565,6 +569,8 @@ class LeaderRollbackCheckTest {
      */
     @Test
     void followerRepeatsRollbackReportInLaterSessions() {
+        // Regression, found by the simulator: a rolled-back leader kept leading because the report was lost with a
+        // session.
         follower.followingIn(1, 2);
         offers(11, 1, 4);
         offers(11, 1, 4);

@@ -358,6 +358,7 @@ class LeaderTransferTest {
 
     @Test
     void shutdownWaitsForRequestedSuccessorDespiteUnfinishedRead() {
+        // Regression, found by the simulator: a closing leader stopped too soon after a requested transfer.
         peer.barrier("unanswered", peer.now() + 20 * OnePeer.MS);
         peer.peer.leave();
         transferTo(2);

@@ -309,6 +309,8 @@ class LeadingTest {
     /** A healthy voter can exceed the limit by being elected repeatedly, and must not stay locked out for long. */
     @Test
     void yieldsAgainAfterThirtyFollowerTimeouts() {
+        // Regression, found by the simulator: a voter that had been made leader four times stayed locked out for too
+        // long.
         for (int i = 0; i < 4; i++) {
             yields();
         }
@@ -320,6 +322,8 @@ class LeadingTest {
     /** Otherwise the learner would receive nothing until the next failover. */
     @Test
     void yieldsToLearnersHigherAcceptedEpoch() {
+        // Regression, found by the simulator: a learner with a higher accepted epoch was rejected until the next
+        // failover.
         assertThat(yields(OnePeer.storage(22))).isTrue();
     }
 

@@ -115,6 +115,7 @@ class LearnerPromotionTest {
     /** Peer 3 has observed a rollback of peer 2, but its report is ignored while it is a learner. */
     @Test
     void usesLearnersRollbackReportOncePromoted() {
+        // Regression, found by the simulator: a learner's rollback report was still ignored after its promotion.
         leader.established(range("1:5"), 2);
         Sighting forgetful = Sighting.none(PeerId.of(2), storage(2)).forgetful();
         leader.linkUp(3, storage(33))
@@ -176,6 +177,7 @@ class LearnerPromotionTest {
 
     @Test
     void nextPromotionDoesNotWaitForStalledDisk() {
+        // Regression, found by the simulator: one learner with a stalled disk blocked all other promotions.
         Zxid seal = bindOneOfTwo();
         five.receive(4, new Message.HeartbeatAck(4, 2, 1, 1_001_000_000)).round(1);
         assertThat(five.peer.status().last()).isEqualTo(seal.plus(1));

@@ -193,6 +193,7 @@ class LookingTest {
     /** After a restart a peer knows only the commit that its log proves, which is the sealed configuration. */
     @Test
     void statusTreatsCommittedConfigurationAsData() {
+        // Regression, found by the simulator: an empty peer's status did not report that restarted peers have data.
         OnePeer empty = new OnePeer(2, 3, Recovered.empty(OnePeer.storage(22)));
         empty.linkUp(1).receive(1, empty.knowing(1, "3:0", "1:0")).round(1);
         assertThat(empty.peer.status().missing()).contains("Peers [1] have data", "directory is empty");
@@ -200,6 +201,8 @@ class LookingTest {
 
     @Test
     void statusOfUnsealedPeerNamesPeersWithData() {
+        // Regression, found by the simulator: a peer holding only a bootstrap attempt did not report that others have
+        // data.
         OnePeer behind = forming();
         behind.linkUp(2).receive(2, behind.knowing(2, "1:0", "0:0")).round(1);
         assertThat(behind.peer.status().missing()).doesNotContain("have data");
@@ -234,6 +237,8 @@ class LookingTest {
      */
     @Test
     void duringBootstrapVotesForAndFollowsUnregisteredDirectory() {
+        // Regression, found by the simulator: a bootstrapping peer voted only for the directories in its own
+        // configuration.
         OnePeer forming = forming().linkUp(2).linkUp(3, OnePeer.storage(33));
         forming.receive(3, looking(3, "2:0", 3, true, 1)).round(1);
         assertThat(forming.sent(Message.Notify.class))

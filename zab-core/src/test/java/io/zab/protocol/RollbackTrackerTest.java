@@ -48,6 +48,8 @@ class RollbackTrackerTest {
 
     @Test
     void evictsOldestUnregisteredDirectories() {
+        // Regression, found by the simulator: reports about old directories evicted the observation of the registered
+        // one.
         for (int directory = BOUND; directory <= 20; directory++) {
             rollbackTracker.recordAcceptedEpoch(PEER, storage(directory), 5);
         }

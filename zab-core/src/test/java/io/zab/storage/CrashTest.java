@@ -345,6 +345,8 @@ class CrashTest {
     @Test
     @Tag("long")
     void secondPowerLossAfterRecoveryRecoversToAnAllowedState() throws IOException {
+        // Regression, found by the simulator: an interrupted deletion of old segments left a gap, which recovery took
+        // for corruption.
         int operations = countOperations(FIRST_RUN);
         for (int crashAt = 1; crashAt <= operations; crashAt++) {
             for (int variant = 0; variant < VARIANTS; variant++) {

@@ -61,6 +61,7 @@ class FileDiskTest {
     /** Regression test for a bug found by the operator-error simulation on a disk that lost synced writes. */
     @Test
     void recreatesMissingSnapshotsFolder() throws IOException {
+        // Regression, found by the simulator: without the folder, a node could never write or receive a snapshot.
         try (DiskStore store = open(new FileDisk(temporary))) {
             promise(store, 1);
         }

@@ -60,6 +60,7 @@ class MisplacedTest {
      */
     @Test
     void lastGroupMisdirectedOverEarlierGroupIsCorruption() throws IOException {
+        // Regression, found by the simulator: a misdirected last write looked torn, and durable records were truncated.
         CrashingDisk disk = new CrashingDisk();
         DiskStore store = open(disk, SEGMENT_BYTES);
         promise(store, 1);

@@ -306,6 +306,7 @@ class SnapshotTest {
     /** Regression test: a chunk was verified for its first piece, but later pieces were read from the file again. */
     @Test
     void chunkCorruptedDuringTransferIsSentAsVerified() throws IOException {
+        // Regression, found by the simulator: a snapshot that was corrupted during its transfer stopped the receiver.
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 6), z(1, 6));
             store.read(new ReadOp.OpenSnapshot());
@@ -322,6 +323,8 @@ class SnapshotTest {
     /** Flipping one bit in its length makes the end marker look like a chunk of eight bytes. */
     @Test
     void endMarkerCorruptedIntoChunkIsNotSent() throws IOException {
+        // Regression, found by the simulator: one flipped bit turned a snapshot's end marker into data, which was sent
+        // as verified.
         try (DiskStore store = withRecords()) {
             publish(store, z(1, 6), z(1, 6));
             ReadResult.SnapshotOpened opened = (ReadResult.SnapshotOpened) store.read(new ReadOp.OpenSnapshot());
