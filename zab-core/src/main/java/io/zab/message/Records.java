@@ -6,11 +6,13 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * Records as bytes, one after the other: the body of a {@link Batch}, and what a follower forwards in a {@link RequestBlock}. Encoded
- * once, where the request began; a leader only copies them behind its header.
+ * The encoding of a sequence of records: the body of a {@link Batch} or a {@link RequestBlock}. The submitting peer
+ * encodes a record once, and the leader only copies it into a batch.
  *
  * <pre>
- *   0 byte  kind      1 short mount     3 int peer    7 long incarnation    15 long sequence    23 int length    27 payload
+ *    0 byte  kind            1 short mount        3 int peer
+ *    7 long  incarnation    15 long  sequence    23 int payload length
+ *   27       payload
  * </pre>
  */
 final class Records {
@@ -33,7 +35,7 @@ final class Records {
         out.putInt(payload.remaining()).put(payload.duplicate());
     }
 
-    /** Walks {@code count} records; the first stands at {@code first}, if that is not null. */
+    /** Passes {@code count} records to {@code consumer}, with zxids starting at {@code first}. */
     static void forEach(ByteBuffer body, int count, Zxid first, Consumer<LogRecord> consumer) {
         ByteBuffer in = body.duplicate();
         for (int i = 0; i < count; i++) {
@@ -44,22 +46,22 @@ final class Records {
         }
     }
 
-    /** Checks the structure of {@code count} records without making objects for them. */
+    /** Validates the structure of {@code count} records without creating an object for each. */
     static void check(ByteBuffer body, int count) {
         check(body, count, 0);
     }
 
-    /** As {@link #check(ByteBuffer, int)}; and all must be requests of {@code requester}, if that is not 0. */
+    /** As {@link #check(ByteBuffer, int)}. If {@code requester} is not 0, all records must be its requests. */
     static void check(ByteBuffer body, int count, int requester) {
         ByteBuffer in = body.duplicate();
         for (int i = 0; i < count; i++) {
             if (in.remaining() < HEADER_BYTES) {
-                throw new MalformedBatchException("Record " + i + " of " + count + " is cut off in its header");
+                throw new MalformedBatchException("Record " + i + " of " + count + " has a truncated header");
             }
             RecordKind kind = RecordKind.of(in.get(in.position()));
             if (count > 1 && kind.isMadeByLeader()) {
                 throw new MalformedBatchException(
-                        "A record of kind " + kind + " must stand alone, but is one of " + count);
+                        "A record of kind " + kind + " must be alone in its batch, but is one of " + count);
             }
             int peer = in.getInt(in.position() + PEER_AT);
             if (requester != 0 && (kind.isMadeByLeader() || peer != requester)) {
@@ -79,7 +81,7 @@ final class Records {
         }
     }
 
-    /** What the protocol itself reads in a payload must be there: it would fail on every peer at once. */
+    /** Validates the payloads that the protocol itself decodes. A malformed one would stop every peer at once. */
     private static void checkContent(ByteBuffer in, RecordKind kind, int length) {
         int payload = in.position() + HEADER_BYTES;
         switch (kind) {
@@ -90,14 +92,15 @@ final class Records {
             }
             case SEAL -> {
                 if (length != Long.BYTES || in.getLong(payload) < 0) {
-                    throw new MalformedBatchException("A seal names a zxid, but has " + length + " bytes of payload");
+                    throw new MalformedBatchException(
+                            "A seal with " + length + " bytes of payload does not hold a valid zxid");
                 }
             }
             case BIRTH -> {
                 int peer = in.getInt(in.position() + PEER_AT);
                 if (length != 2 * Long.BYTES || peer < 1 || peer > PeerId.MAX) {
-                    throw new MalformedBatchException(
-                            "A birth of peer " + peer + " with " + length + " bytes of payload cannot be");
+                    throw new MalformedBatchException("A registration record of peer " + peer + " with " + length
+                            + " bytes of payload is invalid");
                 }
             }
             case VOID, TRANSACTION -> {}

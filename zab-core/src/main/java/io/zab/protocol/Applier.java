@@ -20,16 +20,19 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies committed batches in order and decides, by the replicated table of peers, which records have an effect (rules A1, A2, A8). The same
- * decisions on every peer; used by the runtime's apply thread and by the simulator. Confined to one thread.
+ * Applies committed batches in order and uses the replicated peer table to decide which records take effect (rules A1,
+ * A2, A8).
+ *
+ * <p>Every peer makes the same decisions. The runtime's apply thread and the simulator use this class. It is not
+ * thread-safe.
  */
 public final class Applier {
-    /** What this peer's own application and callers are told. */
+    /** Receives the effects of applied records. */
     public interface Sink {
-        /** Hand a transaction to the state machine of {@code mount}; returns its result. */
+        /** Applies a transaction to the state machine of {@code mount} and returns the result. */
         byte[] transaction(int mount, Transaction transaction);
 
-        /** The record of this peer's own request {@code sequence} has been applied, with this result. */
+        /** Reports the result of this process's own request {@code sequence}. */
         void completed(long sequence, Zxid zxid, byte[] result);
 
         /** A peer announced something in a no-op record. Announcements are not replicated state. */
@@ -44,7 +47,7 @@ public final class Applier {
     private final TreeMap<Integer, PeerEntry> table = new TreeMap<>();
     private final List<ConfigurationEntry> configurations = new ArrayList<>();
     private Zxid applied = Zxid.NONE;
-    /** Of the epoch of {@code applied}. */
+    /** The leadership id of the epoch of {@code applied}. */
     private int leadership;
 
     private EpochEnds earlierEpochs = EpochEnds.EMPTY;
@@ -52,9 +55,11 @@ public final class Applier {
     private long dropped;
 
     /**
-     * @param self this peer
-     * @param boot this process
-     * @param header of the snapshot that the application starts from, null if it starts empty
+     * Creates an applier.
+     *
+     * @param self this peer's id
+     * @param boot this process's id
+     * @param header the header of the snapshot that the application starts from, or null if it starts empty
      */
     public Applier(PeerId self, BootId boot, @Nullable SnapshotHeader header) {
         this.self = self;
@@ -64,7 +69,7 @@ public final class Applier {
         }
     }
 
-    /** Applies one batch; its previous zxid must be the last applied. */
+    /** Applies a batch, which must directly follow the last applied record. */
     public void apply(Batch batch, Sink sink) {
         Invariant.check(
                 batch.previous().equals(applied),
@@ -120,7 +125,7 @@ public final class Applier {
         }
     }
 
-    /** Rule A2: only the next request of the incarnation that counts has an effect. */
+    /** Admits only the next request of the peer's current incarnation (rule A2). */
     private boolean admits(LogRecord record) {
         PeerEntry entry = table.get(record.peer());
         if (entry == null
@@ -133,7 +138,7 @@ public final class Applier {
         return true;
     }
 
-    /** Rule A1: a birth of the process that already counts changes nothing; another process begins anew, and ends the former. */
+    /** Registers a new process, which supersedes the previous one. A repeated registration is ignored (rule A1). */
     private void birth(LogRecord record, Sink sink) {
         ByteBuffer payload = record.payload();
         BootId born = new BootId(new UUID(payload.getLong(0), payload.getLong(8)));
@@ -146,11 +151,11 @@ public final class Applier {
 
     private void seal(Zxid sealed, Zxid at) {
         configurations.replaceAll(entry -> entry.zxid().equals(sealed) ? entry.sealedAt(at) : entry);
-        // What a sealed configuration has replaced is of no more use.
+        // Configurations before a sealed one are obsolete.
         configurations.removeIf(entry -> entry.zxid().isBefore(sealed));
     }
 
-    /** The application's state has been replaced by the snapshot with this header. */
+    /** Resets this applier after the application has restored the snapshot with this header. */
     public void restored(SnapshotHeader header) {
         table.clear();
         header.peers().forEach(entry -> table.put(entry.peer().value(), entry));
@@ -165,22 +170,22 @@ public final class Applier {
         return earlierEpochs.extendedTo(applied, leadership).from(applied);
     }
 
-    /** The last zxid applied. */
+    /** Returns the last applied zxid. */
     public Zxid applied() {
         return applied;
     }
 
-    /** How many records had no effect: sent twice, or of a former life. */
+    /** Returns the number of ignored records, such as duplicates and requests of earlier incarnations. */
     public long dropped() {
         return dropped;
     }
 
-    /** This peer's own entry, null if it has none. */
+    /** Returns this peer's entry in the peer table, or null if it has none. */
     public @Nullable PeerEntry own() {
         return table.get(self.value());
     }
 
-    /** The header of a snapshot taken now. Null before the seal is applied: no snapshot exists before it (rule B4). */
+    /** Returns the header for a snapshot of the current state, or null until the first seal is applied (rule B4). */
     public @Nullable SnapshotHeader snapshotHeader() {
         if (configurations.stream().noneMatch(ConfigurationEntry::sealed)) {
             return null;

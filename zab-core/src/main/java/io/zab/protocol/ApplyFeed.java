@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * slow application slows the cursor instead of filling a queue.
  */
 final class ApplyFeed {
-    private record Handed(Zxid end, int bytes) {}
+    private record Dispatched(Zxid end, int bytes) {}
 
     private final PeerContext context;
     private final @Nullable SnapshotHeader recovered;
-    private final ArrayDeque<Handed> handed = new ArrayDeque<>();
-    private long handedBytes;
+    private final ArrayDeque<Dispatched> dispatched = new ArrayDeque<>();
+    private long dispatchedBytes;
     private Zxid cursor;
     private Zxid applied;
     private long readingGeneration = -1;
@@ -58,7 +58,7 @@ final class ApplyFeed {
 
     /** Whether the apply window is full, so that a leader must stop proposing. */
     boolean isBehind() {
-        return handedBytes >= context.settings.limits().applyWindowBytes();
+        return dispatchedBytes >= context.settings.limits().applyWindowBytes();
     }
 
     void pump() {
@@ -72,14 +72,14 @@ final class ApplyFeed {
             if (next.last().isAfter(history.committed())) {
                 return; // Apply only whole batches.
             }
-            hand(next);
+            dispatch(next);
         }
     }
 
-    private void hand(Batch batch) {
+    private void dispatch(Batch batch) {
         cursor = batch.last();
-        handed.addLast(new Handed(cursor, batch.lengthBytes()));
-        handedBytes += batch.lengthBytes();
+        dispatched.addLast(new Dispatched(cursor, batch.lengthBytes()));
+        dispatchedBytes += batch.lengthBytes();
         context.effects.apply(batch);
     }
 
@@ -110,7 +110,7 @@ final class ApplyFeed {
             if (!batch.previous().equals(cursor) || batch.last().isAfter(context.history.committed())) {
                 break;
             }
-            hand(batch);
+            dispatch(batch);
             moved = true;
         }
         if (moved) {
@@ -128,8 +128,8 @@ final class ApplyFeed {
         if (installing != null && operation >= installingOperation) {
             cursor = installing.zxid();
             restoring = true;
-            handed.clear();
-            handedBytes = 0;
+            dispatched.clear();
+            dispatchedBytes = 0;
             context.effects.restore(installing);
             installing = null;
         }
@@ -142,8 +142,8 @@ final class ApplyFeed {
         }
         Invariant.check(!zxid.isAfter(cursor), "applied %s, but records were dispatched only up to %s", zxid, cursor);
         applied = zxid;
-        while (!handed.isEmpty() && !handed.getFirst().end.isAfter(zxid)) {
-            handedBytes -= handed.removeFirst().bytes;
+        while (!dispatched.isEmpty() && !dispatched.getFirst().end.isAfter(zxid)) {
+            dispatchedBytes -= dispatched.removeFirst().bytes;
         }
         return true;
     }

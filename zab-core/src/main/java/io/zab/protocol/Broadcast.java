@@ -20,7 +20,7 @@ final class Broadcast {
     private final LeaderTransfer leaderTransfer;
     private final LearnerPromotion promotion;
     private final long epoch;
-    private long judgedAt;
+    private long quorumCheckedAt;
 
     Broadcast(PeerContext context, LeaderSessions sessions, LeaderReplication replication, long epoch) {
         this.context = context;
@@ -179,10 +179,11 @@ final class Broadcast {
             return handedOver;
         }
         // Rounds can run once per message, so check the quorum at most ten times per heartbeat interval.
-        if (context.now - judgedAt < context.settings.timings().heartbeat().toNanos() / 10) {
+        if (context.now - quorumCheckedAt
+                < context.settings.timings().heartbeat().toNanos() / 10) {
             return Transition.STAY;
         }
-        judgedAt = context.now;
+        quorumCheckedAt = context.now;
         Set<PeerId> heard =
                 sessions.heardWithin(context.settings.timings().leaderTimeout().toNanos());
         if (context.membership().isQuorum(heard)) {

@@ -57,7 +57,7 @@ final class Discovery {
 
     private long epoch;
     private long progressAt;
-    private long judgedVersion;
+    private long checkedVersion;
     private @Nullable Adoption adoption;
 
     Discovery(PeerContext context, LeaderSessions sessions, LeaderRollbackCheck rollbackCheck) {
@@ -179,7 +179,7 @@ final class Discovery {
      * Excludes from the quorum all peers that cannot be synchronised to the chosen history. Otherwise the leader would
      * keep starting epochs that fail immediately.
      */
-    private void refuseWhoCannotFollow() {
+    private void refuseIncompatible() {
         acked.values().forEach(this::refuseIfItCannotFollow);
     }
 
@@ -222,11 +222,11 @@ final class Discovery {
      * learner may have sent its report before it was promoted (rule B7).
      */
     Transition checkRollbacksIfVotersChanged() {
-        return context.history.membershipVersion() == judgedVersion ? Transition.STAY : checkRollbacks();
+        return context.history.membershipVersion() == checkedVersion ? Transition.STAY : checkRollbacks();
     }
 
     private Transition checkRollbacks() {
-        judgedVersion = context.history.membershipVersion();
+        checkedVersion = context.history.membershipVersion();
         Transition next = rollbackCheck.checkReports(notRefused(), epoch);
         return next.stays() ? checkAdoption() : next;
     }
@@ -282,7 +282,7 @@ final class Discovery {
         if (better == null) {
             Transition next = commitCheck.check(context.formation(), context.history.range(), acked);
             if (next.stays() && !commitCheck.isMissing(context.formation(), context.history.range())) {
-                refuseWhoCannotFollow();
+                refuseIncompatible();
             }
             return next;
         }

@@ -38,14 +38,14 @@ final class DurableGate {
         durableThrough = operation;
         while (!held.isEmpty() && held.getFirst().operation <= operation) {
             Held next = held.removeFirst();
-            if (!isSurpassed(next)) {
+            if (!isSuperseded(next)) {
                 exit.release(next.to, next.link, next.message);
             }
         }
     }
 
     /** Acks are cumulative, so only the last of several released by one fsync is sent. */
-    private boolean isSurpassed(Held ack) {
+    private boolean isSuperseded(Held ack) {
         Held behind = held.peekFirst();
         return behind != null
                 && behind.operation <= durableThrough

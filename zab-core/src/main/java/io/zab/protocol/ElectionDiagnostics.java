@@ -18,9 +18,9 @@ final class ElectionDiagnostics {
         String here = known + " of " + context.settings.voters().size() + " peers known, need "
                 + membership.quorumSize() + (membership.formed() ? " to elect a leader" : " to form the cluster");
         String refused = context.election.rejectionReason();
-        String whyGivenUp = context.election.suspensionReason();
-        if (refused == null && whyGivenUp != null) {
-            return here + ". The last attempt to lead failed: " + whyGivenUp;
+        String suspensionReason = context.election.suspensionReason();
+        if (refused == null && suspensionReason != null) {
+            return here + ". The last attempt to lead failed: " + suspensionReason;
         }
         return here
                 + (membership.formed() ? replaced(context) : formedByOthers(context))

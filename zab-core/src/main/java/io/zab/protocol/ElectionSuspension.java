@@ -24,11 +24,11 @@ final class ElectionSuspension {
     private final TreeMap<PeerId, Log> peerLogs;
     private final long until;
 
-    ElectionSuspension(PeerContext context, String why, Set<PeerId> inVain) {
+    ElectionSuspension(PeerContext context, String why, Set<PeerId> unhelpful) {
         this.reason = why;
         ownLast = context.history.last();
         this.peerLogs = connectedLogs(context);
-        this.peerLogs.keySet().retainAll(inVain);
+        this.peerLogs.keySet().retainAll(unhelpful);
         until = context.now
                 + TIMEOUTS_MAX * context.settings.timings().followerTimeout().toNanos();
     }

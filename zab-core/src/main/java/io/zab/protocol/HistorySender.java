@@ -34,7 +34,7 @@ final class HistorySender {
      * The most commit-only messages sent between two acknowledgements. They need their own limit because they do not
      * count against the window and every round can produce one.
      */
-    private static final int TOLD_MAX = 32;
+    private static final int COMMIT_MESSAGES_MAX = 32;
 
     /**
      * The most log retained for a lagging receiver, in windows, in addition to the length of its snapshot. A receiver
@@ -61,8 +61,8 @@ final class HistorySender {
     private final Zxid firstEnd;
     private final long firstBytes;
     private long caughtUpBytes;
-    private final ArrayDeque<Sent> underWay = new ArrayDeque<>();
-    private long underWayBytes;
+    private final ArrayDeque<Sent> inFlight = new ArrayDeque<>();
+    private long inFlightBytes;
     private boolean reading;
 
     private @Nullable SnapshotHeader snapshot;
@@ -71,9 +71,9 @@ final class HistorySender {
     private long snapshotSent;
     private long snapshotTaken;
     private @Nullable String failure;
-    private Zxid commitTold = Zxid.NONE;
-    private long creditTold;
-    private int toldSinceAck;
+    private Zxid commitSent = Zxid.NONE;
+    private long creditSent;
+    private int commitMessagesSinceAck;
 
     /** {@code creditNow} supplies the total bytes that the receiver may forward, which is 0 in an adoption. */
     HistorySender(PeerContext context, PeerId to, long session, long epoch, java.util.function.LongSupplier creditNow) {
@@ -100,7 +100,7 @@ final class HistorySender {
             cursor = trunc.to();
         }
         held = cursor;
-        tell(plan, receiver.last());
+        report(plan, receiver.last());
         if (plan instanceof SyncPlan.Snap) {
             mode = Mode.OPENING_SNAPSHOT;
             context.logReads.submit(new ReadOp.OpenSnapshot(), this::onSnapshotOpened);
@@ -111,7 +111,7 @@ final class HistorySender {
         return null;
     }
 
-    private void tell(SyncPlan plan, Zxid from) {
+    private void report(SyncPlan plan, Zxid from) {
         Zxid end = context.history.last();
         if (plan instanceof SyncPlan.Snap) {
             context.effects.mark(Mark.SNAP);
@@ -157,10 +157,10 @@ final class HistorySender {
     /** Records that the receiver holds everything up to {@code zxid}. */
     void onAcknowledged(Zxid zxid) {
         held = Zxid.max(held, zxid);
-        toldSinceAck = 0;
-        while (!underWay.isEmpty() && !underWay.getFirst().end.isAfter(zxid)) {
-            Sent taken = underWay.removeFirst();
-            underWayBytes -= taken.bytes;
+        commitMessagesSinceAck = 0;
+        while (!inFlight.isEmpty() && !inFlight.getFirst().end.isAfter(zxid)) {
+            Sent taken = inFlight.removeFirst();
+            inFlightBytes -= taken.bytes;
             caughtUpBytes += taken.end.isAfter(firstEnd) ? taken.bytes : 0;
         }
     }
@@ -175,7 +175,7 @@ final class HistorySender {
         while (mode == Mode.STREAMING
                 && !reading
                 && cursor.isBefore(history.last())
-                && underWayBytes < context.settings.limits().followerWindowBytes()) {
+                && inFlightBytes < context.settings.limits().followerWindowBytes()) {
             Batch next = history.cachedAfter(cursor);
             if (next == null) {
                 readFromLog();
@@ -187,11 +187,11 @@ final class HistorySender {
 
     private void send(Batch batch) {
         cursor = batch.last();
-        underWay.addLast(new Sent(cursor, batch.lengthBytes()));
-        underWayBytes += batch.lengthBytes();
-        commitTold = context.history.committed();
-        creditTold = creditNow.getAsLong();
-        context.send(to, new Message.Records(session, epoch, batch, commitTold, creditTold));
+        inFlight.addLast(new Sent(cursor, batch.lengthBytes()));
+        inFlightBytes += batch.lengthBytes();
+        commitSent = context.history.committed();
+        creditSent = creditNow.getAsLong();
+        context.send(to, new Message.Records(session, epoch, batch, commitSent, creditSent));
     }
 
     /**
@@ -201,13 +201,13 @@ final class HistorySender {
     void sendCommit() {
         long credit = creditNow.getAsLong();
         if (mode == Mode.STREAMING
-                && toldSinceAck < TOLD_MAX
-                && (context.history.committed().isAfter(commitTold) || credit > creditTold)
+                && commitMessagesSinceAck < COMMIT_MESSAGES_MAX
+                && (context.history.committed().isAfter(commitSent) || credit > creditSent)
                 && !cursor.isBefore(Zxid.of(epoch, 0))) {
-            commitTold = context.history.committed();
-            creditTold = credit;
-            toldSinceAck++;
-            context.send(to, new Message.Records(session, epoch, null, commitTold, creditTold));
+            commitSent = context.history.committed();
+            creditSent = credit;
+            commitMessagesSinceAck++;
+            context.send(to, new Message.Records(session, epoch, null, commitSent, creditSent));
         }
     }
 

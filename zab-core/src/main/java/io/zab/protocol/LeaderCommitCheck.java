@@ -65,13 +65,13 @@ final class LeaderCommitCheck {
         Place missing = Objects.requireNonNull(missing(formation, best));
         String why = describe(missing, best, acked);
         // Connected peers that are not awaited would not have changed the result either.
-        TreeSet<PeerId> inVain = heardOut(acked);
+        TreeSet<PeerId> unhelpful = heardOut(acked);
         for (Links.Link link : context.links.all()) {
             if (shownEnd(link) != null && !isAwaited(link, missing, best, acked)) {
-                inVain.add(link.peer);
+                unhelpful.add(link.peer);
             }
         }
-        context.election.suspend(why, inVain);
+        context.election.suspend(why, unhelpful);
         return Transition.look(context, Reason.COMMIT_MISSING, why);
     }
 

@@ -76,21 +76,21 @@ final class LeaderRollbackCheck {
      * @param acked all acceptances not rejected for their history; a report may concern a peer that accepted earlier
      */
     Transition checkReports(Collection<Discovery.Acked> acked, long epoch) {
-        for (Discovery.Acked teller : acked) {
-            if (!sessions.countsInDiscovery(teller.session()) || isRolledBack(teller.session())) {
+        for (Discovery.Acked reporter : acked) {
+            if (!sessions.countsInDiscovery(reporter.session()) || isRolledBack(reporter.session())) {
                 continue;
             }
-            for (Sighting told : teller.ack().witnessed()) {
-                if (told.peer().equals(context.self)) {
-                    String own = ownRollbackReason(told, epoch);
+            for (Sighting report : reporter.ack().witnessed()) {
+                if (report.peer().equals(context.self)) {
+                    String own = ownRollbackReason(report, epoch);
                     if (own != null) {
                         context.effects.mark(Mark.OWN_ROLL_BACK_TOLD);
                         return Transition.rolledBack(context, own);
                     }
                 } else {
-                    acked.forEach(each -> compare(each, told, epoch));
-                    context.rollbackTracker.recordReport(told);
-                    reportedBeforeEpoch.merge(told.storage(), told.before(epoch), Sighting::and);
+                    acked.forEach(each -> compare(each, report, epoch));
+                    context.rollbackTracker.recordReport(report);
+                    reportedBeforeEpoch.merge(report.storage(), report.before(epoch), Sighting::and);
                 }
             }
         }
@@ -103,20 +103,20 @@ final class LeaderRollbackCheck {
         return Transition.STAY;
     }
 
-    private void compare(Discovery.Acked acked, @Nullable Sighting told, long epoch) {
+    private void compare(Discovery.Acked acked, @Nullable Sighting report, long epoch) {
         FollowerProgress session = acked.session();
         // Also check peers that were expelled on suspicion, because this report may be conclusive.
-        if (told == null
-                || !told.isOf(session.peer, session.storage)
+        if (report == null
+                || !report.isOf(session.peer, session.storage)
                 || context.rollbackTracker.isRolledBack(session.peer, session.storage)) {
             return;
         }
         FollowerProgress unpromised = acked.unpromised();
-        boolean certain = told.before(epoch).exceeds(unpromised.promise.epoch(), unpromised.shownEnd);
-        if (!certain && !told.exceeds(session.promise.epoch(), session.shownEnd)) {
+        boolean certain = report.before(epoch).exceeds(unpromised.promise.epoch(), unpromised.shownEnd);
+        if (!certain && !report.exceeds(session.promise.epoch(), session.shownEnd)) {
             return;
         }
-        session.rollbackEvidence = told;
+        session.rollbackEvidence = report;
         // Remember only conclusive evidence. Otherwise the peer may have left and accepted a later epoch, and the
         // report of that may simply have arrived first.
         if (certain) {
@@ -143,10 +143,10 @@ final class LeaderRollbackCheck {
      * Describes the rollback of this leader's own directory that a report proves, or returns null. An observation of
      * the current epoch proves nothing, because this leader accepted that epoch after its session began.
      */
-    private @Nullable String ownRollbackReason(Sighting told, long epoch) {
+    private @Nullable String ownRollbackReason(Sighting report, long epoch) {
         FollowerProgress own = sessions.own();
-        Sighting before = told.promise() > epoch ? told : told.before(epoch);
-        return told.isOf(own.peer, own.storage) && before.exceeds(own.promise.epoch(), own.shownEnd)
+        Sighting before = report.promise() > epoch ? report : report.before(epoch);
+        return report.isOf(own.peer, own.storage) && before.exceeds(own.promise.epoch(), own.shownEnd)
                 ? describe(before, own.promise.epoch(), own.shownEnd)
                 : null;
     }

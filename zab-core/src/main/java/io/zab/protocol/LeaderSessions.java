@@ -28,7 +28,7 @@ final class LeaderSessions {
     private final TreeMap<PeerId, FollowerProgress> former = new TreeMap<>();
 
     /** For each peer, the last directory whose history was rejected. */
-    private final TreeMap<PeerId, StorageId> strangers = new TreeMap<>();
+    private final TreeMap<PeerId, StorageId> rejectedDirectories = new TreeMap<>();
 
     LeaderSessions(PeerContext context) {
         this.context = context;
@@ -94,13 +94,13 @@ final class LeaderSessions {
         context.send(to, new Message.Reject(session, reason, why, context.promise()));
         Links.Link link = context.links.to(to);
         if (link != null && reason == Message.Rejection.FOREIGN_HISTORY) {
-            strangers.put(to, link.storage);
+            rejectedDirectories.put(to, link.storage);
         }
     }
 
     /** Whether this leader has rejected the history of the directory at the other end of that link. */
     boolean isStranger(Links.Link link) {
-        return link.storage.equals(strangers.get(link.peer));
+        return link.storage.equals(rejectedDirectories.get(link.peer));
     }
 
     void end(FollowerProgress session, Message.Rejection reason, String why) {

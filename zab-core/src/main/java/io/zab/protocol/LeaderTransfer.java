@@ -27,7 +27,7 @@ final class LeaderTransfer {
     private final PeerContext context;
     private final LeaderSessions sessions;
     private final long epoch;
-    private final List<Transfer> wishes = new ArrayList<>();
+    private final List<Transfer> requests = new ArrayList<>();
 
     private @Nullable FollowerProgress target;
     private Reason reason = Reason.HANDED_OVER;
@@ -56,36 +56,36 @@ final class LeaderTransfer {
     // ---- starting
 
     /** Handles a transfer request from the application. */
-    void request(Transfer wish) {
-        PeerId to = wish.target();
+    void request(Transfer request) {
+        PeerId to = request.target();
         if (context.self.equals(to)) {
-            context.effects.transferred(wish, null);
+            context.effects.transferred(request, null);
             return;
         }
         FollowerProgress current = target;
         if (current != null && to != null && !current.peer.equals(to)) {
-            context.effects.transferred(wish, "a leadership transfer to peer " + current.peer + " is in progress");
+            context.effects.transferred(request, "a leadership transfer to peer " + current.peer + " is in progress");
             return;
         }
-        wishes.add(wish);
+        requests.add(request);
         if (current != null) {
             return;
         }
         FollowerProgress session = to == null ? bestTarget() : sessions.of(to);
-        String unfit = to == null ? null : unsuitableReason(to, session);
-        if (session != null && unfit == null) {
+        String unsuitable = to == null ? null : unsuitableReason(to, session);
+        if (session != null && unsuitable == null) {
             begin(session, Reason.HANDED_OVER, "");
         } else {
             context.effects.mark(Mark.HAND_OVER_TO_THE_UNFIT);
-            fail(unfit == null ? "no follower is an up-to-date voting member with a responsive disk" : unfit);
+            fail(unsuitable == null ? "no follower is an up-to-date voting member with a responsive disk" : unsuitable);
         }
     }
 
     /** Starts a transfer to the best target. Does nothing if a transfer is in progress or no follower is suitable. */
     void beginToBestTarget(Reason reason, String why) {
-        FollowerProgress fittest = target == null ? bestTarget() : null;
-        if (fittest != null) {
-            begin(fittest, reason, why);
+        FollowerProgress best = target == null ? bestTarget() : null;
+        if (best != null) {
+            begin(best, reason, why);
         }
     }
 
@@ -146,10 +146,10 @@ final class LeaderTransfer {
         if (to == null) {
             return Transition.STAY;
         }
-        String unfit =
+        String unsuitable =
                 sessions.has(to) ? unsuitableReason(to.peer, to) : "the session of peer " + to.peer + " has ended";
-        if (unfit != null) {
-            return giveUp(to, unfit);
+        if (unsuitable != null) {
+            return giveUp(to, unsuitable);
         }
         Zxid last = context.history.last();
         if (!draining && !to.match.isBefore(toCatchUp)) {
@@ -188,8 +188,8 @@ final class LeaderTransfer {
             context.effects.mark(Mark.HANDED_OVER_FOR_ITS_DISK);
             context.election.recordDiskTransfer();
         }
-        context.transferWaiters.add(wishes, to, epoch);
-        wishes.clear();
+        context.transferWaiters.add(requests, to, epoch);
+        requests.clear();
         return announceTarget(to, reason, "to peer " + to + (why.isEmpty() ? "" : ": " + why));
     }
 
@@ -226,8 +226,8 @@ final class LeaderTransfer {
     }
 
     private void fail(String because) {
-        wishes.forEach(wish -> context.effects.transferred(wish, because));
-        wishes.clear();
+        requests.forEach(request -> context.effects.transferred(request, because));
+        requests.clear();
     }
 
     private static String millis(long nanos) {

@@ -26,7 +26,7 @@ final class Leading extends PeerRole {
     private final boolean succeeds;
 
     /** How many disk stall limits an established leader tolerates before it steps down. */
-    private int diskPatience = 2;
+    private int diskStallMultiplier = 2;
 
     /** Null until a quorum holds the epoch record. */
     private @Nullable Broadcast broadcast;
@@ -302,7 +302,7 @@ final class Leading extends PeerRole {
 
     private void establish() {
         // Tolerate at least the disk latency that establishment needed, or every write would depose the leader.
-        diskPatience = Math.max(diskPatience, context.election.timeoutMultiplier());
+        diskStallMultiplier = Math.max(diskStallMultiplier, context.election.timeoutMultiplier());
         broadcast = new Broadcast(context, sessions, replication, discovery.epoch());
         synchronisation.end();
         if (succeeds) {
@@ -315,9 +315,9 @@ final class Leading extends PeerRole {
     // ---- leadership transfer
 
     /** Handles a transfer request from the application. The leader must be established. */
-    void transfer(Transfer wish) {
+    void transfer(Transfer request) {
         if (broadcast != null) {
-            broadcast.leaderTransfer().request(wish);
+            broadcast.leaderTransfer().request(request);
         }
     }
 
@@ -364,8 +364,8 @@ final class Leading extends PeerRole {
         PeerSettings.Timings timings = context.settings.timings();
         long stalled = context.diskStalledNanos();
         // An established leader tries a transfer first. This limit applies if it finds no suitable target.
-        int patience = established() ? diskPatience : context.election.timeoutMultiplier();
-        if (stalled > patience * timings.diskStall().toNanos()) {
+        int multiplier = established() ? diskStallMultiplier : context.election.timeoutMultiplier();
+        if (stalled > multiplier * timings.diskStall().toNanos()) {
             context.election.recordTimeout();
             context.effects.mark(Mark.STEPPED_DOWN_FOR_ITS_DISK);
             return Transition.look(

@@ -26,9 +26,9 @@ final class LearnerPromotion {
     private final LeaderSessions sessions;
     private final Zxid epochRecord;
     /** The peers that this leader has promoted. */
-    private final TreeSet<PeerId> rebound = new TreeSet<>();
+    private final TreeSet<PeerId> promoted = new TreeSet<>();
 
-    private @Nullable PeerId lastRebound;
+    private @Nullable PeerId lastPromoted;
 
     LearnerPromotion(PeerContext context, LeaderSessions sessions, long epoch) {
         this.context = context;
@@ -63,7 +63,7 @@ final class LearnerPromotion {
      * disk is stalled.
      */
     private boolean isHeldByLastPromoted(ConfigurationEntry newest) {
-        FollowerProgress last = lastRebound == null ? null : sessions.of(lastRebound);
+        FollowerProgress last = lastPromoted == null ? null : sessions.of(lastPromoted);
         return last == null
                 || !sessions.counts(last)
                 || last.diskWaitNanos > context.settings.timings().diskStall().toNanos()
@@ -98,10 +98,10 @@ final class LearnerPromotion {
     }
 
     private void promote(FollowerProgress learner, Configuration earlier) {
-        if (!rebound.add(learner.peer)) {
+        if (!promoted.add(learner.peer)) {
             context.effects.mark(Mark.REBOUND_AGAIN);
         }
-        lastRebound = learner.peer;
+        lastPromoted = learner.peer;
         TreeMap<PeerId, StorageId> voters = new TreeMap<>(earlier.voters());
         voters.put(learner.peer, learner.storage);
         Configuration next = new Configuration(earlier.formation(), voters, earlier.payloadBytesMax());

@@ -32,7 +32,7 @@ final class Looking extends PeerRole {
     private static final long REPEAT_MAX_NANOS = 1_000_000_000;
 
     /** The content of the last notification, kept to detect changes. */
-    private record Said(@Nullable PeerId vote, boolean candidate, SortedSet<PeerId> heard) {}
+    private record Announced(@Nullable PeerId vote, boolean candidate, SortedSet<PeerId> heard) {}
 
     private boolean settled;
     private boolean candidate;
@@ -40,7 +40,7 @@ final class Looking extends PeerRole {
     /** Every peer voted for in this election. This peer follows any of them that becomes leader. */
     private final TreeSet<PeerId> votedFor = new TreeSet<>();
 
-    private @Nullable Said said;
+    private @Nullable Announced announced;
     private long repeatAt;
     private long repeatEvery = REPEAT_FIRST_NANOS;
     /** When to stop waiting for a better vote; {@link Long#MAX_VALUE} while no quorum agrees. */
@@ -165,7 +165,7 @@ final class Looking extends PeerRole {
                     ? new Transition(new Leading(context), Reason.DECLARED_BY_TEST, "")
                     : new Transition(new Following(context, declaredLeader), Reason.DECLARED_BY_TEST, "");
         }
-        judgeSuccessor();
+        checkSuccessor();
         if (context.self.equals(successor) && mayLead()) {
             return new Transition(new Leading(context, true), Reason.HANDED_OVER, "");
         }
@@ -212,7 +212,7 @@ final class Looking extends PeerRole {
     private Transition followed(PeerId from, Message.Notify notify) {
         Links.Link link = context.links.to(from);
         boolean prospective = notify.state() == PeerState.LEADING_PROSPECTIVE;
-        boolean elected = votedFor.contains(from) || hasAQuorumsWord(from, notify.epoch());
+        boolean elected = votedFor.contains(from) || hasAcceptableEpoch(from, notify.epoch());
         boolean leads = notify.state() == PeerState.LEADING_ESTABLISHED || prospective && elected;
         if (!settled
                 || !leads
@@ -228,13 +228,13 @@ final class Looking extends PeerRole {
     }
 
     /** Whether the leader has chosen an epoch that this peer can accept. Choosing one shows that a quorum joined it. */
-    private boolean hasAQuorumsWord(PeerId leader, long epoch) {
+    private boolean hasAcceptableEpoch(PeerId leader, long epoch) {
         Promise own = context.promise();
         return epoch > own.epoch() || epoch != 0 && epoch == own.epoch() && leader.equals(own.leader());
     }
 
     /** Falls back to a normal election if the successor is unreachable or does not take over in time. */
-    private void judgeSuccessor() {
+    private void checkSuccessor() {
         boolean missed = successor != null
                 && (context.now - successorUntil >= 0
                         || !successor.equals(context.self) && context.links.to(successor) == null);
@@ -274,7 +274,7 @@ final class Looking extends PeerRole {
     }
 
     private void announceNews() {
-        if (!new Said(vote, candidate, context.links.heard(context.now)).equals(said)) {
+        if (!new Announced(vote, candidate, context.links.heard(context.now)).equals(announced)) {
             repeatEvery = REPEAT_FIRST_NANOS;
             announce();
         }
@@ -290,14 +290,14 @@ final class Looking extends PeerRole {
         if (!context.counts() || isDiskStalled()) {
             return false;
         }
-        TreeSet<PeerId> touched = new TreeSet<>();
-        touched.add(context.self);
+        TreeSet<PeerId> connected = new TreeSet<>();
+        connected.add(context.self);
         for (Links.Link link : context.links.all()) {
             if (context.links.twoWay(link, context.now) && membership.countsInDiscovery(link.peer, link.storage)) {
-                touched.add(link.peer);
+                connected.add(link.peer);
             }
         }
-        return membership.isQuorum(touched);
+        return membership.isQuorum(connected);
     }
 
     /**
@@ -368,7 +368,7 @@ final class Looking extends PeerRole {
     }
 
     private void announce() {
-        said = new Said(vote, candidate, context.links.heard(context.now));
+        announced = new Announced(vote, candidate, context.links.heard(context.now));
         repeatAt = context.now + repeatEvery;
         repeatEvery = Math.min(2 * repeatEvery, REPEAT_MAX_NANOS);
         context.notifyAll(this);

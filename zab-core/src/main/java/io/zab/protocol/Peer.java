@@ -109,7 +109,7 @@ public final class Peer {
             }
             breakSilentLinks();
         }
-        tellReady();
+        reportReady();
         if (context.submissions.superseded() && role.role() != Role.STOPPED) {
             close(Reason.SUPERSEDED);
         }
@@ -133,7 +133,7 @@ public final class Peer {
         }
     }
 
-    private void tellReady() {
+    private void reportReady() {
         boolean now = context.submissions.open();
         if (now && !ready) {
             context.step(FailoverStep.Kind.READY, role.leader(), role.epoch(), context.feed.applied(), "");

@@ -2,12 +2,12 @@ package io.zab.protocol;
 
 import java.nio.ByteBuffer;
 
-/** One request of this node's application, as the protocol sees it. The runtime's keeps the future in it. */
+/** One application request as the protocol sees it. The runtime's implementation also holds its future. */
 public interface Request {
-    /** The payload, from position 0. Not asked any more once the request has been settled. */
+    /** Returns the payload, at position 0. Not called after the request has been settled. */
     ByteBuffer payload();
 
-    /** Until when it wants to be waited for, on the clock of {@link Peer#tick}. */
+    /** Returns the deadline, on the clock passed to {@link Peer#tick}. */
     long deadlineNanos();
 
     /** The mount that the request is for; 0 is the application's state machine. */

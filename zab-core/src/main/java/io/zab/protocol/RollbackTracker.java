@@ -31,13 +31,13 @@ final class RollbackTracker {
      * The observations of one directory.
      *
      * @param own what this process observed directly, which always predates the directory's current state
-     * @param told what other peers reported, which may be newer than the directory's last message
+     * @param reported what other peers reported, which may be newer than the directory's last message
      * @param process the process that had the directory open at the last direct observation
      */
     private record Known(
-            Sighting own, Sighting told, @Nullable BootId process) {
+            Sighting own, Sighting reported, @Nullable BootId process) {
         Sighting all() {
-            return own.and(told);
+            return own.and(reported);
         }
     }
 
@@ -88,13 +88,13 @@ final class RollbackTracker {
     /** Records that the directory has accepted {@code epoch}. */
     void recordAcceptedEpoch(PeerId peer, StorageId storage, long epoch) {
         Known known = of(peer, storage);
-        store(new Known(known.own.promised(epoch), known.told, linked.get(peer)));
+        store(new Known(known.own.promised(epoch), known.reported, linked.get(peer)));
     }
 
     /** Records that the directory holds the history of the leader of {@code epoch} up to {@code end}. */
     void recordAcknowledged(PeerId peer, StorageId storage, long epoch, Zxid end) {
         Known known = of(peer, storage);
-        store(new Known(known.own.holding(epoch, end), known.told, linked.get(peer)));
+        store(new Known(known.own.holding(epoch, end), known.reported, linked.get(peer)));
     }
 
     /**
@@ -119,9 +119,9 @@ final class RollbackTracker {
      */
     void recordReport(Sighting sighting) {
         Known known = of(sighting.peer(), sighting.storage());
-        Known told = new Known(known.own, known.told.and(sighting), known.process);
-        if (!told.all().equals(known.all())) {
-            store(told);
+        Known reported = new Known(known.own, known.reported.and(sighting), known.process);
+        if (!reported.all().equals(known.all())) {
+            store(reported);
         }
     }
 
@@ -178,20 +178,20 @@ final class RollbackTracker {
 
     /** The combined reports of other peers about that directory. */
     Sighting reportsAbout(PeerId peer, StorageId storage) {
-        return of(peer, storage).told;
+        return of(peer, storage).reported;
     }
 
     /** Whether the directory was detected as rolled back. */
     boolean isRolledBack(PeerId peer, StorageId storage) {
-        return of(peer, storage).told.isForgetful();
+        return of(peer, storage).reported.isForgetful();
     }
 
     /** The direct observation that proves to this process that its directory was rolled back, or null. */
     @Nullable
     Sighting lostBy(PeerId peer, Opening process) {
         Known known = of(peer, process.storage());
-        boolean older =
-                known.told.isForgetful() && known.own.exceeds(process.promise().epoch(), process.last());
+        boolean older = known.reported.isForgetful()
+                && known.own.exceeds(process.promise().epoch(), process.last());
         return older ? known.own : null;
     }
 

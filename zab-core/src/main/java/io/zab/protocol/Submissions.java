@@ -10,17 +10,19 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This peer's own requests until they are settled: what makes each one take effect exactly once, in order (rules A1 to A8).
+ * Tracks this peer's requests until they complete, so that each takes effect exactly once and in order (rules A1 to
+ * A8).
  *
  * <pre>
- *   waiting ── handed to an established leader: numbered ──▶ numbered ── own apply, or settled ──▶ gone
+ *   waiting ── sent to an established leader ──▶ numbered ── applied here, or settled ──▶ done
  * </pre>
  *
- * A session to a leader opens with a gate. Only once the application has applied up to it is it known which numbered requests of earlier
- * sessions have had their effect; the rest is sent again, in order, then new ones follow.
+ * <p>Each session with a leader starts with a resend barrier, {@code gate}. Once the application has applied it, the
+ * peer table shows which requests of earlier sessions took effect. The others are resent in order, before any new
+ * request.
  */
 final class Submissions {
-    /** Numbered and not yet settled; without a request it has been given up and is sent again as a void (rule A7). */
+    /** A numbered, unfinished request. If {@code request} is null it has expired and is resent as a no-op (rule A7). */
     private static final class Numbered {
         final long sequence;
 
@@ -40,7 +42,7 @@ final class Submissions {
     }
 
     private static final long DEADLINE_CHECK_NANOS = 20_000_000;
-    private static final int BIRTH_BYTES = 16;
+    private static final int REGISTRATION_BYTES = 16;
 
     private final PeerContext context;
     private final ArrayDeque<Request> waiting = new ArrayDeque<>();
@@ -50,9 +52,9 @@ final class Submissions {
 
     private Session session = Session.CLOSED;
     private Zxid gate = Zxid.NONE;
-    private boolean birthSent;
+    private boolean registrationSent;
     private ArrayDeque<Numbered> toSendAgain = new ArrayDeque<>();
-    /** Bytes that may be under way; the credit that the session began with. */
+    /** The most bytes in flight, equal to the session's initial credit. */
     private long window;
 
     private long credit;
@@ -77,17 +79,17 @@ final class Submissions {
         return waiting.size() + numbered.size();
     }
 
-    /** Whether requests are taken: the gate is applied and this process is born. */
+    /** Whether requests can be sent: the resend barrier is applied and this process is registered. */
     boolean open() {
         return session == Session.OPEN && incarnation != null;
     }
 
-    /** Whether it is known what of earlier sessions was applied. */
+    /** Whether the resend barrier is applied, so that the outcome of earlier sessions is known. */
     boolean gatePassed() {
         return session == Session.OPEN;
     }
 
-    /** Whether another process has taken this peer's entry: this one must stop (rule A1). */
+    /** Whether another process has registered with this peer's id. This process must then stop (rule A1). */
     boolean superseded() {
         return superseded;
     }
@@ -95,10 +97,10 @@ final class Submissions {
     // ---- sessions
 
     /**
-     * An established leader takes requests.
+     * Opens a session with an established leader.
      *
-     * @param gate its log end (rule A5)
-     * @param credit bytes that may be sent in this session, in all
+     * @param gate the resend barrier, which is the leader's log end (rule A5)
+     * @param credit the total bytes that may be sent in this session
      */
     void openSession(Zxid gate, long credit) {
         session = Session.WAITS_FOR_GATE;
@@ -106,7 +108,7 @@ final class Submissions {
         this.credit = credit;
         window = credit;
         sentBytes = 0;
-        birthSent = false;
+        registrationSent = false;
         toSendAgain.clear();
     }
 
@@ -114,12 +116,12 @@ final class Submissions {
         this.credit = Math.max(this.credit, credit);
     }
 
-    /** The leader is lost. Numbered requests keep their numbers: they may have been proposed (rule A6). */
+    /** Ends the session. Requests keep their sequence numbers, because they may have been proposed (rule A6). */
     void closeSession() {
         session = Session.CLOSED;
     }
 
-    // ---- what the application has applied
+    // ---- apply progress
 
     void onApplied(Zxid zxid, @Nullable PeerEntry own) {
         learn(own);
@@ -129,7 +131,7 @@ final class Submissions {
         passGate(zxid);
     }
 
-    /** A snapshot has taken the place of applying: what it shows as applied is so, but nobody here has seen the result. */
+    /** Completes the requests that a restored snapshot includes. They were applied, but their results are lost. */
     void onRestored(Zxid zxid, @Nullable PeerEntry own) {
         learn(own);
         while (!numbered.isEmpty() && own != null && numbered.getFirst().sequence <= settledThrough(own)) {
@@ -151,7 +153,7 @@ final class Submissions {
         }
     }
 
-    /** How far the table shows this process's requests as applied (rule A8: only its own incarnation speaks of them). */
+    /** The last applied sequence number of this process, or 0 if the entry is another incarnation's (rule A8). */
     private long settledThrough(PeerEntry own) {
         return own.incarnation().equals(incarnation) ? own.lastSequence() : 0;
     }
@@ -167,22 +169,22 @@ final class Submissions {
         }
     }
 
-    // ---- what goes to the leader
+    // ---- sending
 
-    /** The bytes of the next record that may be sent now; 0 if there is none. */
+    /** The size of the next record that may be sent now, or 0 if there is none. */
     int nextBytes() {
         if (session != Session.OPEN) {
             return 0;
         }
         if (incarnation == null) {
-            return birthSent ? 0 : RequestBlock.sizeOf(BIRTH_BYTES);
+            return registrationSent ? 0 : RequestBlock.sizeOf(REGISTRATION_BYTES);
         }
         ByteBuffer payload = nextPayload();
         int size = payload == null ? 0 : RequestBlock.sizeOf(payload.remaining());
-        // What the leader has packed it has granted again. A record that is longer than all the credit goes when
-        // nothing else is under way, or it would wait for ever.
-        boolean nothingUnderWay = sentBytes == credit - window;
-        return nothingUnderWay || sentBytes + size <= credit ? size : 0;
+        // The leader returns credit as it batches requests. A record larger than the whole credit is sent when nothing
+        // else is in flight; otherwise it would wait forever.
+        boolean nothingInFlight = sentBytes == credit - window;
+        return nothingInFlight || sentBytes + size <= credit ? size : 0;
     }
 
     private @Nullable ByteBuffer nextPayload() {
@@ -194,7 +196,10 @@ final class Submissions {
         return fresh == null ? null : fresh.payload();
     }
 
-    /** The next block of requests, at most {@code bytesMax} long but for a single record that is longer than any batch; null if none may be sent now. */
+    /**
+     * The next block of requests, or null if none may be sent now. It is at most {@code bytesMax} long, unless it is a
+     * single record that exceeds the batch size limit.
+     */
     @Nullable
     RequestBlock nextBlock(int bytesMax, int recordsMax) {
         int size = nextBytes();
@@ -217,7 +222,7 @@ final class Submissions {
         return block.build();
     }
 
-    /** As if all that wait were as long as the first; saves growing, decides nothing. */
+    /** A capacity hint that assumes all waiting requests are as long as the first. */
     private int expectedBytes(int bytesMax, int recordsMax) {
         Request first = waiting.peekFirst();
         long one = first == null ? 0 : RequestBlock.sizeOf(first.payload().remaining());
@@ -225,11 +230,11 @@ final class Submissions {
     }
 
     private RequestBlock birth() {
-        ByteBuffer boot = ByteBuffer.allocate(BIRTH_BYTES);
+        ByteBuffer boot = ByteBuffer.allocate(REGISTRATION_BYTES);
         boot.putLong(context.settings.boot().value().getMostSignificantBits());
         boot.putLong(context.settings.boot().value().getLeastSignificantBits());
         boot.flip();
-        birthSent = true;
+        registrationSent = true;
         sentBytes += RequestBlock.sizeOf(boot.remaining());
         return new RequestBlock.Builder(64)
                 .add(RecordKind.BIRTH, 0, context.self.value(), 0, 0, boot)
@@ -262,7 +267,7 @@ final class Submissions {
         block.add(kind, mount, context.self.value(), born, entry.sequence, payloadOf(entry));
     }
 
-    // ---- deadlines and the end
+    // ---- deadlines and shutdown
 
     void expireDeadlines() {
         if (deadlinesCheckedAt != Long.MIN_VALUE && context.clock - deadlinesCheckedAt < DEADLINE_CHECK_NANOS) {
@@ -273,7 +278,7 @@ final class Submissions {
             boolean late = isLate(request);
             if (late) {
                 context.effects.mark(Mark.EXPIRED_BEFORE_IT_WAS_NUMBERED);
-                // No number yet: this leaves no hole (rule A3).
+                // The request has no sequence number yet, so dropping it leaves no gap (rule A3).
                 context.effects.settle(request, new Outcome.NotApplied(Outcome.Cause.DEADLINE));
             }
             return late;
@@ -282,7 +287,7 @@ final class Submissions {
             if (entry.request != null && isLate(entry.request)) {
                 context.effects.mark(Mark.EXPIRED_AFTER_IT_WAS_NUMBERED);
                 context.effects.settle(entry.request, new Outcome.Unknown(Outcome.Cause.DEADLINE));
-                entry.request = null; // The sequence stays, or everything behind it would wait for ever (rule A7).
+                entry.request = null; // Keep the sequence number, or later requests would block (rule A7).
             }
         }
     }
@@ -291,7 +296,7 @@ final class Submissions {
         return context.clock - request.deadlineNanos() >= 0;
     }
 
-    /** The node ends: every request is settled. */
+    /** Completes all remaining requests when the node stops. */
     void close() {
         closed = true;
         closeSession();

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * or when it times out.
  */
 final class TransferWaiters {
-    private record Sent(Transfer wish, PeerId target, long epoch, long until) {}
+    private record Sent(Transfer request, PeerId target, long epoch, long until) {}
 
     private final PeerContext context;
     private final List<Sent> sent = new ArrayList<>();
@@ -20,10 +20,10 @@ final class TransferWaiters {
     }
 
     /** Adds requests after this peer, as leader of {@code epoch}, has named {@code target}. */
-    void add(List<Transfer> wishes, PeerId target, long epoch) {
+    void add(List<Transfer> requests, PeerId target, long epoch) {
         PeerSettings.Timings timings = context.settings.timings();
-        long patience = timings.handOver().toNanos() + timings.followerTimeout().toNanos();
-        wishes.forEach(wish -> sent.add(new Sent(wish, target, epoch, context.now + patience)));
+        long timeout = timings.handOver().toNanos() + timings.followerTimeout().toNanos();
+        requests.forEach(request -> sent.add(new Sent(request, target, epoch, context.now + timeout)));
     }
 
     /** Completes the requests whose result is known. Called once per round. */
@@ -31,17 +31,18 @@ final class TransferWaiters {
         if (sent.isEmpty()) {
             return; // Fast path.
         }
-        sent.removeIf(wish -> {
-            PeerId leader = leaderAfter(wish.epoch, role);
-            boolean late = context.now - wish.until >= 0;
-            if (wish.target.equals(leader)) {
-                context.effects.transferred(wish.wish, null);
+        sent.removeIf(request -> {
+            PeerId leader = leaderAfter(request.epoch, role);
+            boolean late = context.now - request.until >= 0;
+            if (request.target.equals(leader)) {
+                context.effects.transferred(request.request, null);
             } else if (leader != null) {
-                context.effects.transferred(wish.wish, "peer " + leader + " leads instead of peer " + wish.target);
+                context.effects.transferred(
+                        request.request, "peer " + leader + " leads instead of peer " + request.target);
             } else if (late) {
                 context.effects.transferred(
-                        wish.wish,
-                        "peer " + wish.target + " was named as the next leader, but was not established in time");
+                        request.request,
+                        "peer " + request.target + " was named as the next leader, but was not established in time");
             }
             return leader != null || late;
         });
@@ -56,8 +57,8 @@ final class TransferWaiters {
 
     /** Fails all remaining requests. */
     void close() {
-        sent.forEach(wish -> context.effects.transferred(
-                wish.wish, "this peer stopped before peer " + wish.target + " was established"));
+        sent.forEach(request -> context.effects.transferred(
+                request.request, "this peer stopped before peer " + request.target + " was established"));
         sent.clear();
     }
 }

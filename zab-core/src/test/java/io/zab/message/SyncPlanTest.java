@@ -43,7 +43,7 @@ class SyncPlanTest {
         "0:0 | 0:0 1:5 2:0, 2:1 | 2:1, 2:1, 2, IMPOSSIBLE, row 8 after the end",
         "0:0 | 0:0 1:5 2:3, 0:0 | 0:0 1:5, 2:2, 3, DIFF 1:5, not row 8: the sender holds the reported commit",
         "0:0 | 0:0 1:5 2:3, 0:0 | 0:0 1:5, 2:4, 3, IMPOSSIBLE, row 8 for a reported commit",
-        "0:0 | 0:0 1:5 2:3, 0:0 | 0:0 1:7, 1:6 2:2, 3, IMPOSSIBLE, row 8 for its own commit despite a later reported one",
+        "0:0 | 0:0 1:5 2:3, 0:0 | 0:0 1:7, 1:6 2:2, 3, IMPOSSIBLE, row 8 for its own older commit",
         "2:3 | 2:3, 0:0 | 0:0 1:5, 2:2, 3, SNAP, the snapshot covers the reported commit",
         "0:0 | 0:0 1:5 3:4, 2:7 | 1:5 2:7, 3:2, 3, IMPOSSIBLE, row 8 for its base despite a later reported commit",
         // 9: the receiver is in a later epoch

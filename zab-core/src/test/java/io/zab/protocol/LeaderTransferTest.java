@@ -286,7 +286,7 @@ class LeaderTransferTest {
     }
 
     @Test
-    void aLeaderWithAStalledDiskStepsDownAtTwiceTheLimitIfNobodyIsFit() {
+    void aLeaderWithAStalledDiskStepsDownAtTwiceTheLimitWithoutSuitableTarget() {
         forward("a");
         ack(1, "2:1");
         ack(2, "2:1");

@@ -331,7 +331,7 @@ class LeadingTest {
         return yields(OnePeer.storage(2));
     }
 
-    /** Leads with peer 1 while peer 2 joins from this directory with a higher accepted epoch. Returns true on a yield. */
+    /** Leads with peer 1 and returns whether it yields when peer 2 joins with a higher accepted epoch. */
     private boolean yields(StorageId directory) {
         peer.reasons.clear();
         peer.sent.clear();
