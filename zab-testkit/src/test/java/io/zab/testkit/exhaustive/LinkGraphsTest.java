@@ -2,12 +2,14 @@ package io.zab.testkit.exhaustive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LinkGraphsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
+    @Tag("long")
     void whoeverReachesAQuorumLeadsAndNobodyElseWhateverTheLinks(int size) {
         LinkGraphs all = LinkGraphs.twoWay(size);
         assertThat(all.graphs()).isEqualTo(1 << size * (size - 1) / 2);
