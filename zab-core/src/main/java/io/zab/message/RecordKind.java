@@ -15,7 +15,10 @@ public enum RecordKind {
      * incarnation (rule A1).
      */
     BIRTH(4),
-    /** A no-op record that replaces an expired request and consumes its sequence number (rule A7). */
+    /**
+     * A no-op record, which consumes a sequence number but reaches no state machine. It replaces an expired request
+     * (rule A7) or carries a peer's announcement.
+     */
     VOID(5),
     /** An application transaction. */
     TRANSACTION(6);
