@@ -161,7 +161,7 @@ class LookingTest {
                         "The data directories of peers [2]",
                         "the remaining voting members [1] form no quorum",
                         "Never delete")
-                .as("what isCandidate in quarantine is damaged, or condemned; and of a copy rule B9 knows")
+                .as("quarantined files are corrupt or rolled back, and rule B9 rejects an older copy")
                 .contains("A quarantined directory or an older copy does not help");
         left.linkUp(3).round(1);
         assertThat(left.peer.status().missing())
