@@ -18,13 +18,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds a {@link ZabNode}. All mistakes are reported together by {@link #start()}, before disk or network is touched, but for what contradicts the history of the cluster; only null, which nothing here takes, throws {@link
- * NullPointerException} at once. Not thread-safe.
+ * Configures and starts a {@link ZabNode}. Not thread-safe.
+ *
+ * <p>Setters throw {@link NullPointerException} for a null argument. {@link #start()} validates everything else and
+ * reports all errors together, before it uses the disk or network. Settings that conflict with the cluster's stored
+ * history are detected when the data directory is opened.
  */
 public final class ZabNodeBuilder {
     private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-    // A payload travels as one frame and must not hold up a link for longer than a timeout.
+    // A payload is sent as one frame and must not block a link for longer than a timeout.
     private static final int PAYLOAD_BYTES_LIMIT = 16 << 20;
     private static final int MOUNT_PAYLOAD_BYTES_MIN = 128;
     private static final int OUTSTANDING_LIMIT = 1 << 20;
@@ -38,7 +41,7 @@ public final class ZabNodeBuilder {
     private @Nullable Storage storage;
     private @Nullable Transport transport;
     private @Nullable StateMachine stateMachine;
-    /** That of the last node that was started. */
+    /** The state machine of the most recently started node. */
     private @Nullable StateMachine started;
 
     private final List<Mount<?, ?, ?>> mounts = new ArrayList<>();
@@ -58,87 +61,159 @@ public final class ZabNodeBuilder {
 
     ZabNodeBuilder() {}
 
-    /** The cluster's name, the same on every peer: 1 to 64 letters, digits, dots, dashes or underscores. {@code default} unless set. */
+    /**
+     * Sets the cluster name, which must be the same on every node. The default is {@code default}.
+     *
+     * @param name 1 to 64 letters, digits, dots, dashes or underscores
+     * @return this builder
+     */
     public ZabNodeBuilder cluster(String name) {
         this.cluster = Objects.requireNonNull(name, "name");
         return this;
     }
 
-    /** This peer's id, one of {@link #peers}, 1 to {@value PeerId#MAX}. Required. */
+    /**
+     * Sets this node's id. Required.
+     *
+     * @param id one of the ids in {@link #peers}, from 1 to {@value PeerId#MAX}
+     * @return this builder
+     */
     public ZabNodeBuilder id(int id) {
         this.id = id;
         return this;
     }
 
     /**
-     * All peers as {@code 1=host:port,2=host:port,…}; an IPv6 address stands in brackets. The same ids on every peer, and for as long as the cluster lives: it is formed
-     * with them. Hosts and ports may change. Required.
+     * Sets the members of the cluster, including this node. Required.
+     *
+     * <p>The ids must be the same on every node and cannot change after the cluster is bootstrapped. Hosts and ports
+     * may change.
+     *
+     * @param peers a list such as {@code 1=host:port,2=host:port,3=host:port}, with IPv6 addresses in brackets
+     * @return this builder
      */
     public ZabNodeBuilder peers(String peers) {
         this.peers = Objects.requireNonNull(peers, "peers");
         return this;
     }
 
-    /** The data directory: one of its own on a local disk, made if it does not exist. Required, unless {@link #storage} is given. */
+    /**
+     * Sets the data directory. Required unless {@link #storage} is set.
+     *
+     * @param directory a directory on a local disk that only this node uses; created if it does not exist
+     * @return this builder
+     */
     public ZabNodeBuilder dataDir(Path directory) {
         this.directory = Objects.requireNonNull(directory, "directory");
         return this;
     }
 
-    /** Where the data is kept, instead of {@link #dataDir}. */
+    /**
+     * Sets the storage, as an alternative to {@link #dataDir}.
+     *
+     * @param storage where the node keeps its data, such as {@link Storage#inMemory()} in a test
+     * @return this builder
+     */
     public ZabNodeBuilder storage(Storage storage) {
         this.storage = Objects.requireNonNull(storage, "storage");
         return this;
     }
 
-    /** The network. Required. Several nodes may share one; the caller closes it. */
+    /**
+     * Sets the network transport. Required.
+     *
+     * @param transport the transport; several nodes may share one, and the caller must close it
+     * @return this builder
+     */
     public ZabNodeBuilder transport(Transport transport) {
         this.transport = Objects.requireNonNull(transport, "transport");
         return this;
     }
 
-    /** The application. Required unless the node has a {@link #mount}. A new one for each start, which is empty: it is given the last snapshot, if there is one, and every transaction since. */
+    /**
+     * Sets the application's state machine. Required unless the node has a {@link #mount}.
+     *
+     * @param stateMachine a new, empty instance for each start; the node restores the latest snapshot into it, if there
+     *     is one, and applies every later transaction
+     * @return this builder
+     */
     public ZabNodeBuilder stateMachine(StateMachine stateMachine) {
         this.stateMachine = Objects.requireNonNull(stateMachine, "stateMachine");
         return this;
     }
 
     /**
-     * Adds a typed state machine, or a library's mount. Call it once for each mount. All of them share the node's log and
-     * snapshot with {@link #stateMachine}. A mount serves one node, so a restart needs a new builder and new mounts.
+     * Adds a typed state machine, or a library's mount. Call it once for each mount.
+     *
+     * <p>All mounts share the node's log and snapshot with {@link #stateMachine}. A mount serves one node, so a restart
+     * needs a new builder and new mounts.
+     *
+     * @param mount a mount that no node has used yet
+     * @return this builder
      */
     public ZabNodeBuilder mount(Mount<?, ?, ?> mount) {
         mounts.add(Objects.requireNonNull(mount, "mount"));
         return this;
     }
 
-    /** Breaks ties between equally fresh candidates, before the id: the higher leads. Any number, 0 unless set. Never beats a newer history. */
+    /**
+     * Sets this node's election priority. The default is 0.
+     *
+     * <p>Among candidates with equally recent logs, the highest priority wins, and then the highest id. A more recent
+     * log always wins regardless of priority.
+     *
+     * @param priority any value
+     * @return this builder
+     */
     public ZabNodeBuilder priority(int priority) {
         this.priority = priority;
         return this;
     }
 
-    /** Unless set, {@link Timeouts#defaults()}. */
+    /**
+     * Sets the failure-detection timeouts. The default is {@link Timeouts#defaults()}.
+     *
+     * @param timeouts the timeouts, which should be the same on every node
+     * @return this builder
+     */
     public ZabNodeBuilder timeouts(Timeouts timeouts) {
         this.timeouts = Objects.requireNonNull(timeouts, "timeouts");
         return this;
     }
 
-    /** The deadline of a proposal or read that names none; 10 s unless set. More than nothing; beyond a century it means never. */
+    /**
+     * Sets the deadline for proposals and reads that do not specify one. The default is 10 seconds.
+     *
+     * @param timeout a positive duration; one longer than 100 years never expires
+     * @return this builder
+     */
     public ZabNodeBuilder proposeTimeout(Duration timeout) {
         this.proposeTimeout = Objects.requireNonNull(timeout, "timeout");
         return this;
     }
 
-    /** The largest payload, in bytes; 1 MiB unless set, at most 16 MiB. The same on every peer, and for as long as the cluster lives: it is formed with it. */
+    /**
+     * Sets the maximum payload size. The default is 1 MiB.
+     *
+     * <p>It must be the same on every node and cannot change after the cluster is bootstrapped.
+     *
+     * @param bytes from 1 byte to 16 MiB
+     * @return this builder
+     */
     public ZabNodeBuilder payloadBytesMax(int bytes) {
         this.payloadBytesMax = bytes;
         return this;
     }
 
     /**
-     * How many proposals and reads together, and how many bytes of payload, may be outstanding; 16,384 and 64 MiB unless set. At most 1,048,576, and at least one of the
-     * largest payload. Reads that ask nobody else ({@code readLocal}, {@code readAtLeast}) are counted for themselves, up to as many.
+     * Limits this node's outstanding requests, to provide backpressure. The defaults are 16,384 requests and 64 MiB.
+     *
+     * <p>A request over the limit fails with {@link OverloadedException}, unless {@link #waitForRoom} is set. Local
+     * reads ({@code readLocal} and {@code readAtLeast}) are counted separately, against a limit of the same size.
+     *
+     * @param requests the maximum number of proposals and linearizable reads together, from 1 to 1,048,576
+     * @param bytes the maximum total size of their payloads; at least {@link #payloadBytesMax}
+     * @return this builder
      */
     public ZabNodeBuilder outstandingMax(int requests, long bytes) {
         this.outstandingRequestsMax = requests;
@@ -147,9 +222,17 @@ public final class ZabNodeBuilder {
     }
 
     /**
-     * Let {@code propose} and reads wait for room, up to the deadline, instead of failing with {@link OverloadedException}. None waits when it is called from a
-     * callback of this node or from its state machine, since these are what makes room. Whoever gives several nodes one callback executor of a single thread, or proposes in other tasks of
-     * it, must not set this: they would wait for themselves.
+     * Makes proposals and reads block when {@link #outstandingMax} is reached, instead of failing immediately. The
+     * default is false.
+     *
+     * <p>A call blocks at most until its deadline, and its future then fails with {@link OverloadedException}. Calls
+     * from this node's callbacks or state machine never block, because those threads free the capacity.
+     *
+     * <p>Do not enable this if several nodes share a single-threaded callback executor, or if other tasks on that
+     * executor propose. A blocked call would then wait for work that needs its own thread.
+     *
+     * @param wait whether to block
+     * @return this builder
      */
     public ZabNodeBuilder waitForRoom(boolean wait) {
         this.waitForRoom = wait;
@@ -157,8 +240,15 @@ public final class ZabNodeBuilder {
     }
 
     /**
-     * Take a snapshot after so many transactions or bytes of log, whichever comes first; 100,000 and 256 MiB unless set, at least 1. Each new epoch and each start of a node counts as a hundredth
-     * of those transactions, and as no more than 1,000.
+     * Sets how often the node takes a snapshot. The defaults are 100,000 transactions and 256 MiB; whichever is reached
+     * first triggers it.
+     *
+     * <p>So that an idle cluster also takes snapshots, each new epoch and each node start counts as one hundredth of
+     * {@code transactions}, but at most 1,000.
+     *
+     * @param transactions the number of transactions between snapshots; at least 1
+     * @param logBytes the number of log bytes between snapshots; at least 1
+     * @return this builder
      */
     public ZabNodeBuilder snapshotEvery(long transactions, long logBytes) {
         this.snapshotTransactions = transactions;
@@ -166,15 +256,25 @@ public final class ZabNodeBuilder {
         return this;
     }
 
-    /** The size in bytes at which a log file is closed and the next begun; 64 MiB unless set, 64 KiB to 1 GiB. */
+    /**
+     * Sets the size at which the node starts a new log file. The default is 64 MiB.
+     *
+     * @param bytes from 64 KiB to 1 GiB
+     * @return this builder
+     */
     public ZabNodeBuilder segmentBytes(long bytes) {
         this.segmentBytes = bytes;
         return this;
     }
 
     /**
-     * With so little room left on its disk a node takes no proposals, which fail with {@link StorageLowException}, and hands leadership over if it leads; 64 MiB unless set, 0 for none.
-     * Reads go on, and so does what the other nodes propose: a node whose disk has no room at all stops.
+     * Sets the free disk space below which the node rejects proposals. The default is 64 MiB.
+     *
+     * <p>Below the reserve, proposals on this node fail with {@link StorageLowException}, and a leader transfers its
+     * leadership. The node still serves reads and stores other nodes' proposals. It stops if the disk fills up.
+     *
+     * @param bytes the reserve, or 0 to disable it
+     * @return this builder
      */
     public ZabNodeBuilder diskReserve(long bytes) {
         this.diskReserveBytes = bytes;
@@ -182,32 +282,55 @@ public final class ZabNodeBuilder {
     }
 
     /**
-     * Where listeners are called and futures complete; unless set, a thread of the node.
+     * Sets the executor that completes futures and calls the listener. By default the node uses a thread of its own.
      *
-     * <p>One task runs at a time, however many threads it has ({@link ZabNode}). It must not run its tasks on the thread that hands them over: that is one of the node's own, and what the application does there would hold up heartbeats. And it
-     * must run every task that it takes: one that it drops without a word, as {@link java.util.concurrent.ThreadPoolExecutor.DiscardPolicy} and {@link
-     * java.util.concurrent.ExecutorService#shutdownNow} do, leaves all futures from then on incomplete until the node is closed: what the executor has not begun half a second after that, a thread of the node does. If it throws, {@link java.util.concurrent.RejectedExecutionException} or anything else, that is logged, and a thread of the node does what it has
-     * refused: so it may be shut down before the node. The caller ends it; the node does not.
+     * <p>The node runs one task at a time, however many threads the executor has; see {@link ZabNode} for how this
+     * affects dependent stages. The caller shuts the executor down. It must meet two requirements:
+     *
+     * <ul>
+     *   <li>It must not run tasks on the submitting thread. That is one of the node's threads, so application code
+     *       could delay heartbeats.
+     *   <li>It must run every task that it accepts. If it silently drops one, as
+     *       {@link java.util.concurrent.ThreadPoolExecutor.DiscardPolicy} and
+     *       {@link java.util.concurrent.ExecutorService#shutdownNow} do, no more futures complete until the node is
+     *       closed. Closing runs any task that the executor has not started within half a second on a thread of the
+     *       node.
+     * </ul>
+     *
+     * <p>If the executor throws, for example {@link java.util.concurrent.RejectedExecutionException}, the node logs it
+     * and runs the task on a thread of its own. The executor may therefore be shut down before the node.
+     *
+     * @param executor the executor
+     * @return this builder
      */
     public ZabNodeBuilder callbackExecutor(Executor executor) {
         this.callbackExecutor = Objects.requireNonNull(executor, "executor");
         return this;
     }
 
-    /** Told what happens to the node; nobody is unless set. */
+    /**
+     * Sets the listener for this node's events. By default there is none.
+     *
+     * @param listener the listener
+     * @return this builder
+     */
     public ZabNodeBuilder listener(NodeListener listener) {
         this.listener = Objects.requireNonNull(listener, "listener");
         return this;
     }
 
     /**
-     * Opens the data directory, starts the threads, and begins to look for the others. Does not wait for them: use {@link ZabNode#awaitReady}. It
-     * reads and checks log and snapshot first, which takes its time if they are large. Listener and state machine may be called before this returns: if they need the node, give it to them through a future.
+     * Opens the data directory, starts the node's threads and begins connecting to the other nodes. It does not wait
+     * for them; use {@link ZabNode#awaitReady} for that.
      *
-     * <p>If the directory is damaged, or was found to be older than others had seen it, its files are set aside within it, a line in the log says so, and the node learns everything from the others ({@link
-     * NodeStatus#quarantine}).
+     * <p>This method first reads and verifies the log and snapshot, which takes a while if they are large. The listener
+     * and state machine may be called before it returns. If they need the node, pass it to them through a future.
      *
-     * @throws StartException with every mistake of the configuration, or if the transport cannot listen
+     * <p>If the directory is corrupt or was marked as rolled back, the node moves its files to a
+     * {@linkplain NodeStatus#quarantine quarantine folder}, logs a warning, and fetches the state from the other nodes.
+     *
+     * @return the running node
+     * @throws StartException if the configuration is invalid or the transport cannot listen
      * @throws DataDirectoryException if the data directory cannot be used
      */
     public ZabNode start() {
@@ -219,13 +342,12 @@ public final class ZabNodeBuilder {
         Transport network = transport;
         StateMachine application = stateMachine;
         if (application != null && application == started) {
-            problems.add(
-                    "stateMachine(...) was given to an earlier node and has its state, to which everything would be"
-                            + " applied once more: give each node a new one");
+            problems.add("stateMachine(...) was already used by an earlier node, so the log would be applied to it"
+                    + " a second time: give each node a new one");
         }
         Storage data = storage != null || directory == null ? storage : Storage.directory(directory);
         if (!problems.isEmpty() || self == null || network == null || data == null) {
-            throw refusal(problems);
+            throw startException(problems);
         }
         List<MountSpec> specs = new ArrayList<>();
         for (Mount<?, ?, ?> mount : mounts) {
@@ -266,13 +388,13 @@ public final class ZabNodeBuilder {
     private SortedMap<PeerId, PeerAddress> checkPeers(List<String> problems) {
         if (!CLUSTER.matcher(cluster).matches()) {
             problems.add("cluster(\"" + cluster
-                    + "\") is no name: use 1 to 64 letters, digits, dots, dashes or underscores");
+                    + "\") is not a valid name: use 1 to 64 letters, digits, dots, dashes or underscores");
         }
         SortedMap<PeerId, PeerAddress> addresses = new TreeMap<>();
         int before = problems.size();
         if (peers == null) {
-            problems.add(
-                    "peers(...) is missing: name all peers, this one included, as 1=host:port,2=host:port,3=host:port");
+            problems.add("peers(...) is missing: list all peers, including this one, as"
+                    + " 1=host:port,2=host:port,3=host:port");
         } else {
             addresses = PeerList.parse(peers, problems);
         }
@@ -281,7 +403,7 @@ public final class ZabNodeBuilder {
         } else if (id < 1 || id > PeerId.MAX) {
             problems.add("id(" + id + ") is outside 1.." + PeerId.MAX);
         } else if (problems.size() == before && !addresses.containsKey(PeerId.of(id))) {
-            // Only if the list could be read: else this would be a mistake made of another.
+            // Check this only if the list was valid, to avoid reporting a follow-on error.
             problems.add("id(" + id + ") is not in peers(...), which lists " + addresses.keySet() + ". Add " + id
                     + " to peers(...) on every peer, or set id(...) to one of them");
         }
@@ -290,14 +412,13 @@ public final class ZabNodeBuilder {
 
     private void checkParts(List<String> problems) {
         if (directory == null && storage == null) {
-            problems.add("dataDir(...) is missing: name a directory of its own on a local disk");
+            problems.add("dataDir(...) is missing: give this node its own directory on a local disk");
         } else if (directory != null && storage != null) {
-            problems.add("dataDir(" + directory
-                    + ") and storage(...) are both set: the data is kept in one place, leave one of them out");
+            problems.add("dataDir(" + directory + ") and storage(...) are both set: use only one of them");
         }
         if (transport == null) {
-            problems.add(
-                    "transport(...) is missing: for instance NettyTransport.plaintext(), or one of an InMemoryNetwork in a test");
+            problems.add("transport(...) is missing: use NettyTransport.plaintext(), for example, or an"
+                    + " InMemoryNetwork transport in a test");
         }
         if (stateMachine == null && mounts.isEmpty()) {
             problems.add("stateMachine(...) is missing: give the node a state machine, or at least one mount(...)");
@@ -319,7 +440,7 @@ public final class ZabNodeBuilder {
     private void checkNumbers(List<String> problems) {
         timeouts.problems().forEach(problem -> problems.add("timeouts(...): " + problem));
         if (proposeTimeout.isNegative() || proposeTimeout.isZero()) {
-            problems.add("proposeTimeout(" + proposeTimeout + ") must be more than nothing");
+            problems.add("proposeTimeout(" + proposeTimeout + ") must be positive");
         }
         check(problems, "payloadBytesMax", payloadBytesMax, 1, PAYLOAD_BYTES_LIMIT);
         check(problems, "outstandingMax: requests", outstandingRequestsMax, 1, OUTSTANDING_LIMIT);
@@ -341,11 +462,11 @@ public final class ZabNodeBuilder {
         }
     }
 
-    private StartException refusal(List<String> problems) {
-        String who = "Cannot start peer " + (id == null ? "?" : id) + " of cluster \"" + cluster + "\": ";
+    private StartException startException(List<String> problems) {
+        String prefix = "Cannot start peer " + (id == null ? "?" : id) + " of cluster \"" + cluster + "\": ";
         return new StartException(
                 problems.size() == 1
-                        ? who + problems.get(0)
-                        : who + problems.size() + " mistakes\n- " + String.join("\n- ", problems));
+                        ? prefix + problems.get(0)
+                        : prefix + problems.size() + " errors\n- " + String.join("\n- ", problems));
     }
 }

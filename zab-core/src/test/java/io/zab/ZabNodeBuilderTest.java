@@ -43,8 +43,8 @@ class ZabNodeBuilderTest {
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
-                mistake(b -> b.cluster("a/b"), "cluster(\"a/b\") is no name"),
-                mistake(b -> b.cluster(""), "cluster(\"\") is no name"),
+                mistake(b -> b.cluster("a/b"), "cluster(\"a/b\") is not a valid name"),
+                mistake(b -> b.cluster(""), "cluster(\"\") is not a valid name"),
                 mistake(b -> b.id(0), "id(0) is outside 1..65535"),
                 mistake(
                         b -> b.id(4),
@@ -67,7 +67,7 @@ class ZabNodeBuilderTest {
                         b -> b.timeouts(
                                 new Timeouts(Duration.ofMillis(50), Duration.ofDays(3), Duration.ofMillis(400))),
                         "PT72H is out of range"),
-                mistake(b -> b.proposeTimeout(Duration.ZERO), "proposeTimeout(PT0S) must be more than nothing"),
+                mistake(b -> b.proposeTimeout(Duration.ZERO), "proposeTimeout(PT0S) must be positive"),
                 mistake(b -> b.payloadBytesMax(0), "payloadBytesMax is 0; it must be at least 1"),
                 mistake(b -> b.payloadBytesMax(17 << 20), "payloadBytesMax is 17825792; it must be at most 16777216"),
                 mistake(b -> b.outstandingMax(0, 64 << 20), "outstandingMax: requests is 0; it must be at least 1"),

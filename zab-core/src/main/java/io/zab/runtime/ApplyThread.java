@@ -13,14 +13,16 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one thread that runs the state machine: applies committed batches in order, completes the futures of this peer's own requests, runs reads between two
- * batches, and reports how far it is, once per run of batches. May be as slow as the application is: the protocol hands over no more than a window, and costs no heartbeat.
+ * Runs the state machine. It applies committed batches in order, completes this node's own proposals, runs reads
+ * between batches, and reports its progress to the protocol.
+ *
+ * <p>A slow application does not delay heartbeats, and the protocol limits how much work is queued here.
  */
 final class ApplyThread implements Runnable {
-    /** While there is much to apply, it is reported at least this often. */
+    /** The longest interval between progress reports while there is a backlog. */
     private static final long REPORT_NANOS = 1_000_000;
 
-    /** So long a later snapshot is waited for, if one that should be restored is no longer there. */
+    /** How long to wait for a newer snapshot if the one to restore cannot be opened. */
     private static final long LATER_SNAPSHOT_NANOS = 10_000_000_000L;
 
     private static final byte[] NO_RESULT = {};
@@ -32,12 +34,12 @@ final class ApplyThread implements Runnable {
         default void onRegistration(PeerId peer) {}
     }
 
-    /** Thrown between two transactions, to leave a long batch. */
+    /** Thrown between two transactions to leave a long batch when the node closes. */
     private static final class Stopped extends RuntimeException {
         private static final long serialVersionUID = 1;
 
         Stopped() {
-            super("the node closes", null, false, false);
+            super("the node is closing", null, false, false);
         }
     }
 
@@ -56,7 +58,7 @@ final class ApplyThread implements Runnable {
 
     private long reportedNanos;
     private boolean unreported;
-    /** A snapshot that could not be opened: either a later one has taken its place and follows, or the store has failed. */
+    /** Set if a snapshot could not be opened: either a newer one replaced it and will follow, or the store failed. */
     private @Nullable SnapshotUnopened unopened;
 
     private long unopenedUntilNanos;
@@ -83,12 +85,12 @@ final class ApplyThread implements Runnable {
         this.sink = new OwnSink();
     }
 
-    /** Protocol thread: all of one round, in order. The list is not to be changed afterwards. */
+    /** Queues the work of one protocol round. The caller must not modify the list afterwards. Protocol thread. */
     void hand(List<ApplyWork> round) {
         work.put(round);
     }
 
-    /** Ends after the present transaction; what is committed but not applied is applied by the next start. Any thread. */
+    /** Stops after the current transaction. The next start applies the remaining committed ones. Any thread. */
     void close() {
         closed = true;
         work.close();
@@ -119,7 +121,7 @@ final class ApplyThread implements Runnable {
         } catch (Throwable t) {
             fatalErrors.stop(Reason.INVARIANT_BROKEN, "the apply thread failed: " + t, t);
         } finally {
-            // What was applied was applied: whoever waits for it is told, even if the next one could not be.
+            // Complete the requests that were applied, even if a later one failed.
             completions.flush();
             reads.flush();
         }
@@ -129,7 +131,7 @@ final class ApplyThread implements Runnable {
         return unopened == null ? work.take() : work.take(unopenedUntilNanos);
     }
 
-    /** Reads may come all the time: they do not prolong it. But what waits already is looked at first. */
+    /** Returns the open failure once its wait has expired. Reads do not extend the wait, but queued work runs first. */
     private @Nullable SnapshotUnopened overdue() {
         return unopened != null && System.nanoTime() - unopenedUntilNanos >= 0 ? unopened : null;
     }
@@ -151,7 +153,7 @@ final class ApplyThread implements Runnable {
         }
     }
 
-    /** Between two transactions: the state is that of the last one applied; unless it is still to be restored. */
+    /** Runs the reads that are due, unless a restore is still outstanding. */
     private void runReads() {
         if (!closed && unopened == null) {
             reads.runThrough(applier.applied());
@@ -162,7 +164,7 @@ final class ApplyThread implements Runnable {
         if (unopened != null) {
             throw unopened;
         }
-        // A read that has run does not wait for a batch that may be long, or hang.
+        // Deliver finished reads first, because the batch may be slow or hang.
         reads.flush();
         applier.apply(batch, sink);
         board.applied(applier.applied());
@@ -180,8 +182,8 @@ final class ApplyThread implements Runnable {
             runner.restore(header.zxid());
             unopened = null;
         } catch (SnapshotUnopened e) {
-            // It may have waited behind slow transactions for so long that the next leader's snapshot has replaced it.
-            // One that breaks off half way is not waited for: reads would see half a state meanwhile.
+            // While this restore was queued, a newer leader's snapshot may have replaced the file, so wait for that
+            // one. A restore that fails midway is fatal instead, because reads would see a partial state.
             unopened = e;
             RuntimeMark.SNAPSHOT_UNOPENED.hit();
             unopenedUntilNanos = System.nanoTime() + LATER_SNAPSHOT_NANOS;

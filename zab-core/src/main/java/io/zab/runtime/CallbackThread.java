@@ -3,7 +3,7 @@ package io.zab.runtime;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 
-/** The executor that a node has if the application gave none: one thread. */
+/** The default single-threaded callback executor. */
 final class CallbackThread implements Executor, Runnable {
     private final Mailbox<Runnable> tasks = new Mailbox<>();
 
@@ -14,7 +14,7 @@ final class CallbackThread implements Executor, Runnable {
         }
     }
 
-    /** Ends the thread once it has run what it was given. */
+    /** Ends the thread after the queued tasks have run. */
     void close() {
         tasks.close();
     }
@@ -22,7 +22,7 @@ final class CallbackThread implements Executor, Runnable {
     @Override
     public void run() {
         while (!tasks.ended()) {
-            // Does not throw: what the application throws is caught where it is called.
+            // Tasks do not throw, because Callbacks catches the application's exceptions.
             tasks.take().forEach(Runnable::run);
         }
     }

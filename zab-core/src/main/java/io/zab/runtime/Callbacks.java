@@ -16,14 +16,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the application is called back: futures complete and listeners are told, in order and one at a time, on the application's executor or on a thread of
- * the node. Nothing of the application runs on protocol, log or transport threads, so that a slow callback costs no heartbeat.
+ * Completes futures and calls the listener, in order and one at a time, on the application's executor or a thread of
+ * the node. This keeps callbacks off the protocol, log and transport threads, so they cannot delay heartbeats.
  */
 final class Callbacks {
-    /** So many tasks in one turn on a foreign executor, which has others to serve. */
+    /** The most tasks to run per executor submission, to be fair to the executor's other users. */
     private static final int TASKS_PER_TURN = 64;
 
-    /** When the node ends, a turn that its executor has not begun for so long is taken from it. */
+    /** During close, how long the executor has to start a turn before a thread of the node takes it over. */
     private static final long UNTOUCHED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Executor executor;
@@ -34,16 +34,19 @@ final class Callbacks {
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile @Nullable Thread runner;
-    /** The last one that was handed over. */
+    /** The most recently submitted turn. */
     private volatile @Nullable Turn turn;
-    /** The executor is asked no longer. */
+    /** Set once the executor is no longer used. */
     private volatile boolean withoutExecutor;
 
-    /** An executor may run it although it has thrown, or run it never: whoever comes first has it. */
+    /**
+     * One submission that drains the queue. An executor may drop it, or throw and still run it, so only the first
+     * caller runs it.
+     */
     private final class Turn implements Runnable {
         private final AtomicBoolean begun = new AtomicBoolean();
 
-        /** Whether this caller is the first, and has to see to it. */
+        /** Claims this turn; returns false if it was already claimed. */
         boolean begin() {
             return begun.compareAndSet(false, true);
         }
@@ -56,7 +59,7 @@ final class Callbacks {
         }
     }
 
-    /** With a thread of its own for what {@code executor} does not take. */
+    /** Uses a new thread for any turn that {@code executor} rejects. */
     Callbacks(Executor executor, NodeListener listener, Permits permits, NodeLog log) {
         this(
                 executor,
@@ -74,14 +77,14 @@ final class Callbacks {
         this.log = log;
     }
 
-    /** Delivers these outcomes, in order. Any thread; the list is not to be changed afterwards. */
+    /** Delivers outcomes in order. The caller must not modify the list afterwards. Any thread. */
     void deliver(List<? extends PendingOperation<?>> outcomes) {
         List<? extends PendingOperation<?>> decided = deliverDirect(outcomes);
         if (decided.isEmpty()) {
             return;
         }
         post(() -> {
-            // The room first: a stage that proposes the next one shall find it.
+            // Release the permits first, so that a dependent stage can propose again.
             giveBack(decided, true);
             decided.forEach(each -> attempt(each::deliver));
         });
@@ -104,7 +107,7 @@ final class Callbacks {
         return others;
     }
 
-    /** The node is done with these: no queue holds them. Any thread. */
+    /** Records that no queue holds these requests any more. Any thread. */
     void done(List<? extends PendingOperation<?>> requests) {
         giveBack(requests, false);
     }
@@ -132,18 +135,18 @@ final class Callbacks {
         }
     }
 
-    /** Ends a wish for a hand-over: with {@code failure}, or well if that is null. Any thread. */
-    void deliver(PendingTransfer wish, @Nullable ZabException failure) {
+    /** Completes a transfer request, successfully if {@code failure} is null. Any thread. */
+    void deliver(PendingTransfer transfer, @Nullable ZabException failure) {
         post(() -> {
             if (failure == null) {
-                wish.future().complete(null);
+                transfer.future().complete(null);
             } else {
-                wish.future().completeExceptionally(failure);
+                transfer.future().completeExceptionally(failure);
             }
         });
     }
 
-    /** Tells the listener. Any thread. */
+    /** Notifies the listener. Any thread. */
     void tell(Consumer<NodeListener> event) {
         post(() -> event.accept(listener));
     }
@@ -154,9 +157,9 @@ final class Callbacks {
     }
 
     /**
-     * Waits until everything posted so far has run; not from within a callback, which would wait for itself.
+     * Waits until all posted tasks have run. Must not be called from a callback.
      *
-     * @return false if it has not by {@code untilNanos} on the clock of {@link System#nanoTime}
+     * @return false if they have not run by {@code untilNanos}, a {@link System#nanoTime} value
      */
     boolean awaitQuiet(long untilNanos) {
         if (waiting.get() == 0) {
@@ -180,15 +183,18 @@ final class Callbacks {
         }
     }
 
-    /** Closing waits no longer: whatever waits, or comes late, runs on a thread of the node, since nobody will see to it if the application ends its executor now. */
+    /**
+     * Moves queued and future tasks to a thread of the node. Called when closing stops waiting, because the application
+     * may then shut down its executor.
+     */
     void leaveExecutor() {
         withoutExecutor = true;
         takeOver(turn);
     }
 
     /**
-     * Gives what the executor has not begun to a thread of the node: it was dropped, as {@link java.util.concurrent.ExecutorService#shutdownNow} does, or the executor's only thread is the one that closes
-     * the node.
+     * Runs an unstarted turn on a thread of the node. The executor may have dropped it, as
+     * {@link java.util.concurrent.ExecutorService#shutdownNow} does, or its only thread may be closing the node.
      */
     private void takeOver(@Nullable Turn untouched) {
         if (untouched != null && !untouched.begun.get()) {
@@ -197,7 +203,7 @@ final class Callbacks {
             try {
                 spare.execute(untouched);
             } catch (RuntimeException | Error e) {
-                say("callback-thread", "there is no thread for the callbacks that the executor has left: ", e);
+                warn("callback-thread", "cannot start a thread for the callbacks that the executor did not run: ", e);
             }
         }
     }
@@ -209,7 +215,7 @@ final class Callbacks {
         }
     }
 
-    /** Hands the next turn over; false if nobody takes it. */
+    /** Submits the next turn; returns false if no thread accepted it. */
     private boolean schedule() {
         Turn next = null;
         try {
@@ -220,37 +226,37 @@ final class Callbacks {
                 return true;
             }
         } catch (RuntimeException | Error e) {
-            // Mostly an executor that the application has shut down before the node, or our own, of a node that is
-            // closed by a callback. No future may hang for that.
+            // Usually the application shut down its executor before the node, or a callback closed the node and its
+            // default executor. Futures must still complete.
             if (!(executor instanceof CallbackThread)) {
                 RuntimeMark.EXECUTOR_REFUSED.hit();
-                say(
+                warn(
                         "callback-executor",
-                        "the callback executor does not take a task, a thread of its own completes what waits: ",
+                        "the callback executor rejected a task, so a thread of the node runs the pending callbacks: ",
                         e);
             }
         }
         if (next == null) {
-            return false; // no memory even for that
+            return false; // out of memory
         }
         try {
             spare.execute(next);
             return true;
         } catch (RuntimeException | Error e) {
-            say(
+            warn(
                     "callback-thread",
-                    "there is no thread for the callbacks of the application, they run on one of this node: ",
+                    "cannot start a thread for callbacks, so they run on an internal thread of the node: ",
                     e);
             return !next.begin();
         }
     }
 
-    /** If there is memory for the words: whatever becomes of them, what waits is delivered. */
-    private void say(String kind, String text, Throwable why) {
+    /** Logs a warning. Never throws, even when out of memory, so that delivery continues. */
+    private void warn(String kind, String text, Throwable why) {
         try {
             log.limited(kind, text + why);
         } catch (RuntimeException | Error e) {
-            // Nobody can be told.
+            // There is no other way to report this.
         }
     }
 
@@ -269,8 +275,8 @@ final class Callbacks {
     }
 
     /**
-     * What the application throws is its own: the node goes on, and whoever is next has its turn. Futures keep what their stages throw, so it is a listener's; or it is such that
-     * a future cannot keep it, since its message throws.
+     * Runs a task and logs what it throws. Futures capture exceptions from their stages, so these come from the
+     * listener, or are exceptions whose {@code getMessage} throws.
      */
     private void attempt(Runnable task) {
         try {
@@ -279,8 +285,8 @@ final class Callbacks {
             try {
                 RuntimeMark.CALLBACK_THREW.hit();
                 log.callbackFailed(t);
-            } catch (Throwable wordless) {
-                // No memory to say it.
+            } catch (Throwable loggingFailure) {
+                // Out of memory while logging.
             }
         }
     }

@@ -9,11 +9,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Completes this peer's own requests from the apply thread: collects the outcomes of a run of batches and hands them to the callback executor together. Confined to
- * the apply thread.
+ * Collects the outcomes of this node's applied proposals and passes them to the callback executor in batches. Confined
+ * to the apply thread.
  */
 final class Completions {
-    /** So many outcomes are not held back until the end of a batch, nor any for so long. */
+    /** Outcomes are flushed when this many are collected, or when the oldest has waited {@link #TOGETHER_NANOS}. */
     static final int TOGETHER_MAX = 256;
 
     static final long TOGETHER_NANOS = 500_000;
@@ -33,16 +33,16 @@ final class Completions {
         this.board = board;
     }
 
-    /** Before each transaction, whoever proposed it: an outcome does not wait for those of others. */
+    /** Called before every transaction, so that outcomes do not wait behind other nodes' transactions. */
     void flushOverdue(long nowNanos) {
         if (!decided.isEmpty() && nowNanos - decidedNanos >= TOGETHER_NANOS) {
             flush();
         }
     }
 
-    /** The record of an own request, which the state machine was given at {@code sinceNanos}, has been applied, with this result. */
+    /** Records the result of this node's proposal, which the state machine started applying at {@code sinceNanos}. */
     void completed(long sequence, Zxid zxid, byte[] result, @Nullable Object mountResult, long sinceNanos) {
-        // Whoever is told that a request is applied finds it so in the status.
+        // Update the status first, so that it shows the transaction by the time the future completes.
         board.applied(zxid);
         PendingProposal request = inflight.applied(sequence);
         if (request != null) {
@@ -62,7 +62,10 @@ final class Completions {
         }
     }
 
-    /** The replicated table shows how far this process has come: whatever is up to there is done, applied or void. */
+    /**
+     * Releases the proposals up to this process's last sequence in the replicated table; each was applied or replaced
+     * by a no-op record.
+     */
     void done(@Nullable PeerEntry own) {
         if (own != null && own.boot().equals(boot)) {
             doneThrough(own.lastSequence());
@@ -77,10 +80,10 @@ final class Completions {
         }
     }
 
-    /** Hands over what is decided. */
+    /** Delivers the collected outcomes. */
     void flush() {
         if (!decided.isEmpty()) {
-            // The room first: whoever is told of one may propose the next at once.
+            // Release the permits first, so that a dependent stage can propose again.
             doneThrough(decidedThrough);
             callbacks.deliver(decided);
             decided = new ArrayList<>();

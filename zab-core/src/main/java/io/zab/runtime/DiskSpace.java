@@ -5,16 +5,17 @@ import io.zab.storage.Store;
 import java.io.IOException;
 
 /**
- * How much room is left on the disk. A write that finds none is final, as any that fails: the node stops. So below a reserve it takes no more proposals, and hands
- * leadership over, once, to whoever is fittest; what others propose is still written. All that ends when there is {@linkplain #enoughAgainBytes enough room} again.
+ * Monitors free disk space, because a write to a full disk stops the node. Below the reserve, the node rejects its own
+ * proposals and asks once to transfer leadership, but still stores other nodes' proposals. It recovers at
+ * {@link #enoughAgainBytes}.
  *
- * <p>Looked at by the log thread, since a disk may take its time to answer; asked by any.
+ * <p>The log thread measures, because the call may block. Any thread may read the result.
  */
 final class DiskSpace {
     /**
-     * What the last look found.
+     * The latest measurement.
      *
-     * @param low whether nothing more is to be proposed here
+     * @param low whether this node rejects proposals
      */
     record Room(long usableBytes, boolean low) {}
 
@@ -25,8 +26,8 @@ final class DiskSpace {
     private final NodeLog log;
     private volatile Room room = new Room(Long.MAX_VALUE, false);
 
-    /** Of the log thread. */
-    private boolean makesWay;
+    /** Confined to the log thread. */
+    private boolean transferRequested;
 
     DiskSpace(Store store, long reserveBytes, StatusBoard board, Mailbox<Input> protocol, NodeLog log) {
         this.store = store;
@@ -44,47 +45,55 @@ final class DiskSpace {
         return reserveBytes;
     }
 
-    /** From when on a disk that was low takes proposals again. Somewhat more than the reserve: else it would go back and forth at the line. */
+    /** The free space at which proposals are accepted again. It exceeds the reserve to prevent flapping. */
     long enoughAgainBytes() {
         return reserveBytes + reserveBytes / 8;
     }
 
-    /** The log thread, each second: a disk that takes in more than the reserve meanwhile is faster than any. */
+    /**
+     * Measures the free space. The log thread calls this every second, assuming the reserve outlasts a second of
+     * writes.
+     */
     void look() {
         try {
             if (!store.exists()) {
-                // To stop would destroy what may be the last copy.
+                // Do not stop: that would destroy what may be the last copy of the data.
                 log.limited(
                         "directory-gone",
-                        "the data directory was deleted under this running node: all that it holds is lost when it ends, which it does by itself when"
-                                + " its log needs the next file. Write a backup"
-                                + " first if others say the same; else start this node again, and it learns everything from the others");
+                        "the data directory was deleted while this node was running. Its data will be lost"
+                                + " when the node stops, which happens at the latest when the log needs a new file."
+                                + " If other nodes report the same, write a backup first. Otherwise restart this"
+                                + " node, and it fetches the state from the others");
                 return;
             }
-            judge(store.usableBytes());
+            update(store.usableBytes());
         } catch (IOException e) {
-            // A disk that fails is found out by what is written to it.
-            log.limited("disk-space", "it is not known how much room is left on the disk: " + e);
+            // A failing disk is detected by writes, so this is only a warning.
+            log.limited("disk-space", "cannot determine the free disk space: " + e);
         }
     }
 
     /**
-     * What a snapshot that is begun now must leave to the log. One that does not fit is tried again later; a log that does not ends the node, and all nodes write their
-     * snapshots at the same zxid. But on a disk that is low already it may be what makes room, since the log is cut behind it: so it gets half of what there is. Any thread.
+     * The free space that a new snapshot must leave for the log. Any thread.
+     *
+     * <p>A snapshot that does not fit is retried, but a log write that does not fit stops the node, and all nodes take
+     * snapshots at the same zxid. On a low disk a snapshot may free space by replacing old segments, so it may use half
+     * of what remains.
      */
     long leftToLog() {
         return Math.min(reserveBytes, usable()) / 2;
     }
 
-    /** Any thread. */
+    /** Throws if fewer than {@code bytes} are free. Any thread. */
     void require(long bytes) throws IOException {
         long usable = usable();
         if (usable < bytes) {
-            throw new IOException("the disk has room for " + usable + " bytes more, which are left to the log");
+            throw new IOException(
+                    "only " + usable + " bytes of disk space are free, and they are reserved for the log");
         }
     }
 
-    /** Not every file system says. */
+    /** Treats unknown free space as unlimited, because some file systems do not report it. */
     private long usable() {
         try {
             return store.usableBytes();
@@ -93,7 +102,7 @@ final class DiskSpace {
         }
     }
 
-    void judge(long usable) {
+    void update(long usable) {
         boolean was = room.low();
         boolean low = usable < (was ? enoughAgainBytes() : reserveBytes);
         room = new Room(usable, low);
@@ -101,30 +110,33 @@ final class DiskSpace {
             RuntimeMark.DISK_LOW.hit();
             log.limited(
                     "disk-low",
-                    "the disk has room for " + usable + " bytes more, and has fallen below the reserve of "
-                            + reserveBytes + ": this node takes no proposals until there is room for "
+                    "disk space is low: " + usable + " bytes are free, below the reserve of "
+                            + reserveBytes + " bytes. This node rejects proposals until "
                             + enoughAgainBytes()
-                            + " bytes. Make room, since it stops when there is none for what others propose");
-            makeWay();
+                            + " bytes are free. Free some space: the node still stores other nodes' proposals and"
+                            + " stops if the disk fills up");
+            requestTransfer();
         } else if (was) {
             RuntimeMark.DISK_HAS_ROOM_AGAIN.hit();
-            makesWay = false;
-            log.info("the disk has room for " + usable + " bytes again: this node takes proposals");
+            transferRequested = false;
+            log.info("disk space has recovered to " + usable + " bytes: this node accepts proposals again");
         }
     }
 
-    /** Once, until there is room: the others may be no better off. */
-    private void makeWay() {
-        if (!makesWay && board.peer().role() == Role.LEADING && board.peer().ready()) {
+    /** Requests a leadership transfer once per low period, because the other nodes may be just as full. */
+    private void requestTransfer() {
+        if (!transferRequested
+                && board.peer().role() == Role.LEADING
+                && board.peer().ready()) {
             RuntimeMark.LOW_LEADER_MAKES_WAY.hit();
-            makesWay = true;
-            PendingTransfer wish = new PendingTransfer(null, () -> {});
-            var unused = wish.future().whenComplete((done, why) -> {
+            transferRequested = true;
+            PendingTransfer transfer = new PendingTransfer(null, () -> {});
+            var unused = transfer.future().whenComplete((done, why) -> {
                 if (why != null) {
-                    log.info("it leads on although its disk is low: " + why.getMessage());
+                    log.info("this node keeps leading although its disk is low: " + why.getMessage());
                 }
             });
-            protocol.put(wish);
+            protocol.put(transfer);
         }
     }
 }

@@ -5,42 +5,43 @@ import io.zab.protocol.PeerStatus;
 import java.time.Duration;
 
 /**
- * Whether the disk brings anything to its end. A leader whose disk hangs hands over; whoever follows goes on to answer heartbeats, but adds nothing to a quorum, and is sent
- * nothing more once enough is on its way. So it is not ready, and says why. Protocol thread.
+ * Reports a node as not ready while its disk is stalled. A stalled leader transfers leadership. A stalled follower
+ * still answers heartbeats, so it would otherwise look healthy while it acknowledges nothing. Protocol thread.
  */
 final class DiskStallMonitor {
-    /** Times what a leader bears: by then it has handed over, or there is nobody to take it. */
-    private static final int PATIENCE = 5;
+    /** A multiple of the leader's stall timeout, so that a leader has had time to transfer leadership first. */
+    private static final int TIMEOUT_MULTIPLIER = 5;
 
-    private final long patienceNanos;
+    private final long timeoutNanos;
     private final long heartbeatNanos;
     private Zxid durable = Zxid.NONE;
-    private long judgedNanos;
-    private long silentNanos;
+    private long checkedNanos;
+    private long stalledNanos;
 
     /**
-     * @param diskStall after which a leader hands over
-     * @param heartbeat more than this between two looks is a pause of this process, and not its disk's
+     * Creates a monitor.
+     *
+     * @param diskStall the stall after which a leader transfers leadership
+     * @param heartbeat a longer gap between two checks counts as a process pause, not a disk stall
      */
     DiskStallMonitor(Duration diskStall, Duration heartbeat) {
-        this.patienceNanos = PATIENCE * diskStall.toNanos();
+        this.timeoutNanos = TIMEOUT_MULTIPLIER * diskStall.toNanos();
         this.heartbeatNanos = heartbeat.toNanos();
     }
 
-    /** What is to be told of this peer. */
+    /** Returns the status to publish, marked as not ready if the disk is stalled. */
     PeerStatus check(PeerStatus status, long now) {
-        silentNanos += Math.max(0, Math.min(now - judgedNanos, heartbeatNanos));
-        judgedNanos = now;
+        stalledNanos += Math.max(0, Math.min(now - checkedNanos, heartbeatNanos));
+        checkedNanos = now;
         boolean waits = status.ready() && status.durable().isBefore(status.last());
         if (!waits || !status.durable().equals(durable)) {
             durable = status.durable();
-            silentNanos = 0;
+            stalledNanos = 0;
             return status;
         }
-        return silentNanos < patienceNanos
+        return stalledNanos < timeoutNanos
                 ? status
-                : status.unready(
-                        "its disk has brought nothing to its end for " + silentNanos / 1_000_000_000
-                                + " s although writes wait: this node adds nothing to a quorum, and falls behind. Look at the disk");
+                : status.unready("disk stalled: no pending write completed in " + stalledNanos / 1_000_000_000
+                        + " s. This node does not contribute to quorums and is falling behind. Check the disk");
     }
 }

@@ -3,14 +3,15 @@ package io.zab.runtime;
 import io.zab.Reason;
 import org.jspecify.annotations.Nullable;
 
-/** Told, by any thread of a node, what it cannot go on after. */
+/** Receives fatal errors from any of a node's threads. */
 @FunctionalInterface
 interface FatalErrorHandler {
     /**
-     * The node stops: its role ends with {@code reason}, all futures complete, the data stays as it is. Only the first counts.
+     * Stops the node: its role ends with {@code reason}, all futures complete, and the data is left unchanged. Only the
+     * first call has an effect.
      *
-     * @param what happened, as a sentence for people, with what to do
-     * @param cause what was thrown, null if the node stops by a decision of the protocol
+     * @param what a sentence that says what happened and what to do
+     * @param cause the exception, or null if the protocol decided to stop
      */
     void stop(Reason reason, String what, @Nullable Throwable cause);
 }

@@ -6,15 +6,15 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who waits for what: the requests that the protocol has and that it is not yet done with.
+ * Tracks this node's proposals until the protocol is done with them.
  *
  * <pre>
- *   submitted ──▶ without a sequence (a list) ──numbered──▶ ring[sequence] ──its own apply──▶ completed
+ *   submitted ──▶ list (no sequence yet) ──numbered──▶ ring[sequence] ──applied──▶ completed
  *                            └──────────── settled ◀──────────────┘
  * </pre>
  *
- * The list belongs to the protocol thread. The ring is filled by the protocol thread and emptied by the apply thread, in the order of the sequences; it has a
- * place for every permit of a proposal, and a permit is given back only after its place is free, so that it cannot overtake itself.
+ * <p>The protocol thread owns the list and fills the ring; the apply thread empties the ring in sequence order. The
+ * ring has a slot for every permit, and a permit is released only after its slot is free, so the ring cannot overflow.
  */
 final class InflightProposals {
     private final AtomicReferenceArray<@Nullable PendingProposal> ring;
@@ -24,16 +24,16 @@ final class InflightProposals {
     private @Nullable PendingProposal first;
     private @Nullable PendingProposal last;
 
-    // Apply thread: all up to here are done.
+    // Apply thread: all sequences up to this one are released.
     private long doneUpTo;
 
     InflightProposals(int requestsMax) {
-        int places = Integer.highestOneBit(Math.max(2, requestsMax) - 1) << 1;
-        ring = new AtomicReferenceArray<>(places);
-        mask = places - 1;
+        int slots = Integer.highestOneBit(Math.max(2, requestsMax) - 1) << 1;
+        ring = new AtomicReferenceArray<>(slots);
+        mask = slots - 1;
     }
 
-    /** Protocol thread: the peer is given a request. */
+    /** Adds a newly submitted proposal. Protocol thread. */
     void add(PendingProposal request) {
         request.before = last;
         if (last == null) {
@@ -44,18 +44,21 @@ final class InflightProposals {
         last = request;
     }
 
-    /** Protocol thread: the peer has given it a sequence. */
+    /** Moves a proposal from the list to the ring. Protocol thread. */
     void assignSequence(PendingProposal request, long sequence) {
         unlink(request);
         request.sequence = sequence;
         PendingProposal overtaken = ring.getAndSet((int) sequence & mask, request);
         if (overtaken != null && overtaken != request) {
-            throw new IllegalStateException("Request " + sequence + " takes the place of request " + overtaken.sequence
-                    + ", which is not done; there are " + (mask + 1) + " places");
+            throw new IllegalStateException("Request " + sequence + " would overwrite unfinished request "
+                    + overtaken.sequence + " in a ring of " + (mask + 1) + " slots");
         }
     }
 
-    /** Protocol thread: it ends without its own apply. True if it never had a sequence: then the protocol is done with it, too. */
+    /**
+     * Ends a proposal that was not applied here. Returns true if it never had a sequence, in which case the protocol is
+     * done with it. Protocol thread.
+     */
     boolean settle(PendingProposal request) {
         request.freePayload();
         if (request.sequence == 0) {
@@ -65,13 +68,13 @@ final class InflightProposals {
         return false;
     }
 
-    /** Apply thread: the request with this sequence, whose record has been applied. */
+    /** Returns the proposal with this sequence. Apply thread. */
     @Nullable
     PendingProposal applied(long sequence) {
         return ring.get((int) sequence & mask);
     }
 
-    /** Apply thread: every sequence up to {@code lastSequence} is used up; adds those requests to {@code done}. */
+    /** Frees the slots up to {@code lastSequence} and adds their proposals to {@code done}. Apply thread. */
     void releaseThrough(long lastSequence, List<PendingProposal> done) {
         while (doneUpTo < lastSequence) {
             PendingProposal request = ring.getAndSet((int) ++doneUpTo & mask, null);
@@ -81,7 +84,7 @@ final class InflightProposals {
         }
     }
 
-    /** Protocol thread, at the end of all: whatever is left in list and ring. */
+    /** Returns all remaining proposals at shutdown. Protocol thread. */
     List<PendingProposal> drain() {
         List<PendingProposal> rest = new ArrayList<>();
         for (PendingProposal request = first; request != null; request = request.after) {

@@ -2,8 +2,8 @@ package io.zab.runtime;
 
 import io.zab.protocol.Peer;
 
-/** One input of the protocol, on its way through the mailbox. */
+/** An input for the protocol, queued in its mailbox. */
 interface Input {
-    /** Gives it to the peer, on the protocol thread. */
+    /** Passes this input to the peer. Protocol thread. */
     void giveTo(Peer peer);
 }

@@ -34,9 +34,12 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a JVM does for the first time takes it ten times as long, since it loads and links classes. The first leadership of a process would have that in the pause of a hand-over or a
- * failover, and after a rolling restart every leadership is a first one. So before a node starts, three peers in memory elect a leader, write, and hand over to another. Only the
- * first node of a process takes notice of it.
+ * Loads and links the leader's code before a node starts, by letting three in-memory peers elect a leader, write and
+ * transfer leadership.
+ *
+ * <p>Code is about ten times slower on its first run. Without a warm-up, that cost would lengthen the write pause of a
+ * process's first leadership, and after a rolling restart every leadership is a first one. Only the first node in a
+ * process pays a noticeable cost.
  */
 final class JvmWarmup {
     private static final long ROUND_NANOS = 1_000_000;
@@ -60,12 +63,12 @@ final class JvmWarmup {
         }
     }
 
-    /** Returns whether both leaderships came about; that they did not costs nothing but time, later. */
+    /** Returns whether both leaders were established. A failure only makes the first real leadership slower. */
     static boolean run(PeerSettings like) {
         try {
             return new JvmWarmup(like).run();
         } catch (RuntimeException e) {
-            // What is wrong with it the node itself would find out; no start fails for a rehearsal.
+            // A warm-up must never fail a start. The node itself will report any real problem.
             return false;
         }
     }
@@ -88,7 +91,7 @@ final class JvmWarmup {
         return awaitLeader(first) != null;
     }
 
-    /** Whoever leads after {@code former}, once all serve and have applied everything; null if nobody does. */
+    /** Returns a leader other than {@code former} once all peers are ready, or null if none emerges. */
     private @Nullable Actor awaitLeader(@Nullable Actor former) {
         for (int i = 0; i < ROUNDS_MAX; i++) {
             round();
@@ -115,7 +118,7 @@ final class JvmWarmup {
         actors.values().forEach(actor -> actor.peer.endOfInput());
     }
 
-    /** One peer. Its disk has written everything by the next round, and its application has no state. */
+    /** A simulated peer with a stateless application and a disk that completes all writes by the next round. */
     private final class Actor implements Effects, Applier.Sink {
         final PeerId id;
         final Opening opening;
@@ -169,7 +172,7 @@ final class JvmWarmup {
             return new byte[0];
         }
 
-        // Nothing else has to come of it.
+        // The remaining effects are not needed.
 
         @Override
         public void completed(long sequence, Zxid zxid, byte[] result) {}

@@ -7,7 +7,10 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Notices that a node loses its leader, or the lead, again and again: the cluster works on, and nobody would look. Protocol thread. */
+/**
+ * Detects repeated leader losses, which would otherwise go unnoticed because the cluster keeps working. Protocol
+ * thread.
+ */
 final class LeaderFlapDetector {
     private static final int IN_A_MINUTE_MAX = 5;
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -16,7 +19,7 @@ final class LeaderFlapDetector {
 
     private final ArrayDeque<Loss> recent = new ArrayDeque<>();
 
-    /** A sentence for an operator if that is too often, else null. */
+    /** Records a loss, and returns a warning if losses are too frequent; otherwise null. */
     @Nullable
     String recordLoss(Reason reason, long nowNanos) {
         if (reason == Reason.STARTUP || reason == Reason.HANDED_OVER) {
@@ -31,8 +34,8 @@ final class LeaderFlapDetector {
         }
         Set<Reason> reasons = EnumSet.noneOf(Reason.class);
         recent.forEach(loss -> reasons.add(loss.reason));
-        return "has lost its leader, or the lead, " + recent.size() + " times within a minute, for " + reasons
-                + ". Look for a bad link, processes that stand still (garbage collection, a paused machine) and slow disks; status().roleChanges() has"
-                + " the details";
+        return "lost its leader or its leadership " + recent.size() + " times within a minute, with reasons " + reasons
+                + ". Check for a bad link, process pauses (garbage collection, a suspended machine) and slow disks;"
+                + " status().roleChanges() has the details";
     }
 }

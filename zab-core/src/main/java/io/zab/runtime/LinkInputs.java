@@ -7,7 +7,7 @@ import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what the network tells into inputs of the protocol. On the transport's threads: puts it into the mailbox and returns. */
+/** Turns transport events into protocol inputs. Runs on the transport's threads and never blocks. */
 final class LinkInputs implements LinkListener {
     private final Mailbox<Input> mailbox;
     private final PeerErrors peerErrors;
@@ -21,7 +21,7 @@ final class LinkInputs implements LinkListener {
         this.log = log;
     }
 
-    // A closed mailbox takes nothing more, and nobody is left to miss it: the results of put are of no interest here.
+    // The result of put is ignored: once the mailbox is closed, these events no longer matter.
 
     @Override
     public void linkUp(long link, Hello hello) {
@@ -52,7 +52,7 @@ final class LinkInputs implements LinkListener {
     @Override
     public void unreachable(@Nullable PeerId peer, String why) {
         peerErrors.recordUnreachable(peer, why);
-        // The transport has its own lines; this one is for those that do not log.
+        // DEBUG only, because a transport normally logs this itself.
         log.debug("peer {} cannot be reached: {}", peer == null ? "(unknown)" : peer, why);
     }
 

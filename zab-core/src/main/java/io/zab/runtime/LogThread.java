@@ -10,10 +10,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one thread that writes the log: takes all that waits, carries it out in order, syncs once, reports. What fails here is final: a sync is never tried
- * again, since the pages that it did not write may count as clean by then (the node stops, and its next start re-writes what is not proven).
+ * Writes the log with group commit: it performs all queued operations in order, fsyncs once, and reports them durable.
  *
- * <p>Never interrupted: an interrupt would close the file that is being written.
+ * <p>Any failure stops the node. A failed fsync is never retried, because the unwritten pages may already be marked
+ * clean; the next start rewrites the unproven records. This thread is never interrupted, because that would close the
+ * file being written.
  */
 final class LogThread implements Runnable {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -45,14 +46,14 @@ final class LogThread implements Runnable {
         this.log = log;
     }
 
-    /** Protocol thread: all of one round, in order. The list is not to be changed afterwards. */
+    /** Queues the work of one protocol round. The caller must not modify the list afterwards. Protocol thread. */
     void hand(List<LogWork> round) {
         if (!work.put(round)) {
-            tellIfNotCondemned(List.of(round));
+            logIfMarkerUnwritten(List.of(round));
         }
     }
 
-    /** Carries out what it was given, then ends and closes the store. Any thread. */
+    /** Makes the thread finish its queued work, close the store and end. Any thread. */
     void close() {
         work.close();
     }
@@ -74,12 +75,13 @@ final class LogThread implements Runnable {
             fatalErrors.stop(
                     Reason.STORAGE_FAILED,
                     "the data directory failed: " + t
-                            + ". Nothing more is written to it. Look at disk and file system, then start again: if files are damaged, they are"
-                            + " set aside then, and this node learns everything anew",
+                            + ". Nothing more is written to it. Check the disk and file system, then restart. If"
+                            + " files are corrupt, the restart quarantines them and this node fetches the state from"
+                            + " the others",
                     t);
             if (!condemned) {
-                tellIfNotCondemned(inHand);
-                tellIfNotCondemned(work.poll());
+                logIfMarkerUnwritten(inHand);
+                logIfMarkerUnwritten(work.poll());
             }
         } finally {
             closeStore();
@@ -93,16 +95,17 @@ final class LogThread implements Runnable {
     }
 
     /**
-     * The protocol has found that this directory is older than it was (rule B9) and had that written into it, as its last word; among what was not carried out, the
-     * next start would not know. That the node stops was told before, for that very reason: so this is not what {@link FatalErrorHandler} tells.
+     * Logs an error if the unperformed work includes the rollback marker (rule B9), because the next start would then
+     * trust the directory. {@link FatalErrorHandler} cannot report this: the node has already stopped for the rollback.
      */
-    private void tellIfNotCondemned(List<List<LogWork>> rounds) {
+    private void logIfMarkerUnwritten(List<List<LogWork>> rounds) {
         for (List<LogWork> round : rounds) {
             for (LogWork next : round) {
                 if (next instanceof LogWork.Perform perform && perform.op() instanceof StoreOp.Condemn condemn) {
                     log.fatal(
-                            "the data directory is older than it was, and that could not be noted in it: the next start would take it"
-                                    + " for good. Delete it, or move it away, before that. What was found: "
+                            "the data directory was rolled back, but the rollback marker could not be"
+                                    + " written, so the next start would trust it. Delete the directory or move it"
+                                    + " away before restarting. Evidence of the rollback: "
                                     + condemn.why(),
                             failed);
                 }
@@ -119,7 +122,7 @@ final class LogThread implements Runnable {
                     condemned |= perform.op() instanceof StoreOp.Condemn;
                     performed = perform.number();
                 } else if (next instanceof LogWork.Read read) {
-                    // Answered before the sync: what is read may well not be durable here, and need not be.
+                    // Answer before the sync: the data that is read need not be durable on this node.
                     ReadResult result = store.read(read.op());
                     protocol.put(peer -> peer.read(read.id(), result));
                 }
@@ -137,8 +140,8 @@ final class LogThread implements Runnable {
         try {
             store.close();
         } catch (Exception e) {
-            // All that was reported durable is; recovery needs no clean end.
-            log.warn("the data directory could not be closed cleanly; nothing durable is lost by that", e);
+            // Everything reported durable is on disk, and recovery does not need a clean close.
+            log.warn("the data directory could not be closed cleanly; no durable data is lost", e);
         }
     }
 }

@@ -3,9 +3,9 @@ package io.zab.runtime;
 import io.zab.message.ReadOp;
 import io.zab.message.StoreOp;
 
-/** What the protocol thread hands to the log thread. */
+/** Work that the protocol thread queues for the log thread. */
 sealed interface LogWork {
-    /** Carry out; report once all up to {@code number} are durable. */
+    /** Perform the operation, and report when everything up to {@code number} is durable. */
     record Perform(long number, StoreOp op) implements LogWork {}
 
     /** Read, and answer with {@code id}. */

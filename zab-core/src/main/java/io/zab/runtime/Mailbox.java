@@ -8,13 +8,15 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What many threads put in and one thread takes out, all of it at once. The taker parks when there is nothing; the first item wakes it, those behind it
- * in the same burst do not. Not bounded by itself: what is put in is bounded where it comes from (permits, windows, one answer per question).
+ * A multi-producer, single-consumer queue whose consumer takes all items at once. The consumer parks when it is empty,
+ * and only the first item of a burst wakes it. It is unbounded; producers are limited by permits, flow-control windows
+ * and one reply per request.
  *
- * <p>A stack without locks: putting in is one exchange of the head, taking out is one exchange for the whole burst, which is then turned round.
+ * <p>It is a lock-free stack. A put is one compare-and-set of the head; a take swaps out the whole stack and reverses
+ * it.
  */
 final class Mailbox<T> {
-    /** On top of the stack: the taker is parked, and {@code SLEEPING} has to be replaced and the taker woken; or nothing is taken any more. */
+    /** A sentinel on top of the stack: the consumer is parked and must be woken, or the mailbox is closed. */
     private enum Mark {
         SLEEPING,
         CLOSED
@@ -26,13 +28,13 @@ final class Mailbox<T> {
     private final AtomicReference<@Nullable Node<T>> head = new AtomicReference<>();
     private final Node<T> sleeping = new Node<>(null, Mark.SLEEPING, null);
     private final ArrayList<T> taken = new ArrayList<>();
-    private volatile @Nullable Thread taker;
+    private volatile @Nullable Thread consumer;
     private boolean ended;
 
     /**
-     * Puts an item in. Never waits.
+     * Adds an item without blocking.
      *
-     * @return false if the mailbox is closed; the item was not put in
+     * @return false if the mailbox is closed and the item was not added
      */
     boolean put(T item) {
         while (true) {
@@ -43,14 +45,14 @@ final class Mailbox<T> {
             boolean asleep = top != null && top.mark == Mark.SLEEPING;
             if (head.compareAndSet(top, new Node<>(item, null, asleep ? null : top))) {
                 if (asleep) {
-                    LockSupport.unpark(taker);
+                    LockSupport.unpark(consumer);
                 }
                 return true;
             }
         }
     }
 
-    /** Takes no more; what is in may still be taken out, and the taker is woken. Any thread, idempotent. */
+    /** Rejects further items and wakes the consumer. Queued items can still be taken. Any thread; idempotent. */
     void close() {
         while (true) {
             Node<T> top = head.get();
@@ -60,7 +62,7 @@ final class Mailbox<T> {
             boolean asleep = top != null && top.mark == Mark.SLEEPING;
             if (head.compareAndSet(top, new Node<>(null, Mark.CLOSED, asleep ? null : top))) {
                 if (asleep) {
-                    LockSupport.unpark(taker);
+                    LockSupport.unpark(consumer);
                 }
                 return;
             }
@@ -68,11 +70,12 @@ final class Mailbox<T> {
     }
 
     /**
-     * The taker only: everything that is in, in order; waits for something until {@code untilNanos} (on the clock of {@link System#nanoTime}). Empty if
-     * nothing came, or if the mailbox is closed. The list is valid until the next call.
+     * Takes all items in order, waiting for one until {@code untilNanos}, a {@link System#nanoTime} value. Returns an
+     * empty list on timeout, or if the mailbox is closed and drained. The list is valid until the next call. Consumer
+     * only.
      */
     List<T> take(long untilNanos) {
-        taker = Thread.currentThread();
+        consumer = Thread.currentThread();
         while (true) {
             List<T> all = poll();
             if (!all.isEmpty() || ended) {
@@ -84,15 +87,15 @@ final class Mailbox<T> {
             }
             if (head.compareAndSet(null, sleeping)) {
                 LockSupport.parkNanos(this, left);
-                // Woken by time, by an interrupt or for no reason: take the mark away again. Interrupts mean nothing
-                // to these threads, and a pending one would keep the park from parking.
+                // Remove the sentinel after a timeout, interrupt or spurious wakeup. These threads ignore interrupts,
+                // and a pending one would keep the next park from blocking.
                 head.compareAndSet(sleeping, null);
                 Thread.interrupted();
             }
         }
     }
 
-    /** The taker only: as {@link #take}, without an end. */
+    /** Like {@link #take(long)}, without a timeout. Consumer only. */
     List<T> take() {
         while (true) {
             List<T> all = take(System.nanoTime() + Long.MAX_VALUE / 2);
@@ -102,7 +105,7 @@ final class Mailbox<T> {
         }
     }
 
-    /** The taker only: as {@link #take}, without waiting. */
+    /** Like {@link #take(long)}, without waiting. Consumer only. */
     List<T> poll() {
         taken.clear();
         Node<T> top = head.get();
@@ -121,7 +124,7 @@ final class Mailbox<T> {
         return taken;
     }
 
-    /** The taker only: whether it has seen that the mailbox is closed; what it was given with that is the last. */
+    /** Whether the consumer has seen the close, and has therefore taken the last items. Consumer only. */
     boolean ended() {
         return ended;
     }

@@ -2,9 +2,9 @@ package io.zab.runtime;
 
 import java.time.Duration;
 
-/** Durations of any length that an application may give, on the clock of {@link System#nanoTime}. */
+/** Converts application-supplied durations without overflow. */
 final class Nanos {
-    /** A century: longer ones mean the same, and sums of a few do not overflow. */
+    /** Longer durations are capped at 100 years, so that sums of a few do not overflow. */
     private static final Duration MAX = Duration.ofDays(36_500);
 
     private Nanos() {}
@@ -16,7 +16,7 @@ final class Nanos {
         return duration.compareTo(MAX) > 0 ? MAX.toNanos() : duration.toNanos();
     }
 
-    /** In milliseconds, for a message; what is beyond their range is as much as there is. */
+    /** Converts to milliseconds for a message, saturating on overflow. */
     static long millis(Duration duration) {
         if (duration.compareTo(Duration.ofMillis(Long.MAX_VALUE)) > 0) {
             return Long.MAX_VALUE;

@@ -22,14 +22,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A running node as the application holds it. Any thread; decides nothing: proposals and reads enter the mailbox, status is read from the board. */
+/**
+ * Implements {@link ZabNode}: it queues requests in the protocol's mailbox and reads the {@link StatusBoard}.
+ * Thread-safe.
+ */
 final class Node implements ZabNode {
-    /** Each waits no longer than a hand-over and a follower timeout, but an application might ask in a loop. */
-    private static final int WISHES_MAX = 64;
+    /**
+     * Each transfer request ends within a transfer timeout plus a follower timeout, but a caller might ask in a loop.
+     */
+    private static final int PENDING_TRANSFERS_MAX = 64;
 
     private static final long MOUNTS_CLOSING_NANOS = TimeUnit.MILLISECONDS.toNanos(1500);
 
-    private final AtomicInteger wishes = new AtomicInteger();
+    private final AtomicInteger pendingTransfers = new AtomicInteger();
     private final Mailbox<Input> mailbox;
     private final RequestAdmission admission;
     private final Permits permits;
@@ -168,7 +173,7 @@ final class Node implements ZabNode {
         return System.nanoTime() + Nanos.of(Objects.requireNonNull(deadline, "deadline"));
     }
 
-    // ---- What it is, and its end
+    // ---- Status and lifecycle
 
     @Override
     public void awaitReady(Duration within) throws TimeoutException, InterruptedException {
@@ -196,19 +201,19 @@ final class Node implements ZabNode {
     }
 
     private CompletableFuture<@Nullable Void> transferTo(@Nullable PeerId target) {
-        // No permit of a request: it has no payload, and a node that is full may be handed over all the same.
-        if (wishes.incrementAndGet() > WISHES_MAX) {
-            wishes.decrementAndGet();
+        // A transfer takes no permit: it has no payload, and must work on an overloaded node.
+        if (pendingTransfers.incrementAndGet() > PENDING_TRANSFERS_MAX) {
+            pendingTransfers.decrementAndGet();
             return CompletableFuture.failedFuture(exceptions.transferFailed(
-                    target, WISHES_MAX + " such wishes are waiting for their answer already"));
+                    target, PENDING_TRANSFERS_MAX + " transfer requests are already pending"));
         }
-        PendingTransfer wish = new PendingTransfer(target, wishes::decrementAndGet);
-        if (!mailbox.put(wish)) {
-            wishes.decrementAndGet();
+        PendingTransfer transfer = new PendingTransfer(target, pendingTransfers::decrementAndGet);
+        if (!mailbox.put(transfer)) {
+            pendingTransfers.decrementAndGet();
             return CompletableFuture.failedFuture(
                     exceptions.transferFailed(target, RequestExceptions.ended(stop.what())));
         }
-        return wish.future();
+        return transfer.future();
     }
 
     @Override
@@ -225,8 +230,8 @@ final class Node implements ZabNode {
         }
         admission.close();
         permits.close();
-        // The state machine cannot wait until it has applied what is under way. Whoever comes second, a shutdown hook
-        // beside a try-with-resources for instance, waits for the first, and does not cut it short.
+        // The state machine cannot wait for in-flight requests, because it would have to apply them. Any other second
+        // caller, such as a shutdown hook, waits for the first instead of cutting the graceful shutdown short.
         if (threads.isOfStateMachine() || !mailbox.put(Peer::leave)) {
             stop.close();
         }

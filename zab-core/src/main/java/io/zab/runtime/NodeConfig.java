@@ -17,10 +17,10 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node is built from: the builder's values, checked.
+ * The builder's validated settings.
  *
- * @param disk the {@code io.zab.storage.Disk} of the data directory; typed so loosely because the API knows no disk
- * @param callbackExecutor null for a thread of the node
+ * @param disk the {@code io.zab.storage.Disk}, typed loosely so that the API does not depend on that interface
+ * @param callbackExecutor the application's executor, or null to use a thread of the node
  */
 public record NodeConfig(
         String cluster,
@@ -49,7 +49,10 @@ public record NodeConfig(
     private static final Duration DISK_STALL = Duration.ofSeconds(1);
     private static final Duration HAND_OVER = Duration.ofMillis(300);
     private static final int LINK_TIMEOUT_HEARTBEATS = 5;
-    /** What the largest payload needs at most, as a whole: less bandwidth than 32 Mbit/s, or 8 after some attempts, is too little for it. */
+    /**
+     * The bandwidth assumed when sizing timeouts for the largest payload: 32 Mbit/s, or 8 Mbit/s after retries have
+     * extended them.
+     */
     private static final int BYTES_PER_MILLI = 4_000;
 
     PeerSettings peerSettings(BootId boot) {
@@ -83,7 +86,7 @@ public record NodeConfig(
         return a.compareTo(b) >= 0 ? a : b;
     }
 
-    /** Every window has room for two of the largest payloads, else one of them could never pass. */
+    /** Makes every window hold two maximum-size payloads, so that such a payload can always pass. */
     private PeerSettings.Limits limits() {
         PeerSettings.Limits defaults = PeerSettings.Limits.defaults();
         long two = 2L * payloadBytesMax + (64 << 10);

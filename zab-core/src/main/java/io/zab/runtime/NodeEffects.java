@@ -30,8 +30,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the protocol asks for, carried out: messages go to the endpoint at once; what other threads do is collected during a round and handed over at its end, one
- * batch for each. Confined to the protocol thread.
+ * Carries out the protocol's effects. Messages are sent immediately. Work for other threads is collected during a round
+ * and queued as one batch per thread at its end. Confined to the protocol thread.
  */
 final class NodeEffects implements Effects {
     private final Endpoint endpoint;
@@ -49,8 +49,8 @@ final class NodeEffects implements Effects {
     private List<ApplyWork> forApply = new ArrayList<>();
     private List<PendingOperation<?>> settled = new ArrayList<>();
     private List<PendingOperation<?>> done = new ArrayList<>();
-    private final Set<Transfer> wishes = new LinkedHashSet<>();
-    private final List<Consumer<NodeListener>> news = new ArrayList<>();
+    private final Set<Transfer> transfers = new LinkedHashSet<>();
+    private final List<Consumer<NodeListener>> events = new ArrayList<>();
     private boolean readsExpired;
     private long roleSinceNanos = System.nanoTime();
     private final LeaderFlapDetector flapDetector = new LeaderFlapDetector();
@@ -78,7 +78,7 @@ final class NodeEffects implements Effects {
         this.log = log;
     }
 
-    /** The end of a round: hands over what was collected. */
+    /** Queues the work collected in this round. */
     void flush() {
         if (!forLog.isEmpty()) {
             logThread.hand(forLog);
@@ -102,15 +102,15 @@ final class NodeEffects implements Effects {
         }
     }
 
-    /** Whether role or failover have moved, so that the status has to follow at once. */
-    boolean hasNews() {
-        return !news.isEmpty();
+    /** Whether a role change or failover step requires publishing the status immediately. */
+    boolean hasEvents() {
+        return !events.isEmpty();
     }
 
-    /** Once the status shows it: whoever is told may ask. */
-    void tellNews(Consumer<Consumer<NodeListener>> listeners) {
-        news.forEach(listeners);
-        news.clear();
+    /** Notifies the listener. Call this after publishing the status, which the listener may read. */
+    void publishEvents(Consumer<Consumer<NodeListener>> listeners) {
+        events.forEach(listeners);
+        events.clear();
     }
 
     // ---- Network
@@ -118,24 +118,24 @@ final class NodeEffects implements Effects {
     @Override
     public void send(PeerId to, long link, Message message) {
         if (message instanceof Message.Reject reject) {
-            tellRefusal(to, reject.reason(), reject.why());
+            reportRejection(to, reject.reason(), reject.why());
         } else if (message instanceof Message.Forgotten forgotten) {
-            tellRefusal(to, Message.Rejection.ROLLED_BACK, forgotten.why());
+            reportRejection(to, Message.Rejection.ROLLED_BACK, forgotten.why());
         }
         endpoint.send(to, link, message);
     }
 
-    /** Most of them are part of finding one's way; for these somebody has to see to a directory. */
-    private void tellRefusal(PeerId peer, Message.Rejection reason, String why) {
+    /** Records a rejection. Most are a normal part of elections; only those that need an operator are warnings. */
+    private void reportRejection(PeerId peer, Message.Rejection reason, String why) {
         board.peerErrors().recordRejection(peer, reason, why);
-        String refused = "peer " + peer + " is refused: " + why;
+        String refused = "peer " + peer + " is rejected: " + why;
         switch (reason) {
             case ROLLED_BACK ->
                 log.limited(
                         "rolled back " + peer,
                         refused
-                                + ". When it has stopped, start it again: it sets this directory aside and learns everything anew."
-                                + " Never put a peer's directory back from a copy, delete it instead");
+                                + ". Restart it after it has stopped: it then quarantines its directory and fetches"
+                                + " the state again. Never restore a peer's directory from a copy; delete it instead");
             case FOREIGN_HISTORY -> log.limited("foreign " + peer, refused);
             default -> log.debug("{}, {}", refused, reason);
         }
@@ -143,7 +143,7 @@ final class NodeEffects implements Effects {
 
     @Override
     public void disconnect(PeerId peer, long link, String why) {
-        log.limited("disconnect " + peer, "the link to peer " + peer + " is broken off: " + why);
+        log.limited("disconnect " + peer, "closing the link to peer " + peer + ": " + why);
         endpoint.disconnect(peer, link, why);
     }
 
@@ -185,40 +185,40 @@ final class NodeEffects implements Effects {
         }
         PeerStatus then = board.peer();
         String stoppedBy = stop.what();
-        // If it is decided already it was applied, and the word of that is perhaps held back by the next transaction,
-        // which hangs.
+        // If the outcome is already decided, the proposal was applied. Deliver it from here too, because a hanging next
+        // transaction may be holding it back.
         pending.fail(() -> exceptions.settled(outcome, pending.deadline(), sequence, then, stoppedBy));
         settled.add(pending);
     }
 
-    /** The node ends: the protocol will use up no more sequences, the application run no more reads. */
+    /** Releases these requests at shutdown, when no more sequences will be consumed and no more reads will run. */
     void done(List<? extends PendingOperation<?>> rest) {
         done.addAll(rest);
     }
 
-    // ---- Hand-over
+    // ---- Leadership transfer
 
-    /** The peer is about to be given this wish: however it ends, it is answered. */
-    void asked(PendingTransfer wish) {
-        wishes.add(wish);
+    /** Registers a transfer request, so that it is answered even if the node stops. */
+    void asked(PendingTransfer transfer) {
+        transfers.add(transfer);
     }
 
     @Override
-    public void transferred(Transfer wish, @Nullable String why) {
-        // The protocol knows that its part has ended, and not what has ended the node.
+    public void transferred(Transfer transfer, @Nullable String why) {
+        // The protocol knows that it stopped, but not why the node did.
         boolean ends = why != null && stop.get() != null;
-        answer(wish, ends ? why + "; " + RequestExceptions.ended(stop.what()) : why);
+        answer(transfer, ends ? why + "; " + RequestExceptions.ended(stop.what()) : why);
     }
 
-    /** The node ends: nobody else answers. */
-    void endWishes() {
+    /** Fails all pending transfer requests at shutdown. */
+    void failTransfers() {
         String why = RequestExceptions.ended(stop.what());
-        List.copyOf(wishes).forEach(wish -> answer(wish, why));
+        List.copyOf(transfers).forEach(transfer -> answer(transfer, why));
     }
 
-    private void answer(Transfer wish, @Nullable String why) {
-        if (wishes.remove(wish)) {
-            PendingTransfer pending = (PendingTransfer) wish;
+    private void answer(Transfer transfer, @Nullable String why) {
+        if (transfers.remove(transfer)) {
+            PendingTransfer pending = (PendingTransfer) transfer;
             pending.answered();
             callbacks.deliver(pending, why == null ? null : exceptions.transferFailed(pending.target(), why));
         }
@@ -235,8 +235,7 @@ final class NodeEffects implements Effects {
     public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {
         PendingRead<?> read = (PendingRead<?>) barrier;
         reads.remove(read);
-        // One that is pointed stands in the queue of the apply thread, which is told to forget it; but at the end of
-        // the node nobody tells it that.
+        // A POINTED read is in the apply thread's queue, and that thread releases it, except at shutdown.
         if (phase != Barrier.Phase.POINTED || cause == Outcome.Cause.CLOSED) {
             done.add(read);
         } else {
@@ -246,10 +245,10 @@ final class NodeEffects implements Effects {
         PeerStatus then = board.peer();
         String stoppedBy = stop.what();
         read.fail(() -> exceptions.unread(cause, phase, read.deadline(), then, stoppedBy));
-        settled.add(read); // as in settle: the next read may hang
+        settled.add(read); // as in settle: the next read may be hanging
     }
 
-    // ---- What is told
+    // ---- Notifications
 
     @Override
     public void roleChanged(
@@ -263,29 +262,31 @@ final class NodeEffects implements Effects {
             log.limited("leader losses", often);
         }
         board.add(change);
-        news.add(listener -> listener.onRoleChange(change));
+        events.add(listener -> listener.onRoleChange(change));
         if (to == Role.STOPPED && stop.get() == null) {
             stopsItself(reason, detail);
         }
     }
 
-    /** The peer takes no part any more, and nobody here has asked for that. */
+    /** Handles a stop that the protocol decided on its own. */
     private void stopsItself(Reason reason, String detail) {
         String what = switch (reason) {
             case SUPERSEDED ->
-                "another process with this peer's id has joined the cluster. Two processes must never share an id: close this node, or that process";
+                "another process with this peer's id has joined the cluster. Two processes must never share"
+                        + " an id: close this node or stop that process";
             case ROLLED_BACK ->
-                "its data directory is older than it was: never put a peer's directory back from a copy, delete it instead. The next"
-                        + " start sets this one aside in the folder quarantine, unless the log says that this could not be noted in it,"
-                        + " and begins an empty one, which learns from the leader and then counts again by itself";
-            case CONFIGURATION_REFUSED -> "its settings are not those of its cluster";
-            default -> "the protocol takes no part any more";
+                "its data directory was rolled back to an older state. Never restore a peer's directory"
+                        + " from a copy; delete it instead. The next start moves the files to the folder quarantine,"
+                        + " unless the log says that the rollback marker could not be written. The node then catches"
+                        + " up from the leader and becomes a voting member again automatically";
+            case CONFIGURATION_REFUSED -> "its settings differ from those of its cluster";
+            default -> "the protocol has stopped";
         };
-        String told = detail.isEmpty() ? what : what + ": " + detail;
-        stop.stop(reason, told, null);
+        String message = detail.isEmpty() ? what : what + ": " + detail;
+        stop.stop(reason, message, null);
         Throwable failure = stop.failure();
         if (failure != null) {
-            // Before the role is seen: whoever waits for it to become ready is told why it will not.
+            // Publish the failure before the role, so that awaitReady can report the cause.
             board.failed(failure);
         }
     }
@@ -295,7 +296,7 @@ final class NodeEffects implements Effects {
         tell(new FailoverStep(Instant.now(), System.nanoTime(), kind, peer, epoch, zxid, detail));
     }
 
-    /** The first transaction of an epoch has been applied. */
+    /** Records that the first transaction of an epoch has been applied. */
     void firstWrite(Zxid zxid, long nanos) {
         Instant at = Instant.now().minusNanos(System.nanoTime() - nanos);
         tell(new FailoverStep(at, nanos, FailoverStep.Kind.FIRST_WRITE, null, zxid.epoch(), zxid, ""));
@@ -304,7 +305,7 @@ final class NodeEffects implements Effects {
     private void tell(FailoverStep step) {
         log.step(step);
         board.add(step);
-        news.add(listener -> listener.onFailoverStep(step));
+        events.add(listener -> listener.onFailoverStep(step));
     }
 
     @Override

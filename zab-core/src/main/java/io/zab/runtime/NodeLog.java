@@ -14,23 +14,23 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * What a node writes to the log: one line per change of state, named by cluster and peer; trouble that repeats with limited rate; nothing per message above
- * DEBUG. Any thread.
+ * Writes a node's log lines, prefixed with its cluster and id. It logs one line per state change, rate-limits repeated
+ * warnings, and logs individual messages only at DEBUG. Thread-safe.
  */
 final class NodeLog {
     private static final Logger LOG = LoggerFactory.getLogger("io.zab.ZabNode");
 
-    /** The same trouble is told again after this time. */
+    /** The minimum interval between warnings of the same kind. */
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** More kinds of trouble than this are not told apart: names and addresses come from outside. */
+    /** Further kinds share one rate limit. Kinds may contain external input, so their number must be bounded. */
     private static final int KINDS_MAX = 64;
 
-    private record Told(long atNanos, int suppressed) {}
+    private record LastWarning(long atNanos, int suppressed) {}
 
     private final String cluster;
     private final PeerId self;
-    private final Map<String, Told> told = new HashMap<>();
+    private final Map<String, LastWarning> told = new HashMap<>();
 
     NodeLog(String cluster, PeerId self) {
         this.cluster = cluster;
@@ -42,7 +42,7 @@ final class NodeLog {
         return "zab-" + cluster + "-" + self + "-" + role;
     }
 
-    /** A logger that throws, of a full disk for instance, must not end a node, nor keep it from ending in order. */
+    /** Never throws: a failing logger, for example on a full disk, must not stop a node or disrupt its shutdown. */
     private void write(Level level, String format, @Nullable Object... values) {
         try {
             if (level != Level.DEBUG || LOG.isDebugEnabled()) {
@@ -55,7 +55,7 @@ final class NodeLog {
                 }
             }
         } catch (RuntimeException | Error e) {
-            // There is nobody left to tell.
+            // There is no other way to report this.
         }
     }
 
@@ -71,16 +71,16 @@ final class NodeLog {
         write(Level.DEBUG, format, values);
     }
 
-    /** The node has stopped by itself, or somebody has to see to it before it is started again. */
+    /** Logs that the node has failed, or needs an operator before it is restarted. */
     void fatal(String text, @Nullable Throwable cause) {
         write(Level.ERROR, "{}", text, cause);
     }
 
     void callbackFailed(Throwable cause) {
-        write(Level.ERROR, "a callback of the application threw; the node goes on", cause);
+        write(Level.ERROR, "an application callback threw an exception; the node keeps running", cause);
     }
 
-    /** Keys are fixed, so that a machine may read them. */
+    /** Logs a role change with fixed, machine-readable keys. */
     void role(RoleChange change, Zxid committed, long elapsedMillis) {
         write(
                 Level.INFO,
@@ -96,7 +96,9 @@ final class NodeLog {
                 change.detail().isEmpty() ? "" : " detail=\"" + change.detail() + "\"");
     }
 
-    /** The role line is of the election, before there is an epoch; this one says that the node serves, and for how long it had not. */
+    /**
+     * Logs that the node is serving, with its downtime and epoch. The role line is written before the epoch is known.
+     */
     void ready(PeerStatus status, long downMillis) {
         write(
                 Level.INFO,
@@ -109,7 +111,7 @@ final class NodeLog {
                 downMillis);
     }
 
-    /** Whom a leader brings to its history, and how, is worth a line; so is a hand-over that did not happen. */
+    /** Logs a failover step: synchronisation plans and abandoned transfers at INFO, the rest at DEBUG. */
     void step(FailoverStep step) {
         boolean told =
                 step.kind() == FailoverStep.Kind.SYNCHRONISING || step.kind() == FailoverStep.Kind.HAND_OVER_GIVEN_UP;
@@ -123,20 +125,20 @@ final class NodeLog {
                 step.detail());
     }
 
-    /** Trouble that may repeat: each kind at most every 10 s, with the count of those left out. */
+    /** Logs a warning at most every 10 s per kind, with the number of suppressed repeats. */
     void limited(String kind, String text) {
         int suppressed;
         synchronized (told) {
             long now = System.nanoTime();
             String key = told.size() < KINDS_MAX || told.containsKey(kind) ? kind : "";
-            Told before = told.get(key);
+            LastWarning before = told.get(key);
             if (before != null && now - before.atNanos < REPEAT_NANOS) {
-                told.put(key, new Told(before.atNanos, before.suppressed + 1));
+                told.put(key, new LastWarning(before.atNanos, before.suppressed + 1));
                 return;
             }
             suppressed = before == null ? 0 : before.suppressed;
-            told.put(key, new Told(now, 0));
+            told.put(key, new LastWarning(now, 0));
         }
-        write(Level.WARN, "{}{}", text, suppressed == 0 ? "" : " (and " + suppressed + " times more)");
+        write(Level.WARN, "{}{}", text, suppressed == 0 ? "" : " (" + suppressed + " similar warnings suppressed)");
     }
 }

@@ -31,7 +31,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Puts a node together: opens the store, makes the parts, opens the network, starts the threads. What fails on the way undoes what was done before. */
+/** Assembles a node: opens the store and the transport, and starts the threads. A failure undoes the earlier steps. */
 public final class NodeStarter {
     private final NodeConfig config;
     private final Store store;
@@ -64,10 +64,11 @@ public final class NodeStarter {
     }
 
     /**
-     * Starts a node.
+     * Starts a node. If it throws, nothing is left running.
      *
      * @throws DataDirectoryException if the data directory cannot be used
-     * @throws StartException if the settings are not those that the cluster was formed with, or the transport cannot be opened; nothing is left running
+     * @throws StartException if the settings differ from those the cluster was bootstrapped with, or the transport
+     *     cannot be opened
      */
     public static ZabNode start(NodeConfig config) {
         RuntimeMark.load();
@@ -87,7 +88,7 @@ public final class NodeStarter {
                     + contradiction);
         }
         if (!JvmWarmup.run(config.peerSettings(boot))) {
-            log.debug("the rehearsal had no second leader; the first leadership of this process takes longer");
+            log.debug("the JVM warm-up did not complete; the first leadership of this process will be slower to start");
         }
         Endpoint endpoint = config.transport()
                 .open(hello(), config.addresses(), new LinkInputs(mailbox, board.peerErrors(), mountEvents, log));
@@ -178,13 +179,13 @@ public final class NodeStarter {
             mountEvents.start();
             threads.start();
         } catch (Throwable t) {
-            // No memory for a thread, for instance.
+            // For example, there is no memory for another thread.
             stop.close();
             closeOthers.run();
             if (own != null) {
                 own.close();
             }
-            // Those that have started use the store, which is closed next.
+            // Wait for the threads that did start, because the store is closed next.
             threads.awaitEnd(System.nanoTime());
             mountEvents.start();
             mountEvents.publish(MountListener::onClosed);
@@ -201,7 +202,7 @@ public final class NodeStarter {
         }
     }
 
-    /** Asked anew at each handshake: the formation becomes known while the node runs. */
+    /** Evaluated for each handshake, because the cluster identity may become known while the node runs. */
     private Supplier<Hello> hello() {
         SortedSet<PeerId> voters = Collections.unmodifiableSortedSet(
                 new TreeSet<>(config.addresses().keySet()));
@@ -216,7 +217,7 @@ public final class NodeStarter {
                 config.timeouts().followerTimeout());
     }
 
-    /** What the data directory says, until the peer speaks for itself. */
+    /** The initial status, derived from the data directory, until the peer publishes its own. */
     private static PeerStatus beforeStart(Recovered recovered) {
         List<ConfigurationEntry> configurations = recovered.configurations();
         ConfigurationEntry newest = configurations.isEmpty() ? null : configurations.get(configurations.size() - 1);
@@ -251,7 +252,7 @@ public final class NodeStarter {
         }
     }
 
-    /** Brings the first transaction of an epoch from the apply thread to the effects, which exist only after it. */
+    /** Forwards each epoch's first transaction from the apply thread to the effects, which are created later. */
     private static final class FirstWrites {
         private final Mailbox<Input> mailbox;
         private volatile @Nullable NodeEffects effects;
@@ -267,10 +268,10 @@ public final class NodeStarter {
         void applied(Zxid zxid) {
             long nanos = System.nanoTime();
             mailbox.put(peer -> {
-                NodeEffects told = effects;
-                // Older epochs are what this peer catches up with.
-                if (told != null && peer.status().epoch() == zxid.epoch()) {
-                    told.firstWrite(zxid, nanos);
+                NodeEffects target = effects;
+                // Transactions of older epochs are only catch-up.
+                if (target != null && peer.status().epoch() == zxid.epoch()) {
+                    target.firstWrite(zxid, nanos);
                 }
             });
         }

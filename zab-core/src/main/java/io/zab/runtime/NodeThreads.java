@@ -7,14 +7,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads of a node: daemons, so that a forgotten node does not keep a process alive. Starts them, and waits for their end, at most 5 s, whoever asks, be it one of
- * them.
+ * Starts a node's threads and waits up to 5 s for them to end, even when called from one of them. They are daemons, so
+ * a node that is never closed does not keep the process alive.
  */
 final class NodeThreads {
     private static final long END_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** After so long, a thread in the application's code is interrupted. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
+    /** After this time, a thread that is still in application code is interrupted. */
+    private static final long INTERRUPT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final Thread protocol;
     private final Thread log;
@@ -67,66 +67,65 @@ final class NodeThreads {
         protocol.start();
     }
 
-    /** Whether the current thread runs the application: its state machine or its callbacks. */
+    /** Whether the current thread is running the state machine or a callback. */
     boolean isOfApplication() {
         return Thread.currentThread() == apply || callbacks.isCurrent();
     }
 
-    /** Whether the current thread runs the state machine: nothing is applied until it returns. */
+    /** Whether the current thread is the apply thread. */
     boolean isOfStateMachine() {
         return Thread.currentThread() == apply;
     }
 
     /**
-     * Waits until the threads have ended; the node has been told to stop. One that asks is not waited for: it ends when it returns.
+     * Waits for the threads of a stopping node to end, except for the calling thread.
      *
-     * @param since when it was told, on the clock of {@link System#nanoTime}
+     * @param since the {@link System#nanoTime} at which the stop was requested
      */
     void awaitEnd(long since) {
         if (isOfStateMachine()) {
             RuntimeMark.CLOSED_BY_THE_STATE_MACHINE.hit();
         }
-        long patience = since + PATIENCE_NANOS;
+        long interruptAt = since + INTERRUPT_NANOS;
         long end = since + END_NANOS;
         List<Thread> left = new ArrayList<>();
-        await(protocol, patience, end, left);
+        await(protocol, interruptAt, end, left);
         await(log, end, end, left);
-        await(apply, patience, end, left);
+        await(apply, interruptAt, end, left);
         Thread snapshot = snapshots.thread();
         if (snapshot != null) {
-            await(snapshot, patience, end, left);
+            await(snapshot, interruptAt, end, left);
         }
-        // Everything has been posted by now, but by a state machine that does not return.
+        // All callbacks have been posted by now, unless the state machine is hanging.
         if (callbacks.isCurrent()) {
             RuntimeMark.CLOSED_BY_A_CALLBACK.hit();
             callbacks.leaveExecutor();
-        } else if (!callbacks.awaitQuiet(patience)) {
-            nodeLog.warn(
-                    "callbacks of the application have not returned, close() does not wait for them any longer", null);
+        } else if (!callbacks.awaitQuiet(interruptAt)) {
+            nodeLog.warn("application callbacks have not returned; close() stops waiting for them", null);
         }
         if (callbackThread != null && callback != null) {
             callbackThread.close();
-            await(callback, patience, end, left);
+            await(callback, interruptAt, end, left);
         }
         if (!left.isEmpty()) {
             callbacks.leaveExecutor();
         }
         for (Thread thread : left) {
             nodeLog.warn(
-                    "not ended within " + TimeUnit.NANOSECONDS.toSeconds(END_NANOS) + " s of close(): "
+                    "a thread did not end within " + TimeUnit.NANOSECONDS.toSeconds(END_NANOS) + " s of close(): "
                             + Waiting.at(thread),
                     null);
         }
     }
 
-    /** Interrupts a thread that has not ended by {@code patience}, if that is before {@code end}. */
-    private static void await(Thread thread, long patience, long end, List<Thread> left) {
+    /** Waits for a thread, interrupting it at {@code interruptAt} if that is before {@code end}. */
+    private static void await(Thread thread, long interruptAt, long end, List<Thread> left) {
         if (thread == Thread.currentThread()
                 || thread.getState() == Thread.State.NEW
-                || Waiting.forEnd(thread, patience)) {
+                || Waiting.forEnd(thread, interruptAt)) {
             return;
         }
-        if (patience - end < 0) {
+        if (interruptAt - end < 0) {
             RuntimeMark.THREAD_INTERRUPTED.hit();
             thread.interrupt();
             if (Waiting.forEnd(thread, end)) {

@@ -4,21 +4,21 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The reads that have no outcome yet, so that the end of the node leaves none of them behind, whoever held it. */
+/** Tracks the reads without an outcome, so that shutdown can fail them wherever they are queued. */
 final class OpenReads {
     private final Set<PendingRead<?>> open = ConcurrentHashMap.newKeySet();
 
-    /** Protocol thread: the peer is about to be given this one. */
+    /** Registers a read before it is passed to the peer. Protocol thread. */
     void add(PendingRead<?> read) {
         open.add(read);
     }
 
-    /** Its outcome is decided. Any thread. */
+    /** Removes a read whose outcome is decided. Any thread. */
     void remove(PendingRead<?> read) {
         open.remove(read);
     }
 
-    /** Protocol thread, at the end of all: those that are left. */
+    /** Returns the remaining reads at shutdown. Protocol thread. */
     List<PendingRead<?>> rest() {
         return List.copyOf(open);
     }

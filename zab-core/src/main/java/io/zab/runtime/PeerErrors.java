@@ -10,21 +10,24 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What is the trouble with the other peers: why one cannot be linked, and, at a leader, why it was refused. Any thread. */
+/** Records why each other peer is unreachable and, on a leader, why it was rejected. Thread-safe. */
 final class PeerErrors {
-    private record Refusal(Message.Rejection reason, String why) {}
+    private record Rejected(Message.Rejection reason, String why) {}
 
     private final Set<PeerId> linked = new TreeSet<>();
     private final Map<PeerId, String> links = new TreeMap<>();
-    private @Nullable String stranger;
+    private @Nullable String unidentifiedError;
 
-    /** At a leader: whom it has refused a session, and has not given one since. */
-    private final Map<PeerId, Refusal> refusals = new TreeMap<>();
+    /** On a leader: the peers that it rejected and that have not had a session since. */
+    private final Map<PeerId, Rejected> rejections = new TreeMap<>();
 
-    /** A peer, or somebody who did not get as far as to say who, cannot be linked. Whoever calls himself by the name of one that is linked is somebody else. */
+    /**
+     * Records a connection failure; {@code peer} is null if the other side did not identify itself. A failure under the
+     * id of a connected peer comes from another process and is ignored.
+     */
     synchronized void recordUnreachable(@Nullable PeerId peer, String why) {
         if (peer == null) {
-            stranger = why;
+            unidentifiedError = why;
         } else if (!linked.contains(peer)) {
             links.put(peer, why);
         }
@@ -38,51 +41,50 @@ final class PeerErrors {
     synchronized void recordLinkUp(PeerId peer) {
         linked.add(peer);
         links.remove(peer);
-        stranger = null;
+        unidentifiedError = null;
     }
 
-    /** A peer is refused, for that reason. */
     synchronized void recordRejection(PeerId peer, Message.Rejection reason, String why) {
-        refusals.put(peer, new Refusal(reason, why));
+        rejections.put(peer, new Rejected(reason, why));
     }
 
-    /** What this node is now: only who leads refuses, and whoever has acknowledged something has been given a session. */
+    /** Drops stale rejections. Only a leader rejects peers, and a peer that has acknowledged a record has a session. */
     synchronized void clearRejections(PeerStatus self) {
         if (self.role() != Role.LEADING) {
-            refusals.clear();
-        } else if (!refusals.isEmpty()) {
+            rejections.clear();
+        } else if (!rejections.isEmpty()) {
             self.peers().stream()
                     .filter(other -> other.acknowledged() != null)
-                    .forEach(other -> refusals.remove(other.peer()));
+                    .forEach(other -> rejections.remove(other.peer()));
         }
     }
 
-    /** Why a peer was refused, and why it cannot be reached: one that was refused for its directory stops, and then both is true. Null if neither. */
+    /** Returns the peer's rejection and connection error, or null. Both apply if a rejected peer then stops. */
     synchronized @Nullable String of(PeerId peer) {
-        Refusal refusal = refusals.get(peer);
+        Rejected rejection = rejections.get(peer);
         String link = links.get(peer);
-        if (refusal == null) {
+        if (rejection == null) {
             return link;
         }
-        return "refused: " + refusal.why() + (link == null ? "" : "; " + link);
+        return "rejected: " + rejection.why() + (link == null ? "" : "; " + link);
     }
 
     synchronized boolean wasRolledBack(PeerId peer) {
-        Refusal refusal = refusals.get(peer);
-        return refusal != null && refusal.reason() == Message.Rejection.ROLLED_BACK;
+        Rejected rejection = rejections.get(peer);
+        return rejection != null && rejection.reason() == Message.Rejection.ROLLED_BACK;
     }
 
-    /** All of them, each behind a semicolon, to follow what is said before; empty if there is none. */
+    /** Returns all errors, each preceded by a semicolon for appending to a message; empty if there are none. */
     synchronized String describeAll() {
         StringBuilder text = new StringBuilder();
         Set<PeerId> troubled = new TreeSet<>(links.keySet());
-        troubled.addAll(refusals.keySet());
+        troubled.addAll(rejections.keySet());
         for (PeerId id : troubled) {
             String why = String.valueOf(of(id));
             text.append(why.startsWith("peer ") ? "; " : "; peer " + id + ": ").append(why);
         }
-        if (stranger != null) {
-            text.append("; ").append(stranger);
+        if (unidentifiedError != null) {
+            text.append("; ").append(unidentifiedError);
         }
         return text.toString();
     }

@@ -8,13 +8,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that the application has asked for and waits for: a proposal or a read.
+ * A proposal or read that the application is waiting for.
  *
- * <p>It ends twice, in either order. Its <em>outcome</em> is decided once, by the apply thread or by the protocol thread, whichever comes first, and delivered to
- * the future on the callback executor. And the node is <em>done</em> with it: no queue holds it any more. Only when both have happened is its permit given
- * back, so that neither a slow callback nor something that has expired and still stands in a queue can pile up without bound.
+ * <p>Two events end it, in either order. Its <em>outcome</em> is decided once, by the apply thread or the protocol
+ * thread, and delivered on the callback executor. The node is <em>done</em> with it once no queue holds it. Its permit
+ * is released only after both, so neither slow callbacks nor expired requests can pile up without bound.
  *
- * @param <T> what the future completes with
+ * @param <T> the future's result type
  */
 abstract class PendingOperation<T extends @Nullable Object> {
     private static final int DECIDED = 1;
@@ -28,15 +28,17 @@ abstract class PendingOperation<T extends @Nullable Object> {
     private final AtomicInteger marks = new AtomicInteger();
     private Lane lane = Lane.DEFAULT;
 
-    // By the apply thread, before the outcome is decided: whoever finds it decided may deliver it.
+    // Written by the apply thread before it sets DECIDED, so any thread that sees DECIDED may deliver them.
     private @Nullable T result;
     private @Nullable Throwable thrown;
-    // By whoever decided, before the hand-over to the callback executor.
+    // Written by the deciding thread before it posts to the callback executor.
     private @Nullable Supplier<? extends Throwable> failure;
 
     /**
-     * @param size bytes that it holds permits for
-     * @param deadlineNanos the deadline on the clock of {@link System#nanoTime}
+     * Creates an operation.
+     *
+     * @param size the number of bytes that its permit covers
+     * @param deadlineNanos the deadline as a {@link System#nanoTime} value
      */
     PendingOperation(int size, Duration deadline, long deadlineNanos) {
         this.size = size;
@@ -52,7 +54,7 @@ abstract class PendingOperation<T extends @Nullable Object> {
         return size;
     }
 
-    /** Whether it asks nobody else: such have a room of their own. */
+    /** Whether this is a local read, which has a separate limit. */
     boolean isLocal() {
         return false;
     }
@@ -74,24 +76,26 @@ abstract class PendingOperation<T extends @Nullable Object> {
         return deadlineNanos;
     }
 
-    /** Whether the outcome is decided. */
     boolean isDecided() {
         return (marks.get() & DECIDED) != 0;
     }
 
-    /** Decides the outcome; false if it was decided before. Apply thread. */
+    /** Sets a successful outcome; returns false if one was already decided. Apply thread. */
     boolean decide(T success) {
         result = success;
         return mark(DECIDED);
     }
 
-    /** As {@link #decide}: what the application itself threw. */
+    /** Like {@link #decide}, for an exception thrown by the application. */
     boolean decideThrown(Throwable byApplication) {
         thrown = byApplication;
         return mark(DECIDED);
     }
 
-    /** Decides the outcome; false if it was decided before. Protocol thread. The exception is made where it is delivered: making many is slow. */
+    /**
+     * Sets a failure; returns false if an outcome was already decided. Protocol thread. The exception is created on
+     * delivery, because creating many is slow.
+     */
     boolean fail(Supplier<? extends Throwable> failed) {
         if (!mark(DECIDED)) {
             return false;
@@ -100,17 +104,17 @@ abstract class PendingOperation<T extends @Nullable Object> {
         return true;
     }
 
-    /** No queue of the node holds it any more; true if this was the last thing and the permit is to be given back. */
+    /** Records that no queue holds it any more; returns true if the permit must now be released. */
     boolean done() {
         return lastOf(DONE, DELIVERED);
     }
 
-    /** The outcome is about to be delivered; true if this was the last thing and the permit is to be given back. */
+    /** Records that the outcome is being delivered; returns true if the permit must now be released. */
     boolean delivering() {
         return lastOf(DELIVERED, DONE);
     }
 
-    /** Completes the future, whatever happens; the application's dependent stages run in here, and what they throw stays in them. */
+    /** Completes the future. The application's dependent stages run inside this call. */
     @SuppressWarnings("NullAway") // A result may be null if T says so.
     void deliver() {
         if (failure != null) {
@@ -126,7 +130,7 @@ abstract class PendingOperation<T extends @Nullable Object> {
         try {
             return failure.get();
         } catch (Throwable t) {
-            // No memory for the words, for instance. This one is told that, and those behind it are told theirs.
+            // For example, out of memory. Fail this future with that error, so that later ones still complete.
             return t;
         }
     }

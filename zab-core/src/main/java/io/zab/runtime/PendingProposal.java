@@ -8,8 +8,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A proposal on its way: the protocol's {@link Request} and the application's future in one. The node is done with it when its sequence is used up, by its own record
- * or by a void.
+ * Combines the protocol's {@link Request} with the application's future. The node is done with it once its sequence is
+ * consumed, by its own record or by a no-op record.
  */
 final class PendingProposal extends PendingOperation<Applied> implements Request, Input {
     private static final ByteBuffer FREED = ByteBuffer.allocate(0);
@@ -18,7 +18,7 @@ final class PendingProposal extends PendingOperation<Applied> implements Request
     private ByteBuffer payload;
     long sequence;
 
-    // The two neighbours in the list of those that have no sequence yet; confined to the protocol thread.
+    // Links in the list of proposals without a sequence; confined to the protocol thread.
     @Nullable
     PendingProposal before;
 
@@ -73,7 +73,7 @@ final class PendingProposal extends PendingOperation<Applied> implements Request
         peer.submit(this);
     }
 
-    /** The protocol has settled it and asks no more for the payload. Protocol thread. */
+    /** Drops the payload once the protocol has settled the proposal. Protocol thread. */
     void freePayload() {
         payload = FREED;
     }

@@ -8,16 +8,18 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read on its way: the protocol's {@link Barrier}, the application's function and its future in one. The node is done with it when the apply thread has taken it
- * out of its queue, or when it failed before it came there.
+ * Combines the protocol's {@link Barrier} with the application's function and future. The node is done with it once the
+ * apply thread dequeues it, or if it fails before being queued there.
  */
 final class PendingRead<T extends @Nullable Object> extends PendingOperation<T> implements Barrier, Input {
     private final @Nullable Zxid point;
     private final Function<Zxid, ? extends T> function;
 
     /**
-     * @param point content with the state as of there; null if it must see everything acknowledged before
-     * @param function given the point
+     * Creates a read.
+     *
+     * @param point the zxid that must be applied first, or null for a linearizable read
+     * @param function receives the zxid that was waited for
      */
     PendingRead(@Nullable Zxid point, Function<Zxid, ? extends T> function, Duration deadline, long deadlineNanos) {
         super(0, deadline, deadlineNanos);
@@ -39,7 +41,10 @@ final class PendingRead<T extends @Nullable Object> extends PendingOperation<T> 
         }
     }
 
-    /** Runs the function, unless the outcome is decided; true if this decided it. What the function throws fails this read and nothing else. Apply thread. */
+    /**
+     * Runs the function unless the outcome is decided, and returns whether this call decided it. An exception from the
+     * function fails only this read. Apply thread.
+     */
     boolean run(Zxid reached) {
         if (isDecided()) {
             return false;

@@ -6,13 +6,13 @@ import io.zab.protocol.Transfer;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** A wish to hand leadership over, on its way: the protocol's {@link Transfer} and the application's future in one. */
+/** Combines the protocol's {@link Transfer} request with the application's future. */
 final class PendingTransfer implements Transfer, Input {
     private final @Nullable PeerId target;
     private final Runnable answered;
     private final CompletableFuture<@Nullable Void> future = new CompletableFuture<>();
 
-    /** @param answered is run once, by the protocol thread, when nobody holds the wish any more */
+    /** Creates a request. The protocol thread runs {@code answered} once, when the request has been answered. */
     PendingTransfer(@Nullable PeerId target, Runnable answered) {
         this.target = target;
         this.answered = answered;

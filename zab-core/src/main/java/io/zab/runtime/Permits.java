@@ -7,11 +7,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * How many requests, and how many bytes of them, may be outstanding. The one bound on what an application can make a node hold: every queue behind it is as
- * long as this at most.
+ * Limits the number and total size of outstanding requests. This is the node's backpressure: it bounds every queue that
+ * the application can fill. Thread-safe.
  *
- * <p>Local reads, which ask nobody, are counted for themselves, up to the same number. Without a quorum all others end by their deadline only, and would
- * keep out the one kind that still works. Any thread.
+ * <p>Local reads have a separate limit of the same size. Without a quorum, other requests hold their permits until
+ * their deadline and would starve the only kind of request that still works.
  */
 final class Permits {
     private final int requestsMax;
@@ -31,13 +31,12 @@ final class Permits {
         this.bytesMax = bytesMax;
     }
 
-    /** Takes room for one request, if there is any. */
+    /** Takes a permit if one is available. */
     boolean tryTake(int size, boolean local) {
         if (attempt(size, local)) {
             return true;
         }
-        // For a moment this one has taken what somebody who waits may just have found missing, and nobody else would
-        // wake that one.
+        // The failed attempt briefly raised the counters. A waiter may have checked just then, so wake it.
         if (waiting.get() > 0) {
             wakeAll();
         }
@@ -60,7 +59,7 @@ final class Permits {
     private boolean attempt(int size, boolean local) {
         AtomicInteger taken = local ? localReads : requests;
         if (taken.incrementAndGet() <= requestsMax) {
-            // What needs no bytes must not be refused for somebody who asks for too many just now.
+            // A request without a payload must not fail because an oversized one briefly raised the byte count.
             if (size == 0 || bytes.addAndGet(size) <= bytesMax) {
                 return true;
             }
@@ -71,9 +70,9 @@ final class Permits {
     }
 
     /**
-     * Takes room for one request, and waits for it until {@code untilNanos} on the clock of {@link System#nanoTime}.
+     * Takes a permit, waiting until {@code untilNanos}, a {@link System#nanoTime} value.
      *
-     * @return false if there was none in time, or the node has closed
+     * @return false on timeout or if the node has closed
      */
     boolean take(int size, boolean local, long untilNanos) throws InterruptedException {
         if (tryTake(size, local)) {
@@ -81,7 +80,7 @@ final class Permits {
         }
         lock.lockInterruptibly();
         try {
-            // Counted before the second look: whoever gives back later sees that somebody waits.
+            // Register before checking again, so that any later release sees the waiter.
             waiting.incrementAndGet();
             while (!closed) {
                 if (attempt(size, local)) {
@@ -100,7 +99,9 @@ final class Permits {
         }
     }
 
-    /** Gives back the room of so many requests, which held {@code size} bytes together, and of so many local reads. */
+    /**
+     * Releases the permits of {@code count} requests of {@code size} bytes in total, and of {@code local} local reads.
+     */
     void giveBack(int count, long size, int local) {
         requests.addAndGet(-count);
         localReads.addAndGet(-local);
@@ -110,7 +111,7 @@ final class Permits {
         }
     }
 
-    /** Lets nobody wait any longer. */
+    /** Ends all current and future waits. */
     void close() {
         closed = true;
         wakeAll();

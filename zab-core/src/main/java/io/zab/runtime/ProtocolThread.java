@@ -12,14 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * The one thread that owns the peer: takes what waits, gives it to the peer, hands over what the peer asks for. A round for each burst of input, and at least one
- * every tenth of a heartbeat, or every 5 ms if that is longer. It never waits for anything but its mailbox, does no I/O and runs nothing of the application.
+ * Owns the peer. Each round takes the queued inputs, passes them to the peer and dispatches its effects. A round runs
+ * for each burst of input, and at least every tenth of a heartbeat or every 5 ms, whichever is longer. The thread
+ * blocks only on its mailbox, does no I/O and runs no application code.
  *
- * <p>It also ends the node, in order: the role, with it every request; the links; then log and application.
+ * <p>It also shuts the node down in order: the role and all requests, then the links, then the log and apply threads.
  */
 final class ProtocolThread implements Runnable {
     private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-    /** What is missing is said each second for a minute, and then each minute. */
+    /** The reason for not being ready is logged every second for a minute, then every minute. */
     private static final long MISSING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -44,7 +45,7 @@ final class ProtocolThread implements Runnable {
     private long statusNanos;
     private long missingNanos;
     private long unreadyNanos;
-    /** 0 if it does not lead. */
+    /** The epoch that this node leads, or 0. */
     private long ledEpoch;
 
     ProtocolThread(
@@ -101,12 +102,12 @@ final class ProtocolThread implements Runnable {
     private void round(List<Input> inputs) {
         long now = System.nanoTime();
         peer.tick(now, System.currentTimeMillis());
-        // All of them first: if the peer throws at one, those behind it are known and will be settled.
+        // Register all requests first, so that they are still settled if the peer throws on an earlier input.
         for (Input input : inputs) {
             if (input instanceof PendingProposal request) {
                 inflight.add(request);
-            } else if (input instanceof PendingTransfer wish) {
-                effects.asked(wish);
+            } else if (input instanceof PendingTransfer transfer) {
+                effects.asked(transfer);
             } else if (input instanceof PendingRead<?> read) {
                 reads.add(read);
             }
@@ -124,9 +125,9 @@ final class ProtocolThread implements Runnable {
         if (peer.hasLeft()) {
             stop.close();
         }
-        // A status is worth much of a short round: it follows a millisecond later, or when nothing else comes. What has
-        // changed of role and failover shows at once.
-        if (effects.hasNews() || inputs.isEmpty() || now - statusNanos >= STATUS_NANOS) {
+        // Building a status is costly relative to a short round, so publish it at most once a millisecond under load.
+        // Role changes and failover steps are published immediately.
+        if (effects.hasEvents() || inputs.isEmpty() || now - statusNanos >= STATUS_NANOS) {
             statusNanos = now;
             publish(disk.check(peer.status(), now), now);
         }
@@ -136,9 +137,10 @@ final class ProtocolThread implements Runnable {
         if (status.counts() != board.peer().counts()) {
             log.info(
                     status.counts()
-                            ? "its data directory counts in quorums, from " + status.committed() + " on"
-                            : "its data directory is not the one that the cluster counts for this peer: it learns from the"
-                                    + " leader, serves, and counts once the leader has bound it");
+                            ? "this node is a voting member as of " + status.committed()
+                            : "this node is a learner, because its data directory is not the one registered"
+                                    + " for this peer. It replicates from the leader and serves requests, and becomes"
+                                    + " a voting member once the leader has registered the directory");
         }
         show(status, now);
         if (status.ready()) {
@@ -149,7 +151,7 @@ final class ProtocolThread implements Runnable {
         }
     }
 
-    /** To all who ask, and then to those who listen: what has ended before what has begun. */
+    /** Publishes the status, then notifies the listener, reporting what ended before what began. */
     private void show(PeerStatus status, long now) {
         boolean ready = status.ready();
         boolean turned = board.peer().ready() != ready;
@@ -159,25 +161,27 @@ final class ProtocolThread implements Runnable {
         board.publish(status, now);
         long leads = ready && status.role() == Role.LEADING ? status.epoch() : 0;
         boolean led = ledEpoch != 0;
-        boolean leadsAnew = leads != ledEpoch;
+        boolean leadershipChanged = leads != ledEpoch;
         ledEpoch = leads;
-        if (leadsAnew && led) {
+        if (leadershipChanged && led) {
             notifyListeners(NodeListener::onNotLeading);
         }
         if (turned && !ready) {
             unreadyNanos = now;
             notifyListeners(listener -> listener.onReady(false));
         }
-        effects.tellNews(this::notifyListeners);
+        effects.publishEvents(this::notifyListeners);
         if (turned && ready) {
             notifyListeners(listener -> listener.onReady(true));
         }
-        if (leadsAnew && leads != 0) {
+        if (leadershipChanged && leads != 0) {
             notifyListeners(listener -> listener.onLeading(leads));
         }
     }
 
-    /** Whatever fails in here, the rest is done: no future may hang, no thread stay. */
+    /**
+     * Shuts the node down. Every step runs even if an earlier one fails, so that no future or thread is left hanging.
+     */
     private void end() {
         stop.threadEnds();
         StopSignal.Stop why = stop.get();
@@ -187,22 +191,22 @@ final class ProtocolThread implements Runnable {
             board.failed(failure);
         }
         List<Input> late = new ArrayList<>();
-        attempt("take what waits", () -> {
+        attempt("drain the mailbox", () -> {
             mailbox.close();
             late.addAll(mailbox.poll());
         });
         attempt("end the role", () -> peer.close(reason));
         attempt("settle requests", () -> RequestShutdown.settle(late, inflight, reads, effects));
-        attempt("answer wishes", effects::endWishes);
-        attempt("publish the end", () -> show(peer.status(), System.nanoTime()));
-        attempt("tell what has happened", () -> effects.tellNews(this::notifyListeners));
-        attempt("hand over", effects::flush);
+        attempt("fail transfer requests", effects::failTransfers);
+        attempt("publish the final status", () -> show(peer.status(), System.nanoTime()));
+        attempt("notify the listeners", () -> effects.publishEvents(this::notifyListeners));
+        attempt("flush pending work", effects::flush);
         if (failure != null) {
-            attempt("tell why", () -> notifyListeners(listener -> listener.onFatalError(failure)));
+            attempt("report the fatal error", () -> notifyListeners(listener -> listener.onFatalError(failure)));
         }
         attempt("end waits for mounts", mounts::stop);
         attempt("close the endpoint", endpoint::close);
-        attempt("close the others", closeOthers);
+        attempt("stop the other threads", closeOthers);
     }
 
     private void notifyListeners(Consumer<NodeListener> event) {
@@ -215,9 +219,9 @@ final class ProtocolThread implements Runnable {
             action.run();
         } catch (Throwable t) {
             try {
-                log.warn("could not " + what + " while the node ends", t);
-            } catch (Throwable wordless) {
-                // No memory even for that. What follows is done all the same.
+                log.warn("could not " + what + " during shutdown", t);
+            } catch (Throwable loggingFailure) {
+                // Out of memory while logging. Continue with the next step.
             }
         }
     }

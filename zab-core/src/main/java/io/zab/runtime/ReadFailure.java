@@ -6,11 +6,11 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Whether it was the disk that failed while a state machine was reading a snapshot: what it throws then is not its own mistake. */
+/** Records disk errors while the state machine reads a snapshot, so that they are not blamed on the state machine. */
 final class ReadFailure {
     private @Nullable IOException first;
 
-    /** What is read through this is noted if it fails. */
+    /** Wraps a stream to record its first failure. */
     InputStream noting(InputStream in) {
         return new FilterInputStream(in) {
             @Override
@@ -49,13 +49,13 @@ final class ReadFailure {
         return e;
     }
 
-    /** Throws, if the snapshot at {@code zxid} could not be read. */
+    /** Throws if reading the snapshot at {@code zxid} failed. */
     void rethrow(Zxid zxid) {
         if (first != null) {
             throw new StoreFailure(
                     "the snapshot at " + zxid + " cannot be read: " + first
-                            + ". Look at disk and file system, then start again: if files are damaged, they are set aside then,"
-                            + " and this node learns everything anew",
+                            + ". Check the disk and file system, then restart. If files are corrupt, the restart"
+                            + " quarantines them and this node fetches the state from the others",
                     first);
         }
     }

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the application's reads between two of its transactions, once the state machine is as far as each has to see; collects the outcomes and hands them
- * over together. Confined to the apply thread.
+ * Runs each read between two transactions once its zxid is applied, and delivers the outcomes in batches. Confined to
+ * the apply thread.
  */
 final class ReadRunner {
     private final PendingReads<ApplyWork.Read> waiting = new PendingReads<>();
@@ -28,13 +28,13 @@ final class ReadRunner {
         waiting.add(read.point(), read);
     }
 
-    /** A point may never be applied: it may come from another cluster. What has expired meanwhile must not keep its permit. */
+    /** Releases expired reads. Their zxid may never be applied, for example if it comes from another cluster. */
     void forgetExpired() {
         waiting.removeIf(read -> read.read().isDecided(), read -> done.add(read.read()));
         flush();
     }
 
-    /** Runs those that may see the state as of {@code applied}. */
+    /** Runs the reads whose zxid is at or before {@code applied}. */
     void runThrough(Zxid applied) {
         waiting.runThrough(applied, this::run);
     }
@@ -58,7 +58,7 @@ final class ReadRunner {
         }
     }
 
-    /** Hands over what is decided, and tells the protocol. */
+    /** Delivers the collected outcomes and reports them to the protocol. */
     void flush() {
         if (done.isEmpty()) {
             return;

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How proposals and reads come in: each takes a permit, for which it may wait if the builder asked for that, and enters the mailbox; or its future fails with the
- * reason. Any thread.
+ * Admits proposals and reads. Each takes a permit, waiting for one if so configured, and enters the protocol's mailbox;
+ * otherwise its future fails with the reason. Thread-safe.
  */
 final class RequestAdmission {
     private final Mailbox<Input> mailbox;
@@ -35,7 +35,7 @@ final class RequestAdmission {
         this.waitForRoom = waitForRoom;
     }
 
-    /** Lets nothing in any more. */
+    /** Rejects all further requests. */
     void close() {
         closed = true;
     }
@@ -45,70 +45,71 @@ final class RequestAdmission {
     }
 
     /**
-     * Lets it in, or fails.
+     * Admits a request, or returns a failed future.
      *
-     * @param not how a refusal begins
+     * @param prefix the start of the rejection message
      */
     <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admit(
-            A awaited, String not) {
+            A operation, String prefix) {
         if (isClosed()) {
-            return failed(exceptions.closed(not, stop.what()));
+            return failed(exceptions.closed(prefix, stop.what()));
         }
-        if (awaited.deadline().isZero() || awaited.deadline().isNegative()) {
-            return failed(exceptions.deadlineBeforeStart(not, awaited.deadline()));
+        if (operation.deadline().isZero() || operation.deadline().isNegative()) {
+            return failed(exceptions.deadlineBeforeStart(prefix, operation.deadline()));
         }
-        if (awaited.lane() == Lane.CONTROL) {
-            return admitControl(awaited, not);
+        if (operation.lane() == Lane.CONTROL) {
+            return admitControl(operation, prefix);
         }
-        if (!permits.tryTake(awaited.size(), awaited.isLocal())) {
-            ZabException refusal = awaitCapacity(awaited, not);
+        if (!permits.tryTake(operation.size(), operation.isLocal())) {
+            ZabException refusal = awaitCapacity(operation, prefix);
             if (refusal != null) {
                 return failed(refusal);
             }
         }
-        if (!mailbox.put(awaited)) {
-            permits.giveBack(awaited.isLocal() ? 0 : 1, awaited.size(), awaited.isLocal() ? 1 : 0);
-            return failed(exceptions.closed(not, stop.what()));
-        }
-        return awaited.future();
-    }
-
-    private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admitControl(
-            A operation, String not) {
-        if (!permits.tryTakeControl()) {
-            return failed(new OverloadedException(not + "all " + MountHost.CONTROL_PERMITS
-                    + " permits of the control lane are in use. Retry when some operations have completed"));
-        }
         if (!mailbox.put(operation)) {
-            permits.giveBackControl(1);
-            return failed(exceptions.closed(not, stop.what()));
+            permits.giveBack(operation.isLocal() ? 0 : 1, operation.size(), operation.isLocal() ? 1 : 0);
+            return failed(exceptions.closed(prefix, stop.what()));
         }
         return operation.future();
     }
 
-    /** Null once there is room, else what to fail with. */
-    private @Nullable ZabException awaitCapacity(PendingOperation<?> awaited, String not) {
-        // Room comes from the apply thread and from callbacks: neither of them can wait for itself.
-        if (!waitForRoom || awaited.lane() != Lane.DEFAULT || threads.isOfApplication()) {
+    private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admitControl(
+            A operation, String prefix) {
+        if (!permits.tryTakeControl()) {
+            return failed(new OverloadedException(prefix + "all " + MountHost.CONTROL_PERMITS
+                    + " permits of the control lane are in use. Retry when some operations have completed"));
+        }
+        if (!mailbox.put(operation)) {
+            permits.giveBackControl(1);
+            return failed(exceptions.closed(prefix, stop.what()));
+        }
+        return operation.future();
+    }
+
+    /** Returns null once a permit is taken, or the exception to fail with. */
+    private @Nullable ZabException awaitCapacity(PendingOperation<?> operation, String prefix) {
+        // The apply thread and callbacks release the permits, so they must not wait for one.
+        if (!waitForRoom || operation.lane() != Lane.DEFAULT || threads.isOfApplication()) {
             RuntimeMark.REFUSED_FOR_ROOM.hit();
-            return exceptions.overloaded(not, awaited.isLocal(), "");
+            return exceptions.overloaded(prefix, operation.isLocal(), "");
         }
         RuntimeMark.WAITED_FOR_ROOM.hit();
         try {
-            if (permits.take(awaited.size(), awaited.isLocal(), awaited.deadlineNanos())) {
+            if (permits.take(operation.size(), operation.isLocal(), operation.deadlineNanos())) {
                 return null;
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return exceptions.overloaded(
-                    not, awaited.isLocal(), "; the thread was interrupted while it waited for room");
+                    prefix, operation.isLocal(), "; the thread was interrupted while waiting for capacity");
         }
         return isClosed()
-                ? exceptions.closed(not, stop.what())
+                ? exceptions.closed(prefix, stop.what())
                 : exceptions.overloaded(
-                        not,
-                        awaited.isLocal(),
-                        ", for all of the deadline of " + Nanos.millis(awaited.deadline()) + " ms");
+                        prefix,
+                        operation.isLocal(),
+                        "; no capacity became free within the deadline of " + Nanos.millis(operation.deadline())
+                                + " ms");
     }
 
     private static <T extends @Nullable Object> CompletableFuture<T> failed(ZabException why) {

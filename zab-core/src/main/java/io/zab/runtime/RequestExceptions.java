@@ -15,7 +15,7 @@ import io.zab.protocol.PeerStatus;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** What a future fails with: what happened, with which values, how far the request had come, and what the caller may do. */
+/** Creates the exceptions that fail futures. Each says what happened, how far the request got, and what to do. */
 final class RequestExceptions {
     static final String NOT_APPLIED = "Not applied: ";
     static final String NOT_READ = "Not read: ";
@@ -32,107 +32,110 @@ final class RequestExceptions {
 
     ZabException tooLarge(int bytes) {
         return new PayloadTooLargeException(
-                "Not applied: the payload has " + bytes + " bytes, the limit of the cluster is " + payloadBytesMax
+                "Not applied: the payload has " + bytes + " bytes, but the cluster's limit is " + payloadBytesMax
                         + " bytes. Split it, or set payloadBytesMax(...) on every peer of a new cluster");
     }
 
     /**
-     * @param not what did not happen: {@link #NOT_APPLIED} or {@link #NOT_READ}
-     * @param local whether it was a local read, which are counted for themselves
+     * Creates the exception for a request over the limit.
+     *
+     * @param prefix {@link #NOT_APPLIED} or {@link #NOT_READ}
+     * @param local whether it is a local read, which has a separate limit
      */
-    ZabException overloaded(String not, boolean local, String how) {
+    ZabException overloaded(String prefix, boolean local, String how) {
         String taken = local
                 ? permits.localReads() + " local reads of " + named() + " are outstanding, and the limit is "
                         + permits.requestsMax()
                 : permits.requests() + " requests and reads with " + permits.bytes() + " bytes of " + named()
                         + " are outstanding, and the limit is " + permits.requestsMax() + " requests or "
                         + permits.bytesMax() + " bytes";
-        return new OverloadedException(not + taken + how
-                + ". Phase: not accepted. Repeat it when some have completed, or raise outstandingMax(...)");
+        return new OverloadedException(prefix + taken + how
+                + ". Phase: not accepted. Retry when some have completed, or raise outstandingMax(...)");
     }
 
     ZabException storageLow(long usableBytes, long reserveBytes, long enoughAgainBytes) {
-        return new StorageLowException("Not applied: the disk of " + named() + " has room for " + usableBytes
-                + " bytes more, and has fallen below the reserve of " + reserveBytes
-                + " bytes. Phase: not accepted. Repeating it on another node is safe, and here when there is room for "
-                + enoughAgainBytes + " bytes");
+        return new StorageLowException("Not applied: the disk of " + named() + " has only " + usableBytes
+                + " bytes free, below the reserve of " + reserveBytes
+                + " bytes. Phase: not accepted. Retry on another node, or on this one once it has "
+                + enoughAgainBytes + " bytes free");
     }
 
-    ZabException closed(String not, @Nullable String stoppedBy) {
-        return new NodeClosedException(not + board.named()
+    ZabException closed(String prefix, @Nullable String stoppedBy) {
+        return new NodeClosedException(prefix + board.named()
                 + (stoppedBy == null ? " is closed" : " has stopped: " + stoppedBy)
-                + ". Phase: not accepted. Repeating it on another node is safe");
+                + ". Phase: not accepted. Retrying on another node is safe");
     }
 
-    ZabException deadlineBeforeStart(String not, Duration deadline) {
-        return new DeadlinePassedException(not + "the deadline of " + Nanos.millis(deadline)
-                + " ms had passed before the request was accepted. Phase: not accepted. Repeating it is safe");
+    ZabException deadlineBeforeStart(String prefix, Duration deadline) {
+        return new DeadlinePassedException(prefix + "the deadline of " + Nanos.millis(deadline)
+                + " ms had passed before the request was accepted. Phase: not accepted. Retrying is safe");
     }
 
     /**
-     * A hand-over that did not come about.
+     * Creates the exception for a failed leadership transfer.
      *
-     * @param why as part of a sentence
+     * @param why the reason, as a clause
      */
     ZabException transferFailed(@Nullable PeerId target, String why) {
-        return new ZabException("Leadership of " + board.clusterNamed() + " was not handed over to "
+        return new ZabException("Leadership of " + board.clusterNamed() + " was not transferred to "
                 + (target == null ? "another peer" : "peer " + target) + ": " + why);
     }
 
     /**
-     * What the protocol says of a request.
+     * Creates the exception for a proposal that the protocol settled.
      *
-     * @param sequence its number among those that were handed to a leader, 0 if it was not
-     * @param then what the peer was at that moment
+     * @param sequence its sequence number, or 0 if it was never sent to a leader
+     * @param then the peer's status at that moment
      */
     ZabException settled(
             Outcome outcome, Duration deadline, long sequence, PeerStatus then, @Nullable String stoppedBy) {
         if (outcome instanceof Outcome.NotApplied notApplied) {
             if (notApplied.cause() == Outcome.Cause.DEADLINE) {
                 return new DeadlinePassedException("Not applied: the deadline of " + Nanos.millis(deadline)
-                        + " ms passed before a leader took the request. Phase: queued at " + position(then)
-                        + ". Repeating it is safe");
+                        + " ms passed before a leader accepted the request. Phase: queued at " + position(then)
+                        + ". Retrying is safe");
             }
             return new NodeClosedException("Not applied: " + ended(stoppedBy)
-                    + " before a leader took the request. Phase: queued at " + position(then)
-                    + ". Repeating it on another node is safe");
+                    + " before a leader accepted the request. Phase: queued at " + position(then)
+                    + ". Retrying on another node is safe");
         }
         if (outcome instanceof Outcome.Unknown unknown) {
             String what = unknown.cause() == Outcome.Cause.DEADLINE
                     ? "the deadline of " + Nanos.millis(deadline) + " ms passed"
                     : ended(stoppedBy);
-            return new OutcomeUnknownException(
-                    "Outcome unknown: " + what
-                            + " after the request was handed to a leader. Phase: sent as request " + sequence + " of "
-                            + position(then)
-                            + ", not seen applied. It may still be applied, once. When a later proposal of this peer has been applied, it cannot be any more, and the state shows whether it was: repeat it only then, or make it idempotent");
+            return new OutcomeUnknownException("Outcome unknown: " + what
+                    + " after the request was sent to a leader. Phase: sent as request " + sequence + " of "
+                    + position(then)
+                    + ", not yet applied here. The request may still be applied, at most once. Retry only if"
+                    + " it is idempotent; otherwise wait until a later proposal from this node is applied,"
+                    + " then check the state");
         }
-        return new ResultLostException("Applied, exactly once, but the result was not seen: " + position(then)
-                + " caught up by a snapshot that holds request " + sequence
-                + ". Phase: applied. Do not repeat it; read the state instead");
+        return new ResultLostException("Applied, exactly once, but the result is unavailable: " + position(then)
+                + " caught up from a snapshot that includes request " + sequence
+                + ". Phase: applied. Do not retry; read the state instead");
     }
 
     /**
-     * What the protocol says of a read that did not run.
+     * Creates the exception for a read that did not run.
      *
-     * @param then what the peer was at that moment
+     * @param then the peer's status at that moment
      */
     ZabException unread(
             Outcome.Cause cause, Barrier.Phase phase, Duration deadline, PeerStatus then, @Nullable String stoppedBy) {
         String how = switch (phase) {
             case WAITING -> "before a leader was asked. Phase: queued at ";
-            case ASKED -> "before the leader could show that it still leads. Phase: asked by ";
+            case ASKED -> "before the leader confirmed that it still leads. Phase: asked by ";
             case POINTED ->
-                "before the state machine was as far as the read has to see. Phase: waiting for the apply of ";
+                "before the state machine reached the required zxid. Phase: waiting for the state machine of ";
         };
         return cause == Outcome.Cause.DEADLINE
                 ? new DeadlinePassedException(NOT_READ + "the deadline of " + Nanos.millis(deadline) + " ms passed "
-                        + how + position(then) + ". Repeating it is safe")
+                        + how + position(then) + ". Retrying is safe")
                 : new NodeClosedException(NOT_READ + ended(stoppedBy) + " " + how + position(then)
-                        + ". Repeating it on another node is safe");
+                        + ". Retrying on another node is safe");
     }
 
-    /** How the node has come to its end, as part of a sentence; {@code stoppedBy} is null if it was closed. */
+    /** Describes how the node ended, as a clause. {@code stoppedBy} is null if it was closed. */
     static String ended(@Nullable String stoppedBy) {
         return stoppedBy == null ? "the node was closed" : "the node has stopped (" + stoppedBy + ")";
     }
@@ -143,7 +146,7 @@ final class RequestExceptions {
                 + (then.missing() == null ? "" : ", " + then.missing()) + ")";
     }
 
-    /** Within a sentence. */
+    /** The node's name for use in mid-sentence. */
     private String named() {
         return board.named().replaceFirst("^P", "p");
     }

@@ -4,7 +4,7 @@ import io.zab.protocol.Barrier;
 import io.zab.protocol.Outcome;
 import java.util.List;
 
-/** What becomes of requests and reads when the node ends and the protocol no longer speaks for them. */
+/** Fails the requests and reads that the protocol has not settled when the node stops. */
 final class RequestShutdown {
     private static final Outcome NOT_APPLIED = new Outcome.NotApplied(Outcome.Cause.CLOSED);
     private static final Outcome UNKNOWN = new Outcome.Unknown(Outcome.Cause.CLOSED);
@@ -12,16 +12,17 @@ final class RequestShutdown {
     private RequestShutdown() {}
 
     /**
-     * Settles the requests that the peer was never given, and, in case it broke, what it left behind: without a sequence nothing was sent.
+     * Settles the requests that never reached the peer, and any that a failed peer left behind. A request without a
+     * sequence was never sent.
      *
-     * @param late what was still in the mailbox
+     * @param late the inputs that were still in the mailbox
      */
     static void settle(List<Input> late, InflightProposals inflight, OpenReads reads, NodeEffects effects) {
         for (Input input : late) {
             if (input instanceof PendingProposal request) {
                 effects.settle(request, NOT_APPLIED);
-            } else if (input instanceof PendingTransfer wish) {
-                effects.asked(wish);
+            } else if (input instanceof PendingTransfer transfer) {
+                effects.asked(transfer);
             } else if (input instanceof PendingRead<?> read) {
                 reads.add(read);
             }
@@ -30,7 +31,7 @@ final class RequestShutdown {
         for (PendingProposal request : rest) {
             effects.settle(request, request.sequence == 0 ? NOT_APPLIED : UNKNOWN);
         }
-        // No void will follow any more.
+        // No no-op record will consume their sequences now.
         effects.done(rest);
         List<PendingRead<?>> unread = reads.rest();
         unread.forEach(read -> effects.barrierFailed(read, Outcome.Cause.CLOSED, Barrier.Phase.WAITING));

@@ -4,15 +4,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Branches of the runtime that a set of runs with real threads must have taken, so that nobody mistakes "never tried" for "never failed". Each is a line at level TRACE of a logger
- * with the name of this class, and the only argument of that line. Any thread.
+ * Coverage marks: runtime code paths that the tests with real threads must reach. Each hit is logged at TRACE by this
+ * class's logger, with the mark as the only argument. Thread-safe.
  */
 public enum RuntimeMark {
-    /** A caller waited, since too much was outstanding. */
+    /** A caller waited for a permit. */
     WAITED_FOR_ROOM,
-    /** A caller that may not wait was refused, since too much was outstanding. */
+    /** A caller was rejected because no permit was available. */
     REFUSED_FOR_ROOM,
-    /** A request was applied whose caller had been told that the outcome is unknown. */
+    /** A proposal was applied after its outcome had been reported as unknown. */
     APPLIED_AFTER_ITS_OUTCOME,
     /** The deadline of a read passed while it waited for the state machine. */
     READ_EXPIRED_IN_THE_QUEUE,
@@ -20,45 +20,45 @@ public enum RuntimeMark {
     CLOSED_WITHIN_A_BATCH,
     /** The state machine threw, and the node stops. */
     STATE_MACHINE_FAILED,
-    /** A snapshot that was to be restored could not be opened; a later one is awaited. */
+    /** A snapshot could not be opened for restoring, so the node waits for a newer one. */
     SNAPSHOT_UNOPENED,
-    /** A snapshot could not be written, and the node goes on. */
+    /** A snapshot could not be written, and the node keeps running. */
     SNAPSHOT_FAILED,
-    /** The node was closed while a snapshot was written. */
+    /** The node was closed while a snapshot was being written. */
     SNAPSHOT_GIVEN_UP,
-    /** A snapshot was due while the one before was still written. */
+    /** A snapshot was due while the previous one was still being written. */
     SNAPSHOT_STILL_WRITTEN,
-    /** The disk failed the log thread, and the node stops. */
+    /** The log thread got a disk error, and the node stops. */
     LOG_FAILED,
-    /** Less than the reserve was left on the disk. */
+    /** Free disk space was below the reserve. */
     DISK_LOW,
-    /** A disk that was low had room again. */
+    /** A low disk has enough free space again. */
     DISK_HAS_ROOM_AGAIN,
-    /** A leader whose disk was low asked to hand over. */
+    /** A leader with a low disk requested a leadership transfer. */
     LOW_LEADER_MAKES_WAY,
-    /** The application's executor did not take a task. */
+    /** The application's executor rejected a task. */
     EXECUTOR_REFUSED,
-    /** A node that closed took back what its executor had not begun. */
+    /** A closing node took over callbacks that its executor had not started. */
     TURN_TAKEN_OVER,
-    /** A callback threw, and the node goes on. */
+    /** A callback threw, and the node keeps running. */
     CALLBACK_THREW,
     /** A callback closed its own node. */
     CLOSED_BY_A_CALLBACK,
     /** The state machine closed its own node. */
     CLOSED_BY_THE_STATE_MACHINE,
-    /** A thread did not return from the application while the node closed, and was interrupted. */
+    /** A thread was interrupted because it stayed in application code while the node closed. */
     THREAD_INTERRUPTED;
 
     private static final Logger LOG = LoggerFactory.getLogger(RuntimeMark.class);
 
-    /** Now, while there is memory for it: many of these branches are taken when there is none. */
+    /** Loads this class early, because many marks are hit when memory is exhausted. */
     static void load() {}
 
     void hit() {
         try {
             LOG.trace("mark={}", this);
         } catch (RuntimeException | Error e) {
-            // As in NodeLog: a logger that throws must not end a node.
+            // As in NodeLog, a failing logger must not stop a node.
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.zab.runtime;
 
-/** A snapshot could not even be opened: the state machine has not been touched, and a later snapshot may be what took its place. */
+/** A snapshot could not be opened. The state machine is untouched, and a newer snapshot may have replaced the file. */
 final class SnapshotUnopened extends StoreFailure {
     private static final long serialVersionUID = 1;
 

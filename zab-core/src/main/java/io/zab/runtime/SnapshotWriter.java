@@ -17,25 +17,26 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a snapshot after so many transactions or bytes of log. The view is taken on the apply thread, between two batches; it is written by a thread that lives
- * as long as the writing. The peer decides when it is published. One that fails costs nothing but the place in the log: it is tried again later.
+ * Takes a snapshot after a configured number of transactions or log bytes. The apply thread captures the view between
+ * batches, a temporary thread writes it, and the peer decides when to publish it. A failed snapshot is retried later;
+ * meanwhile the log grows.
  */
 final class SnapshotWriter {
-    /** After a first failure, and twice as long after each that follows it. */
+    /** The delay after the first failure. It doubles with each further failure. */
     private static final long RETRY_SECONDS = 10;
 
     private static final int DOUBLINGS_MAX = 6;
 
-    /** After so long it is said that one is still being written, if another is due. */
+    /** Warn if a snapshot has been in progress for this long when the next one is due. */
     private static final long LONG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     /**
-     * What the record of an epoch, or of a process that has started, weighs, in transactions. Each leaves an entry or a file that only a snapshot removes, and in a cluster that is hardly used nothing
-     * else may come for years.
+     * The most transactions that an epoch or registration record counts as. Each leaves an entry or file that only a
+     * snapshot removes, and an idle cluster may write nothing else for years.
      */
     private static final long CHANGE_WEIGHT = 1000;
 
-    /** So much is written between two looks at the room that is left. */
+    /** The number of bytes written between checks of the free space. */
     private static final long LOOK_BYTES = 1 << 20;
 
     private final StateMachineRunner runner;
@@ -78,14 +79,14 @@ final class SnapshotWriter {
         this.everyBytes = everyBytes;
     }
 
-    /** Apply thread: a batch has been applied. Takes a snapshot if it is time; what the state machine throws comes through. */
+    /** Counts an applied batch and starts a snapshot if one is due. State machine failures propagate. Apply thread. */
     void applied(Batch batch, Applier applier) {
         transactions += weight(batch);
         bytes += batch.lengthBytes();
         if (failed) {
             failed = false;
             notBeforeNanos = failedNanos + TimeUnit.SECONDS.toNanos(retrySeconds());
-            // As it was when the one that failed was taken, or more: it is due at once when the time has come.
+            // Restore the count, so that the snapshot is due as soon as the retry delay ends.
             transactions = Math.max(transactions, everyTransactions);
         }
         if ((transactions >= everyTransactions || bytes >= everyBytes) && isFree()) {
@@ -105,7 +106,7 @@ final class SnapshotWriter {
         return RETRY_SECONDS << Math.min(Math.max(0, failures.get() - 1), DOUBLINGS_MAX);
     }
 
-    /** Apply thread: the state was replaced by a snapshot; the log begins anew. */
+    /** Resets the counters after a snapshot was restored. Apply thread. */
     void restored() {
         transactions = 0;
         bytes = 0;
@@ -120,7 +121,7 @@ final class SnapshotWriter {
         if (thread != null && now - takenNanos >= LONG_NANOS) {
             takenNanos = now;
             log.warn(
-                    "a snapshot is still being written, and another one is due: the log grows until it has ended; "
+                    "a snapshot is due but the previous one is still being written; the log grows until it finishes; "
                             + Waiting.at(thread),
                     null);
         }
@@ -138,7 +139,7 @@ final class SnapshotWriter {
         try {
             thread.start();
         } catch (OutOfMemoryError e) {
-            // There is no thread to be had: as any snapshot that fails, it costs the node nothing.
+            // No thread could be created. Treat it like any other failed snapshot.
             writing = null;
             failed(header.zxid(), e);
         }
@@ -179,13 +180,13 @@ final class SnapshotWriter {
             RuntimeMark.SNAPSHOT_FAILED.hit();
             log.warn(
                     "the snapshot at " + zxid
-                            + " could not be written; the node goes on, the log grows, and it is tried again in "
+                            + " could not be written; the node keeps running and its log grows. The next attempt is in "
                             + retrySeconds() + " s at the earliest",
                     why);
         }
     }
 
-    /** What is half written may be large, and what kept it from being written may be a full disk. */
+    /** Deletes a partial snapshot, which may be large and may have failed because the disk is full. */
     private void discard(Zxid zxid, Throwable because) {
         try {
             store.discardSnapshot(zxid);
@@ -197,29 +198,29 @@ final class SnapshotWriter {
     private void writeFile(SnapshotHeader header, int format, Snapshot view) throws IOException {
         long leftToLog = space.leftToLog();
         Output output = new Output(store.writeSnapshot(header, format), leftToLog);
-        // Closing is what makes it durable; one that was given up is closed, too, but never reported.
+        // Closing makes the file durable. An abandoned snapshot is closed too, but never reported.
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(output, 1 << 16))) {
             view.writeTo(out);
-            // The application may have closed it, and written on: that would be left in the buffer.
+            // If the application closed the stream and then wrote more, flushing exposes the error.
             out.flush();
         }
         output.requireWhole();
     }
 
-    /** Gives up what is being written. Any thread. */
+    /** Abandons the snapshot in progress. Any thread. */
     void close() {
         closed = true;
     }
 
-    /** The thread that writes, null if none does. */
+    /** The writing thread, or null if no snapshot is in progress. */
     @Nullable
     Thread thread() {
         return writing;
     }
 
     /**
-     * Where the application writes to. It takes nothing more once the node closes, nor after a failure: a {@link java.io.PrintStream} keeps that to itself, and what it
-     * writes next would stand behind a gap.
+     * The stream that the application writes to. It rejects writes once the node closes or a write has failed, because
+     * a {@link java.io.PrintStream} swallows errors and later writes would follow a gap.
      */
     private final class Output extends OutputStream {
         private final OutputStream file;
@@ -267,13 +268,13 @@ final class SnapshotWriter {
             }
         }
 
-        /** Also for who has written to the end and noticed nothing. */
+        /** Throws if the snapshot is incomplete, even if the application noticed no error. */
         void requireWhole() throws IOException {
             if (closed) {
-                throw new IOException("the node closes");
+                throw new IOException("the node is closing");
             }
             if (failure != null) {
-                throw new IOException("a part of it could not be written: " + failure, failure);
+                throw new IOException("part of the snapshot could not be written: " + failure, failure);
             }
         }
     }

@@ -1,6 +1,6 @@
 package io.zab.runtime;
 
-/** The application's state machine threw: it can no longer be equal to the others. Carries what to tell people. */
+/** The state machine threw, so its state may differ from the other nodes'. The message is for the operator. */
 final class StateMachineFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
 

@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The application's state machine as the apply thread sees it: what it throws gets the words that people need. Confined to the apply thread. */
+/**
+ * Calls the application's state machine and wraps its failures in explanatory exceptions. Confined to the apply thread.
+ */
 final class StateMachineRunner {
     private final MountTable machines;
     private final Store store;
@@ -18,7 +20,9 @@ final class StateMachineRunner {
     private long epoch;
 
     /**
-     * @param firstOfEpoch told the zxid of the first transaction of each epoch, once it is applied
+     * Creates a runner.
+     *
+     * @param firstOfEpoch receives the zxid of each epoch's first transaction after it is applied
      */
     StateMachineRunner(MountTable machines, Store store, StoreUsers users, Consumer<Zxid> firstOfEpoch) {
         this.machines = machines;
@@ -50,13 +54,13 @@ final class StateMachineRunner {
     }
 
     private String failed(int mount, Transaction transaction, String how) {
-        return machines.describe(mount) + " " + how + " when it applied transaction " + transaction.zxid() + " of peer "
+        return machines.describe(mount) + " " + how + " while applying transaction " + transaction.zxid() + " of peer "
                 + transaction.proposer() + " (" + transaction.payload().limit()
-                + " bytes). This node cannot stay equal to the"
-                + " others and stops; its data is intact. Correct the state machine and start again: it will be given this transaction again";
+                + " bytes). This node stops because its state may now differ from the others'; its data is intact."
+                + " Fix the state machine and restart; the transaction will be applied again";
     }
 
-    /** A view of the state as it is after {@code zxid}. */
+    /** Captures the state after {@code zxid}. */
     Snapshot snapshot(Zxid zxid) {
         Snapshot view;
         try {
@@ -77,19 +81,19 @@ final class StateMachineRunner {
     }
 
     private static String noView(Zxid zxid, String how) {
-        return "the state machine " + how + " when it was asked for a snapshot after " + zxid
-                + ", and nobody knows what state it is in. This node stops; its data is intact. Correct the state machine and start again";
+        return "the state machine " + how + " while taking a snapshot after " + zxid
+                + ", so its state is unknown. This node stops; its data is intact. Fix the state machine and restart";
     }
 
     /**
-     * Replaces the whole state by a snapshot of the store.
+     * Replaces the whole state with a stored snapshot.
      *
-     * @throws SnapshotUnopened if it cannot be opened; the state is as it was
-     * @throws StoreFailure if it cannot be read to its end; nobody knows what state that leaves
+     * @throws SnapshotUnopened if it cannot be opened; the state is unchanged
+     * @throws StoreFailure if it cannot be read completely; the state is then unknown
      */
     void restore(Zxid zxid) {
         if (!users.enter()) {
-            // Not passed over in silence: what comes next would be applied to another state.
+            // Skipping the restore would apply later transactions to the wrong state.
             throw new StoreFailure(
                     "the snapshot at " + zxid + " cannot be restored: the data directory is closed",
                     new IllegalStateException("closed"));
@@ -107,12 +111,12 @@ final class StateMachineRunner {
             failure.rethrow(zxid);
             throw new StateMachineFailure(
                     "the state machine could not restore the snapshot at " + zxid + ": " + t
-                            + ". This node stops; its data is intact. Correct the state machine",
+                            + ". This node stops; its data is intact. Fix the state machine and restart",
                     t);
         } finally {
             users.leave();
         }
-        failure.rethrow(zxid); // the state machine may have taken it for the end
+        failure.rethrow(zxid); // the state machine may have swallowed a read error
     }
 
     private interface SnapshotAccess<T> {
@@ -124,7 +128,7 @@ final class StateMachineRunner {
             return access.get();
         } catch (IOException | RuntimeException e) {
             throw new SnapshotUnopened(
-                    "the snapshot at " + zxid + " cannot be read: " + e + ". Look at disk and file system", e);
+                    "the snapshot at " + zxid + " cannot be read: " + e + ". Check the disk and file system", e);
         }
     }
 }

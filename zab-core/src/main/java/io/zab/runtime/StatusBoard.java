@@ -19,8 +19,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of a node from outside: the protocol thread writes it up after its rounds, anybody reads it without waiting. Keeps the last changes of role and
- * steps of failovers.
+ * Holds a node's published status, including recent role changes and failover steps. The protocol thread updates it,
+ * and any thread can read it without waiting for the protocol.
  */
 final class StatusBoard {
     private static final int ROLE_CHANGES_MAX = 32;
@@ -46,8 +46,10 @@ final class StatusBoard {
     private final Deque<FailoverStep> steps = new ArrayDeque<>();
 
     /**
-     * @param quarantine where the files of a damaged directory are, null if there was none
-     * @param first what the data directory says, until the peer speaks for itself
+     * Creates a board.
+     *
+     * @param quarantine the folder of quarantined files, or null
+     * @param first the initial status, derived from the data directory
      */
     StatusBoard(String cluster, PeerId self, Permits permits, @Nullable String quarantine, PeerStatus first) {
         this.quarantine = quarantine;
@@ -60,7 +62,7 @@ final class StatusBoard {
 
     // ---- Written by the node's threads
 
-    /** Protocol thread: what the peer is now. */
+    /** Publishes the peer's status. Protocol thread. */
     void publish(PeerStatus peer, long nowNanos) {
         PeerStatus before = published.peer;
         published = new Published(peer, nowNanos);
@@ -70,7 +72,7 @@ final class StatusBoard {
         }
     }
 
-    /** Apply thread: how far the application is. */
+    /** Publishes the last applied zxid. Apply thread. */
     void applied(Zxid zxid) {
         applied = zxid;
     }
@@ -100,7 +102,7 @@ final class StatusBoard {
         last.addLast(next);
     }
 
-    /** The node has stopped by itself; the first cause counts. */
+    /** Publishes the failure that stopped the node. */
     void failed(Throwable cause) {
         failure = cause;
         signal();
@@ -115,18 +117,17 @@ final class StatusBoard {
         }
     }
 
-    // ---- Read by anybody
+    // ---- Read by any thread
 
     PeerStatus peer() {
         return published.peer;
     }
 
-    /** With the other peers. */
     PeerErrors peerErrors() {
         return peerErrors;
     }
 
-    /** What is missing until this node serves, with what is the trouble with those who are missing. Null if it is ready. */
+    /** Returns why this node is not ready, including errors of other peers, or null if it is ready. */
     @Nullable
     String missing() {
         return missing(published.peer);
@@ -179,7 +180,7 @@ final class StatusBoard {
     NodeStatus status(long syncs, DiskSpace.Room room) {
         Published now = published;
         PeerStatus peer = now.peer;
-        // Apply thread and protocol thread write at different moments. What is applied is committed, and in the log.
+        // The apply and protocol threads publish at different times. Anything applied is also committed and logged.
         Zxid isApplied = Zxid.max(applied, peer.applied());
         Zxid committed = Zxid.max(peer.committed(), isApplied);
         String missing = missing(peer);

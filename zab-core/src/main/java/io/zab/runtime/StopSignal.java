@@ -5,13 +5,13 @@ import io.zab.ZabException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Why and that the node ends. Given by any thread, once; obeyed by the protocol thread. */
+/** Records that the node must stop, and why. Any thread may set it, once; the protocol thread acts on it. */
 final class StopSignal implements FatalErrorHandler {
     /**
-     * The end of a node.
+     * The reason for a stop.
      *
-     * @param what what has stopped it, as part of a sentence; null if the application closed it
-     * @param failure the same as a whole, which says whom it has stopped; null if the application closed it
+     * @param what the cause, as a clause; null if the application closed the node
+     * @param failure the cause as an exception that names the node; null if the application closed the node
      */
     record Stop(
             Reason reason, @Nullable String what, @Nullable Throwable failure) {}
@@ -20,17 +20,18 @@ final class StopSignal implements FatalErrorHandler {
     private final String named;
     private final NodeLog log;
     private final AtomicReference<@Nullable Stop> stop = new AtomicReference<>();
-    private final Stop speechless;
+    private final Stop preallocatedStop;
 
     StopSignal(Mailbox<Input> mailbox, String named, NodeLog log) {
         this.mailbox = mailbox;
         this.named = named;
         this.log = log;
-        String what = "this process is out of memory, even for saying where. The data is intact. Give it more (-Xmx)";
-        this.speechless = new Stop(Reason.OUT_OF_MEMORY, what, new ZabException(named + " has stopped: " + what));
+        String what =
+                "this process is out of memory and cannot report where. The data is intact. Increase the heap (-Xmx)";
+        this.preallocatedStop = new Stop(Reason.OUT_OF_MEMORY, what, new ZabException(named + " has stopped: " + what));
     }
 
-    /** The application closes the node. */
+    /** Records that the application closed the node. */
     void close() {
         give(new Stop(Reason.CLOSED, null, null));
     }
@@ -38,12 +39,13 @@ final class StopSignal implements FatalErrorHandler {
     @Override
     public void stop(Reason reason, String what, @Nullable Throwable cause) {
         if (cause instanceof OutOfMemoryError && reason != Reason.OUT_OF_MEMORY) {
-            // Whatever it has hit first is not to blame.
+            // The component that happened to allocate first is not to blame.
             stop(
                     Reason.OUT_OF_MEMORY,
                     "this process is out of memory: " + cause
-                            + ". The data is intact. Give it more (-Xmx), or keep less in it,"
-                            + " and start it again: other threads may have ended, too. It was noticed here: " + what,
+                            + ". The data is intact. Increase the heap (-Xmx) or use less memory,"
+                            + " and restart the process, because other threads may have died too. First detected here: "
+                            + what,
                     cause);
         } else if (give(new Stop(reason, what, new ZabException(named + " has stopped: " + what, cause)))) {
             log.fatal("stopped, reason=" + reason + ": " + what, cause);
@@ -53,36 +55,36 @@ final class StopSignal implements FatalErrorHandler {
     }
 
     /**
-     * One that the node cannot go on without ends. Somebody has said why before, unless there was no memory for the words: these were made beforehand. The protocol thread sees them in
-     * its next round.
+     * Called when an essential thread ends. A reason is normally set already. If memory ran out before that, this sets
+     * a preallocated one, which the protocol thread sees in its next round.
      */
     void threadEnds() {
-        stop.compareAndSet(null, speechless);
+        stop.compareAndSet(null, preallocatedStop);
     }
 
     private boolean give(Stop why) {
         boolean first = stop.compareAndSet(null, why);
         if (first) {
-            // Wakes the protocol thread; if the mailbox takes nothing any more, that has ended.
-            mailbox.put(nobody -> {});
+            // Wake the protocol thread. If the mailbox is closed, that thread is already shutting down.
+            mailbox.put(peer -> {});
         }
         return first;
     }
 
-    /** Null as long as the node goes on. */
+    /** Returns null while the node is running. */
     @Nullable
     Stop get() {
         return stop.get();
     }
 
-    /** What has stopped the node, as part of a sentence; null if it has not stopped by itself. */
+    /** The cause of the failure as a clause, or null if the node has not failed. */
     @Nullable
     String what() {
         Stop why = stop.get();
         return why == null ? null : why.what();
     }
 
-    /** Why the node has stopped by itself, null if it has not. */
+    /** The failure that stopped the node, or null. */
     @Nullable
     Throwable failure() {
         Stop why = stop.get();

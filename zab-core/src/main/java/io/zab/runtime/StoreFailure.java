@@ -1,6 +1,6 @@
 package io.zab.runtime;
 
-/** The store failed on a thread other than its own. Carries what to tell people. */
+/** The store failed on a thread other than the log thread. The message is for the operator. */
 class StoreFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
 

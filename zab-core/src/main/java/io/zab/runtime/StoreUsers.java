@@ -4,30 +4,30 @@ import io.zab.transport.Waiting;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/** Counts the threads beside the log thread that have files of the store open, so that it is closed behind them. */
+/** Counts the threads other than the log thread that have store files open, so that closing can wait for them. */
 final class StoreUsers {
-    /** Longer than this nobody is waited for: user code may hang. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    /** The longest wait, because application code may hang. */
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final int ALL = 1 << 16;
 
-    private final Semaphore places = new Semaphore(ALL);
+    private final Semaphore permits = new Semaphore(ALL);
 
-    /** Any thread, before it opens a file. False once the store is about to be closed. */
+    /** Call before opening a file. Returns false once the store is closing. Any thread. */
     boolean enter() {
-        return places.tryAcquire();
+        return permits.tryAcquire();
     }
 
-    /** After it has closed the file. */
+    /** Call after closing the file. */
     void leave() {
-        places.release();
+        permits.release();
     }
 
-    /** Lets nobody in any more, and waits a while for those who are. */
+    /** Rejects new users and waits a limited time for the current ones. */
     void awaitNone() {
-        long until = System.nanoTime() + PATIENCE_NANOS;
-        int taken = places.drainPermits();
+        long until = System.nanoTime() + TIMEOUT_NANOS;
+        int taken = permits.drainPermits();
         int missing = ALL - taken;
-        Waiting.uninterruptibly(until, left -> places.tryAcquire(missing, left, TimeUnit.NANOSECONDS));
+        Waiting.uninterruptibly(until, left -> permits.tryAcquire(missing, left, TimeUnit.NANOSECONDS));
     }
 }

@@ -14,9 +14,9 @@ final class Stores {
     private Stores() {}
 
     /**
-     * Opens the store of a node.
+     * Opens a node's store.
      *
-     * @throws DataDirectoryException if it cannot be used
+     * @throws DataDirectoryException if the data directory cannot be used
      */
     static Store open(NodeConfig config) {
         Disk disk = (Disk) config.disk();
@@ -34,16 +34,16 @@ final class Stores {
             throw new DataDirectoryException(
                     "The thread was interrupted while it opened the data directory " + disk.describe() + " of peer "
                             + config.self()
-                            + ". Nothing is wrong with that: start again on a thread that is not interrupted",
+                            + ". The directory is intact: start again on a thread that is not interrupted",
                     e);
         } catch (IOException e) {
             throw new DataDirectoryException(
                     "The data directory " + disk.describe() + " of peer " + config.self() + " of cluster \""
                             + config.cluster() + "\" cannot be used: " + e
-                            + ". Look at disk, permissions and free space, then start again",
+                            + ". Check the disk, permissions and free space, then start again",
                     e);
         } catch (Error e) {
-            // No memory for a buffer, for instance: the next start shall not find the directory in use by this process.
+            // For example, out of memory. Release the lock, so that this process can try again.
             close(disk, e);
             throw e;
         }

@@ -1,5 +1,5 @@
 /**
- * Threads, mailbox, wiring: the only place where time, threads and I/O meet the protocol.
+ * Connects the pure protocol to threads, clocks and I/O. Internal.
  *
  * <pre>
  *   propose, links ──▶ mailbox ──▶ protocol thread ── store, read ──▶ log thread
@@ -8,13 +8,14 @@
  *                         └─ applied ── apply thread ──▶ callbacks
  * </pre>
  *
- * Start at {@link io.zab.runtime.NodeStarter}, which puts the parts together, then {@link io.zab.runtime.ProtocolThread},
- * {@link io.zab.runtime.NodeEffects}, {@link io.zab.runtime.LogThread}, {@link io.zab.runtime.ApplyThread}; what ends a node is
- * {@link io.zab.runtime.StopSignal}. Uses protocol, storage and transport; nothing but the builder's {@code start()} uses it.
+ * <p>Start with {@link io.zab.runtime.NodeStarter}, which assembles a node. Then read
+ * {@link io.zab.runtime.ProtocolThread}, {@link io.zab.runtime.NodeEffects}, {@link io.zab.runtime.LogThread} and
+ * {@link io.zab.runtime.ApplyThread}. {@link io.zab.runtime.StopSignal} stops a node. This package uses the protocol,
+ * storage and transport packages, and makes no protocol decisions. Only the builder's {@code start()} uses it.
  *
- * <p>Threads of a node, all daemons named {@code zab-&lt;cluster&gt;-&lt;id&gt;-&lt;role&gt;}: {@code protocol} owns the peer, {@code log} the data directory,
- * {@code apply} the state machine; {@code callback}, unless the application gave an executor; {@code snapshot} while one is written. Nothing here decides
- * what the protocol decides.
+ * <p>A node's threads are daemons named {@code zab-<cluster>-<id>-<role>}. The {@code protocol} thread owns the peer,
+ * {@code log} the data directory, and {@code apply} the state machine. A {@code callback} thread exists unless the
+ * application supplies an executor, and a {@code snapshot} thread exists while a snapshot is being written.
  */
 @NullMarked
 package io.zab.runtime;

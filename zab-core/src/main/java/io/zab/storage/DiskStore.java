@@ -19,11 +19,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The {@link Store} on a {@link Disk}. Its one concern is order: what must be durable before what. How the bytes look is the matter of {@link
- * SegmentedLog}, {@link MetaFile} and {@link Snapshots}.
+ * Implements {@link Store} on a {@link Disk}. This class only orders the writes; {@link SegmentedLog}, {@link MetaFile}
+ * and {@link Snapshots} define the formats.
  *
- * <p>Every change but an append has its moment in one write of {@code meta}. Before it: everything that it speaks of is durable. After it: what it made
- * superfluous is removed.
+ * <p>Every change except an append commits with one write of {@code meta}. Everything that the new slot refers to is
+ * made durable before that write, and everything that it makes obsolete is removed after it.
  */
 public final class DiskStore implements Store {
     private final Disk disk;
@@ -34,7 +34,7 @@ public final class DiskStore implements Store {
     private final SegmentedLog log;
     private Identity identity;
     private Meta meta;
-    /** Whether the slot before the newest says the same, but for the bound: then either may be lost. */
+    /** Whether both meta slots are equal except for the bound, so that losing either is harmless. */
     private boolean isMetaProven;
 
     private @Nullable Throwable failure;
@@ -52,13 +52,14 @@ public final class DiskStore implements Store {
     }
 
     /**
-     * Opens a directory and recovers what it holds; makes it if it is empty. If it is damaged, its files are set aside and it is begun anew ({@link
-     * Recovered#quarantine}). The store owns the disk, and closes it.
+     * Opens and recovers a directory, initialising it if it is empty. A corrupt directory is quarantined and starts
+     * empty ({@link Recovered#quarantine}). The store takes ownership of the disk and closes it.
      *
-     * @param owner a line that names the process, for the message of another that finds the directory taken
-     * @param newStorageId draws an identity, if the directory is new or begun anew
-     * @param segmentBytes at which size of a log file the next one is begun
-     * @throws DataDirectoryException if it is in use, another cluster's or peer's, or of a newer format; nothing has been changed then
+     * @param owner a one-line description of this process, shown to another process that finds the directory locked
+     * @param newStorageId supplies the storage id if the directory is initialised
+     * @param segmentBytes the size at which a new log segment is started
+     * @throws DataDirectoryException if the directory is in use, belongs to another cluster or peer, or has a newer
+     *     format; it is left unchanged
      */
     public static DiskStore open(
             Disk disk, String owner, String cluster, PeerId peer, Supplier<StorageId> newStorageId, long segmentBytes)
@@ -83,7 +84,7 @@ public final class DiskStore implements Store {
 
     @Override
     public void perform(StoreOp op) throws IOException {
-        requireSound();
+        requireNotFailed();
         try {
             if (op instanceof StoreOp.Append append) {
                 raiseFormatFor(append.batch());
@@ -120,7 +121,7 @@ public final class DiskStore implements Store {
 
     @Override
     public void sync() throws IOException {
-        requireSound();
+        requireNotFailed();
         try {
             flush();
         } catch (IOException | RuntimeException | Error e) {
@@ -131,7 +132,7 @@ public final class DiskStore implements Store {
 
     @Override
     public void prove() throws IOException {
-        requireSound();
+        requireNotFailed();
         try {
             proveDurable();
         } catch (IOException | RuntimeException | Error e) {
@@ -146,15 +147,17 @@ public final class DiskStore implements Store {
         }
     }
 
-    /** After a failed write or sync nobody knows what is on disk: another sync would report success for bytes that are gone. */
-    private void requireSound() throws IOException {
+    /**
+     * After a failed write or fsync the disk's content is unknown, and another fsync could report success for lost
+     * data.
+     */
+    private void requireNotFailed() throws IOException {
         if (failure != null) {
-            throw new IOException(
-                    disk.describe() + " failed before and is not used again until it was opened anew", failure);
+            throw new IOException(disk.describe() + " failed before and cannot be used until it is reopened", failure);
         }
     }
 
-    /** Writes and syncs what was appended: one group, one sync. */
+    /** Writes the appended batches as one group, with one fsync. */
     private void flush() throws IOException {
         if (!log.hasPending()) {
             return;
@@ -165,7 +168,7 @@ public final class DiskStore implements Store {
         log.writePending(meta.number());
     }
 
-    /** Begins a new file. The slot names it before anything is written to it, so that a file that went missing is missed. */
+    /** Starts a new segment. The meta slot names it before it gets any data, so that losing the file is detected. */
     private void roll() throws IOException {
         disk.mark(StorageMark.ROLLED);
         Segment next = log.prepare(new SegmentName(log.durable(), meta.generation()));
@@ -173,7 +176,7 @@ public final class DiskStore implements Store {
         log.roll(next);
     }
 
-    /** The moment at which a change has happened. Whoever calls this has made durable what the slot speaks of. */
+    /** Commits a change. The caller must have made everything that the slot refers to durable. */
     private void writeMeta(Meta next) throws IOException {
         MetaFile.write(metaFile, next);
         syncs.incrementAndGet();
@@ -183,14 +186,14 @@ public final class DiskStore implements Store {
 
     private void savePromise(StoreOp.SavePromise save) throws IOException {
         if (save.promise().epoch() < meta.promise().epoch()) {
-            throw new IllegalStateException("Promise " + save.promise() + " after " + meta.promise());
+            throw new IllegalStateException(
+                    "The accepted epoch must not decrease: " + save.promise() + " after " + meta.promise());
         }
-        // A barrier on both sides: records of before are durable before the promise is, and the slot is synced here, so
-        // that no record of the new epoch can be on disk without it.
+        // A barrier in both directions: earlier records are durable before the accepted epoch is, and the slot is
+        // synced here, so no record of the new epoch can reach the disk without it.
         flush();
         writeMeta(meta.withPromise(save.promise(), log.durable()));
-        // Nobody goes on with what a leader before this epoch was sending; and if no other snapshot is ever needed,
-        // nothing else would free its room.
+        // A snapshot transfer from an earlier epoch is never resumed, and nothing else may ever free its space.
         snapshots.dropReceived();
     }
 
@@ -201,7 +204,8 @@ public final class DiskStore implements Store {
         }
         log.requireBatchEnd(to);
         Segment next = log.prepare(new SegmentName(to, meta.generation() + 1));
-        // Slot, then cut. The other way round a crash in between leaves a log that ends below its own durable bound.
+        // Write the slot before truncating. In the other order, a crash in between would leave a log that ends before
+        // its durable bound.
         writeMeta(meta.cutTo(to, committed));
         log.replaceBehind(next);
     }
@@ -209,8 +213,8 @@ public final class DiskStore implements Store {
     private void install(SnapshotHeader header) throws IOException {
         Zxid zxid = header.zxid();
         flush();
-        // The snapshot is whole and durable under its name before the slot makes it the truth, and only then what it
-        // replaces is removed: at each moment one of the two histories is complete.
+        // Make the snapshot durable, then commit it in the slot, then remove the old log. One of the two histories is
+        // complete at every moment.
         snapshots.keepReceived(header);
         Segment next = log.prepare(new SegmentName(zxid, meta.generation() + 1));
         writeMeta(meta.replacedBy(zxid));
@@ -233,15 +237,15 @@ public final class DiskStore implements Store {
         Zxid former = meta.base();
         snapshots.keepWritten(zxid);
         writeMeta(meta.withBase(zxid, log.durable()));
-        // Should the new slot rot at once, the one before still has its snapshot.
+        // Keep the previous snapshot, which the previous slot needs if the new slot becomes corrupt.
         snapshots.deleteBefore(former);
-        // Only what the new base covers may go, whatever was asked.
+        // Delete only what the new snapshot covers, regardless of keepFrom.
         log.deleteBefore(Zxid.min(keepFrom, zxid));
     }
 
     @Override
     public ReadResult read(ReadOp op) throws IOException {
-        requireSound();
+        requireNotFailed();
         if (op instanceof ReadOp.ReadLog read) {
             return readLog(read.after(), read.maxBytes());
         }
@@ -261,11 +265,11 @@ public final class DiskStore implements Store {
     private ReadResult readLog(Zxid after, int maxBytes) throws IOException {
         if (after.isBefore(log.base())) {
             return new ReadResult.Unavailable(
-                    "The log begins at " + log.base() + ", and was asked for what follows " + after);
+                    "The log starts at " + log.base() + ", so it cannot return the records after " + after);
         }
         if (!after.isBefore(log.last())) {
             return new ReadResult.Unavailable(
-                    "The log ends at " + log.last() + ", and was asked for what follows " + after);
+                    "The log ends at " + log.last() + ", so it has no records after " + after);
         }
         return new ReadResult.Batches(log.read(after, maxBytes));
     }
@@ -327,10 +331,10 @@ public final class DiskStore implements Store {
         return syncs.get();
     }
 
-    /** Leaves word of how far the log is durable, so that the next start need not write anything again; then frees the directory. */
+    /** Records the durable bound, so that the next start has nothing to rewrite, and unlocks the directory. */
     @Override
     public void close() throws IOException {
-        // In reverse: the directory is free for another process only when its files are closed.
+        // Resources close in reverse order, so the lock is released after all files are closed.
         try (disk;
                 snapshots;
                 metaFile;

@@ -13,19 +13,19 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * The file {@code identity}: whose directory this is. Text, so that a person can read it; only its format ever changes.
+ * The {@code identity} file, which records the directory's owner as readable text. Only its format ever changes.
  *
  * <pre>
  *   zab data directory
- *   format=1                          2 once the log may hold records of mounts
+ *   format=1            2 once the log may hold records of mounts
  *   cluster=orders
  *   peer=1
- *   storage=2f1c...                   drawn when the directory was made
- *   quarantine=1                      only if it was made in place of a damaged one, whose files are in that folder
- *   crc32c=9a0b1c2d                   over everything before this line
+ *   storage=2f1c...     chosen at random when the directory is created
+ *   quarantine=1        only if earlier files were quarantined; the number of their folder
+ *   crc32c=9a0b1c2d     covers everything before this line
  * </pre>
  *
- * @param quarantine the number of the folder with the files of the damaged directory in whose place this one was made; 0 if there was none
+ * @param quarantine the number of the folder that holds the replaced directory's files, or 0 if there is none
  */
 record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, int format) {
     static final String NAME = "identity";
@@ -35,7 +35,7 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, 
 
     private static final String BEGINNING = "zab data directory\nformat=";
     private static final int MAX_BYTES = 64 * 1024;
-    /** The first two lines and the last one stay as they are in every later format. */
+    /** Every later format must keep the first two lines and the last line. */
     private static final Pattern ANY_VERSION =
             Pattern.compile("(zab data directory\nformat=([0-9]{1,9})\n.*)crc32c=([0-9a-f]{8})\n", Pattern.DOTALL);
 
@@ -51,7 +51,7 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, 
         return new Identity(cluster, peer, storage, quarantine, FORMAT);
     }
 
-    /** Makes the identity durable: it appears whole or not at all. */
+    /** Writes the file atomically and durably. */
     void write(Disk disk) throws IOException {
         String text = BEGINNING + format + "\ncluster=" + cluster + "\npeer=" + peer + "\nstorage=" + storage + "\n"
                 + (quarantine == 0 ? "" : "quarantine=" + quarantine + "\n");
@@ -71,10 +71,10 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, 
     }
 
     /**
-     * Reads it.
+     * Reads the file.
      *
-     * @throws Corruption if it is not what {@link #write} wrote
-     * @throws NewerFormat if it was written by a newer version
+     * @throws Corruption if it is invalid
+     * @throws NewerFormat if a newer version wrote it
      */
     static Identity read(Disk disk) throws IOException {
         String text;
@@ -89,7 +89,7 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, 
         }
         Matcher matcher = FORM.matcher(text);
         if (!matcher.matches()) {
-            throw new Corruption(NAME, 0, "it is not the identity of a data directory");
+            throw new Corruption(NAME, 0, "the file is not a valid identity file");
         }
         if (!matcher.group(6).equals(checksum(matcher.group(1)))) {
             throw new Corruption(
@@ -109,7 +109,7 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, 
         }
     }
 
-    /** A flipped bit in the number of the format is damage; only with the right checksum it is what somebody wrote. */
+    /** A higher format number counts only if the checksum is valid. Otherwise it is corruption. */
     private static void refuseNewer(String text) throws NewerFormat {
         Matcher any = ANY_VERSION.matcher(text);
         if (any.matches()
@@ -120,15 +120,15 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, 
     }
 
     /**
-     * Refuses a directory that is not this peer's.
+     * Checks that the directory belongs to the given cluster and peer.
      *
-     * @throws DataDirectoryException naming both values
+     * @throws DataDirectoryException if it does not; the message names both values
      */
     void check(String expectedCluster, PeerId expectedPeer, String where) {
         if (!cluster.equals(expectedCluster)) {
             throw new DataDirectoryException(
-                    where + " belongs to cluster \"" + cluster + "\", but this node is of cluster \"" + expectedCluster
-                            + "\". Give it the directory of its own cluster.");
+                    where + " belongs to cluster \"" + cluster + "\", but this node belongs to cluster \""
+                            + expectedCluster + "\". Give it the directory of its own cluster.");
         }
         if (!peer.equals(expectedPeer)) {
             throw new DataDirectoryException(where + " belongs to peer " + peer + " of cluster \"" + cluster

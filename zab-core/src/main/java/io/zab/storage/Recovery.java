@@ -17,15 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a directory: first everything is read and judged and nothing changed, then what crashes left is put in order. A crash within it is one more
- * crash: each step leaves a directory from which the same history is recovered.
+ * Opens a data directory in two phases: it validates everything without writing, then cleans up after crashes. Recovery
+ * is itself crash-safe, because every step leaves a directory that recovers to the same history.
  *
- * <p>A damaged directory, or a condemned one (rule B9), is set aside (rule B8) and an empty one begun in its place, with a storage id of its own: what it acknowledged cannot be vouched for any
- * more, so it must not count until it has learnt everything from a leader that was elected without it.
+ * <p>A corrupt directory, or one marked as rolled back (rule B9), is quarantined (rule B8) and replaced by an empty one
+ * with a new storage id. Its earlier acknowledgements can no longer be trusted, so it must not vote until it has caught
+ * up from a leader that was elected without it.
  */
 final class Recovery {
     private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
-    private static final String LOOK_AT_THE_DISK = ". Look at the disk: it may be failing";
+    private static final String CHECK_THE_DISK = ". Check the disk, which may be failing";
 
     private final Disk disk;
     private final long segmentBytes;
@@ -34,8 +35,8 @@ final class Recovery {
     /**
      * An opened directory.
      *
-     * @param metaFile open, its newest slot durable
-     * @param log all of it durable, its newest segment empty
+     * @param metaFile the open meta file, whose newest slot is durable
+     * @param log the log, fully durable and with an empty newest segment
      */
     record Opened(Identity identity, DiskFile metaFile, Meta meta, SegmentedLog log, Recovered recovered) {}
 
@@ -46,10 +47,10 @@ final class Recovery {
     }
 
     /**
-     * Opens the directory of this peer; makes it if there has never been one, or if the one that is there is damaged or condemned.
+     * Opens this peer's directory. Initialises it if it is new, corrupt or marked as rolled back.
      *
-     * @throws DataDirectoryException if it is another's or of a newer format, nothing has been changed then; or if damaged files could not be set aside, none of
-     *     which is lost
+     * @throws DataDirectoryException if it belongs to another peer or has a newer format, in which case it is
+     *     unchanged, or if the quarantine fails, in which case no file is lost
      */
     Opened open(String cluster, PeerId peer, Supplier<StorageId> newStorageId) throws IOException {
         try {
@@ -65,8 +66,8 @@ final class Recovery {
                 Identity.read(disk).check(cluster, peer, disk.describe());
                 int number = setAside(RollbackMarker.read(disk));
                 format(new Identity(cluster, peer, newStorageId.get(), number));
-            } catch (Corruption damage) {
-                int number = setAside(damage.getMessage() + LOOK_AT_THE_DISK);
+            } catch (Corruption corruption) {
+                int number = setAside(corruption.getMessage() + CHECK_THE_DISK);
                 format(new Identity(cluster, peer, newStorageId.get(), number));
             }
             return read(cluster, peer);
@@ -74,8 +75,8 @@ final class Recovery {
             throw new DataDirectoryException("In " + disk.describe() + ", " + e.getMessage() + ".", e);
         } catch (Corruption e) {
             throw new DataDirectoryException(
-                    "In " + disk.describe() + ", which has just been made, " + e.getMessage()
-                            + ". This disk does not keep what is written to it: give the peer another one, with an empty directory.",
+                    "In " + disk.describe() + ", which was just initialised, " + e.getMessage()
+                            + ". This disk loses written data: give the peer an empty directory on another disk.",
                     e);
         }
     }
@@ -103,7 +104,10 @@ final class Recovery {
         }
     }
 
-    /** Whatever interrupted the setting aside of a directory: what is left of it goes the same way. So does all that stands beside an older quarantine without an identity. */
+    /**
+     * Resumes an interrupted quarantine. Files found beside an older quarantine without an identity are quarantined
+     * too.
+     */
     private void finishQuarantine() throws IOException {
         if (!Quarantine.isUnfinished(disk)) {
             return;
@@ -114,7 +118,9 @@ final class Recovery {
         }
     }
 
-    /** Whether the damaged meta is still in its old place. It looks as one that was being written when the power went, but that is not to be written over. */
+    /**
+     * Whether a corrupt meta file has yet to be moved. It looks like a torn first write, but must not be overwritten.
+     */
     private boolean isMetaLeft() throws IOException {
         int number = Quarantine.newest(disk);
         if (!disk.exists(MetaFile.NAME) || disk.exists(Quarantine.path(number) + "/" + MetaFile.NAME)) {
@@ -125,23 +131,24 @@ final class Recovery {
         }
     }
 
-    /** Moves everything out of the way; returns the number of the folder. */
+    /** Quarantines the directory's files and returns the number of the folder. */
     private int setAside(String why) throws IOException {
         int number;
         try {
             number = Quarantine.setAside(disk);
         } catch (IOException e) {
             throw new DataDirectoryException(
-                    "In " + disk.describe() + ", " + why + ". Its files could not be set aside in "
+                    "In " + disk.describe() + ", " + why + ". Its files could not be moved to "
                             + Quarantine.FOLDER + ": " + e
-                            + ". None of them is lost, and the next start goes on with it:"
-                            + " look at disk, permissions and free space, then start again",
+                            + ". No file is lost, and the next start resumes the move:"
+                            + " check the disk, permissions and free space, then start again",
                     e);
         }
         LOG.warn(
-                "{}: {}. All files were set aside in {}, nothing of them is deleted. This peer begins with an empty directory of a new"
-                        + " storage id: it does not count until it has learnt everything from a leader that was elected without"
-                        + " it, and then counts again by itself; once it does, they may be deleted",
+                "{}: {}. All files were moved to {}; none was deleted. This peer starts with an empty"
+                        + " directory and a new storage id. It is a learner until it has caught up from a leader that"
+                        + " was elected without it, and then becomes a voting member automatically. After that, the"
+                        + " quarantined files may be deleted",
                 disk.describe(),
                 why,
                 Quarantine.path(number));
@@ -164,7 +171,7 @@ final class Recovery {
         }
     }
 
-    /** Makes an empty directory. The identity comes last: until it is there, everything else is made anew. */
+    /** Initialises an empty directory. The identity is written last; until it exists, a restart repeats all steps. */
     private void format(Identity identity) throws IOException {
         requireNeverFormed();
         if (disk.exists(SegmentName.FOLDER)) {
@@ -193,10 +200,13 @@ final class Recovery {
         }
     }
 
-    /** Without an identity there is nothing but what an interrupted {@link #format} leaves: else somebody has deleted it. Null if that is so. */
+    /**
+     * Returns why a directory without an identity cannot be new, or null if it holds only what an interrupted
+     * {@link #format} leaves.
+     */
     private @Nullable String whyNotNew() throws IOException {
         if (RollbackMarker.exists(disk)) {
-            return "the directory is condemned";
+            return "the directory is marked as rolled back";
         }
         if (disk.exists(MetaFile.NAME)) {
             try (DiskFile file = disk.open(MetaFile.NAME, false)) {
@@ -234,16 +244,16 @@ final class Recovery {
         }
     }
 
-    /** Everything is judged; from here on the directory is changed. */
+    /** The second phase: validation has passed, and the directory may now be modified. */
     private Opened putInOrder(
             Identity identity, DiskFile metaFile, Meta found, @Nullable SnapshotHeader snapshot, LogScan scan)
             throws IOException {
-        // A copy may have left out the folder while it was empty; no snapshot could be written or received then.
+        // A copy of the directory may omit this folder if it was empty, which would make every snapshot fail.
         disk.createFolder(Snapshots.FOLDER);
-        // The slot may be in the page cache only (a killed process, a failed sync). It is written again where it is,
-        // not as the next number in the other place: the slot before is there, the truth if this one should vanish.
+        // The slot may exist only in the page cache, after a kill or a failed fsync. Rewrite it in place. Writing the
+        // next number would overwrite the previous slot, which is the fallback if this one is lost.
         MetaFile.write(metaFile, found);
-        // So may the name of the identity, if the process that made the directory was killed before its last step.
+        // The identity's directory entry may also be unsynced, if the process that created it was killed.
         disk.syncDirectory("");
         syncs.addAndGet(2);
         deleteLeftovers(found, scan.leftovers());
@@ -256,7 +266,7 @@ final class Recovery {
                     ? continueGeneration(metaFile, found, log)
                     : rewrite(metaFile, found, log, scan);
         } catch (IOException | RuntimeException e) {
-            log.close(); // The scan does not know the file that was just begun.
+            log.close(); // the scan does not own the newly created segment
             throw e;
         }
         HistoryRange range = new HistoryRange(log.base(), scan.facts().ends());
@@ -285,7 +295,7 @@ final class Recovery {
         }
     }
 
-    /** Everything is proven. Only the next groups go into a new file, so that none is written over bytes of which nothing is known. */
+    /** Continues a fully proven log in a new segment, so that no group overwrites bytes of unknown state. */
     private Meta continueGeneration(DiskFile metaFile, Meta found, SegmentedLog log) throws IOException {
         disk.mark(StorageMark.NOTHING_UNPROVEN);
         Segment next = log.prepare(new SegmentName(log.last(), found.generation()));
@@ -297,8 +307,9 @@ final class Recovery {
     }
 
     /**
-     * What stands behind the bound was read, but perhaps only from the page cache, and a sync that failed once may report success the next time. So it is
-     * written to a new file and that is synced; the slot is the moment from which on the copies count, and is written twice; then the originals go, and a torn tail with them.
+     * Makes the records after the durable bound durable. They may exist only in the page cache, and an fsync that
+     * failed once may falsely succeed, so they are copied to a new file. Writing the meta slot commits the copies. The
+     * originals are then removed, along with any torn tail.
      */
     private Meta rewrite(DiskFile metaFile, Meta found, SegmentedLog log, LogScan scan) throws IOException {
         Zxid bound = scan.bound();
@@ -306,7 +317,7 @@ final class Recovery {
         if (torn != null) {
             disk.mark(StorageMark.TORN_TAIL_CUT);
             LOG.info(
-                    "{}: cut a torn tail off {} at offset {} ({}); the log ends at {}, durable up to {}",
+                    "{}: truncated a torn tail from {} at offset {} ({}); the log ends at {}, durable up to {}",
                     disk.describe(),
                     torn.file(),
                     torn.offset(),
@@ -321,8 +332,8 @@ final class Recovery {
         log.copyInto(copies, scan.unproven(), found.number());
         Meta meta = found.withGeneration(bound, scan.last());
         MetaFile.write(metaFile, meta);
-        // In both places, before the originals go: else a single lost sector would bring back a slot to which the
-        // copies mean nothing.
+        // Write both slots before removing the originals. Otherwise one lost sector would bring back a slot that does
+        // not refer to the copies.
         Meta again = meta.withBound(scan.last());
         MetaFile.write(metaFile, again);
         syncs.addAndGet(2);

@@ -11,39 +11,43 @@ import java.io.IOException;
 import java.io.OutputStream;
 
 /**
- * A peer's data directory, opened. One thread (the log thread) carries out operations in the order in which the protocol gave them; snapshots
- * are written and read by other threads, through files of their own.
+ * A peer's open data directory. The log thread performs operations in the order in which the protocol issued them.
+ * Other threads write and read snapshots through their own files.
  *
- * <p>An {@link IOException} from {@link #perform}, {@link #sync} or {@link #read} is final (rule: never retry a failed sync): the node stops, and the
- * next start re-writes what it finds above the durable bound.
+ * <p>An {@link IOException} from {@link #perform}, {@link #sync} or {@link #read} is fatal, because a failed fsync must
+ * never be retried. The node stops, and the next start rewrites the records after the durable bound.
  */
 public interface Store extends AutoCloseable {
-    /** What the directory held when it was opened. */
+    /** Returns what the directory held when it was opened. */
     Recovered recovered();
 
-    /** Carries out one operation. Durable only once {@link #sync} has returned, but for what the operation itself says. */
+    /** Performs one operation. Unless the operation specifies otherwise, it is durable only after {@link #sync}. */
     void perform(StoreOp op) throws IOException;
 
     /**
-     * Makes all operations so far durable, with one sync for all that was appended. Pieces of a snapshot that is being received become durable only when
-     * it is installed: before that they mean nothing.
+     * Makes all operations so far durable, with one fsync for all appended batches. Pieces of an incoming snapshot are
+     * the exception: they become durable when the snapshot is installed.
      */
     void sync() throws IOException;
 
     /**
-     * Leaves word of all that is durable in a second place, if it is not there. The last group and the last slot are otherwise proven by nothing: lost, they look like
-     * writes that a crash cut off, and nobody would miss them. By the log thread, once in a while: what is younger than that may still be lost unnoticed.
+     * Records the durable state in a second place, if needed. Without this, losing the last group or the last meta slot
+     * would look like a torn write and go undetected. The log thread calls it periodically; the loss of newer writes
+     * can still go undetected.
      */
     void prove() throws IOException;
 
-    /** Reads, seeing everything that was performed. Closing a snapshot has no answer of its own: it is {@link ReadResult.Unavailable}. */
+    /**
+     * Performs a read, which sees all earlier operations. Closing a snapshot returns {@link ReadResult.Unavailable}.
+     */
     ReadResult read(ReadOp op) throws IOException;
 
     /**
-     * Begins to write a snapshot of this peer's own application under a temporary name; may be called, and the stream written, by any one thread while
-     * the log thread goes on. Closing the stream makes it durable and verified; then {@link StoreOp.PublishSnapshot} may follow. If the application fails
-     * half way the stream still has to be closed, but nothing may be published: what was written is whole by its checksums only, and is for
-     * {@link #discardSnapshot}.
+     * Starts writing a local snapshot under a temporary name. Any one thread may do this while the log thread runs.
+     *
+     * <p>Closing the stream fsyncs and verifies the file, after which {@link StoreOp.PublishSnapshot} may follow. If
+     * the application fails midway, close the stream and call {@link #discardSnapshot} instead: the file has valid
+     * checksums but incomplete content.
      */
     OutputStream writeSnapshot(SnapshotHeader header) throws IOException;
 
@@ -60,22 +64,28 @@ public interface Store extends AutoCloseable {
         return 1;
     }
 
-    /** Removes what {@link #writeSnapshot} wrote and nobody will publish. By the same thread, once the stream is closed. */
+    /** Deletes a snapshot that will not be published. The writing thread calls this after closing the stream. */
     void discardSnapshot(Zxid zxid) throws IOException;
 
-    /** Opens the state in a published or installed snapshot, for the application to restore. Any thread. Checksums are verified while reading. */
+    /**
+     * Opens a published or installed snapshot for the application to restore. Checksums are verified while reading.
+     * Thread-safe.
+     */
     DataInputStream openSnapshot(Zxid zxid) throws IOException;
 
-    /** Whether the directory is still there. If it was deleted under a running process, writes go on to succeed, and are lost when that ends. Any thread. */
+    /**
+     * Whether the directory still exists. If it is deleted while open, writes still succeed but are lost when the
+     * process ends. Thread-safe.
+     */
     boolean exists() throws IOException;
 
-    /** Bytes that may still be written before the disk is full, as far as known. Any thread. */
+    /** Returns an estimate of the free space in bytes. Thread-safe. */
     long usableBytes() throws IOException;
 
-    /** How many syncs have been made, for status and benchmarks. Any thread. */
+    /** Returns the number of fsyncs so far. Thread-safe. */
     long syncs();
 
-    /** Closes all files and frees the directory. */
+    /** Closes all files and unlocks the directory. */
     @Override
     void close() throws IOException;
 }

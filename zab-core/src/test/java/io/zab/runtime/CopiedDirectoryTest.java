@@ -44,7 +44,7 @@ class CopiedDirectoryTest {
 
                 cluster.await("the copy stops", () -> copy.status().failure() != null);
                 assertThat(copy.status().failure())
-                        .hasMessageContaining("never put a peer's directory back from a copy");
+                        .hasMessageContaining("Never restore a peer's directory from a copy");
             }
             write(cluster, other, "after");
             cluster.awaitLines(3, leader, other);

@@ -190,7 +190,7 @@ class DamagedDirectoryTest {
                     () -> damaged.status().failure() != null && damaged.status().role() == Role.STOPPED);
             assertThat(damaged.status().failure())
                     .hasMessageContaining("snapshots/")
-                    .hasMessageContaining("set aside");
+                    .hasMessageContaining("quarantines them");
             assertThat(damaged.status().roleChanges())
                     .last()
                     .satisfies(change -> assertThat(change.reason()).isEqualTo(Reason.STORAGE_FAILED));

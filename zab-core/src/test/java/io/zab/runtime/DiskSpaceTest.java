@@ -92,8 +92,8 @@ class DiskSpaceTest {
         await("refused", () -> !acceptsProposal(node));
 
         assertThat(failure(node.propose(bytes("x"))))
-                .hasMessageContaining("room for 999 bytes more, and has fallen below the reserve of 1000 bytes")
-                .hasMessageEndingWith("when there is room for 1125 bytes");
+                .hasMessageContaining("only 999 bytes free, below the reserve of 1000 bytes")
+                .hasMessageEndingWith("once it has 1125 bytes free");
         assertThat(node.read(() -> "read").get(20, TimeUnit.SECONDS)).isEqualTo("read");
         assertThat(node.status().ready()).isTrue();
         assertThat(node.status().diskUsableBytes()).isEqualTo(RESERVE - 1);
@@ -148,19 +148,19 @@ class DiskSpaceTest {
     void leaderRequestsTransferOncePerLowDiskPeriod() {
         DiskSpace space = alone(Role.LEADING);
         for (int look = 0; look < 5; look++) {
-            space.judge(RESERVE - 1);
+            space.update(RESERVE - 1);
         }
         assertThat(protocol.poll()).singleElement().isInstanceOf(PendingTransfer.class);
-        space.judge(2 * RESERVE);
+        space.update(2 * RESERVE);
         assertThat(protocol.poll()).isEmpty();
-        space.judge(0);
+        space.update(0);
         assertThat(protocol.poll()).hasSize(1);
     }
 
     @Test
     void lowDiskFollowerRequestsNoTransfer() {
         DiskSpace space = alone(Role.FOLLOWING);
-        space.judge(0);
+        space.update(0);
         assertThat(space.room().low()).isTrue();
         assertThat(protocol.poll()).isEmpty();
     }
@@ -168,12 +168,12 @@ class DiskSpaceTest {
     @Test
     void lowDiskStateHasHysteresis() {
         DiskSpace space = alone(Role.FOLLOWING);
-        space.judge(RESERVE);
+        space.update(RESERVE);
         assertThat(space.room().low()).isFalse();
-        space.judge(RESERVE - 1);
-        space.judge(RESERVE);
+        space.update(RESERVE - 1);
+        space.update(RESERVE);
         assertThat(space.room().low()).isTrue();
-        space.judge(RESERVE + RESERVE / 8);
+        space.update(RESERVE + RESERVE / 8);
         assertThat(space.room().low()).isFalse();
     }
 }

@@ -51,7 +51,7 @@ class DiskStallMonitorTest {
 
         PeerStatus silent = after(5, follower(9, 5));
         assertThat(silent.ready()).isFalse();
-        assertThat(silent.missing()).contains("its disk has brought nothing to its end for 5 s");
+        assertThat(silent.missing()).contains("disk stalled: no pending write completed in 5 s");
 
         assertThat(after(6, follower(9, 6)).ready()).isTrue();
     }

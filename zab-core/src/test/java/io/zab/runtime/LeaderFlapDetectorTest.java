@@ -19,7 +19,7 @@ class LeaderFlapDetectorTest {
             assertThat(atSecond(second, Reason.LEADER_TIMEOUT)).isNull();
         }
         assertThat(atSecond(50, Reason.LEADER_LINK_LOST))
-                .contains("6 times within a minute, for [", "LEADER_TIMEOUT", "LEADER_LINK_LOST", "Look for");
+                .contains("6 times within a minute, with reasons [", "LEADER_TIMEOUT", "LEADER_LINK_LOST", "Check for");
     }
 
     @Test

@@ -247,7 +247,7 @@ class LeaderTransferClusterTest {
             int follower = cluster.follower();
             assertFails(
                     cluster.node(follower).transferLeadership(PeerId.of(follower)),
-                    "Leadership of cluster \"refused\" was not handed over to peer " + follower + ": peer " + follower
+                    "Leadership of cluster \"refused\" was not transferred to peer " + follower + ": peer " + follower
                             + " is not the leader; send the request to peer " + leader);
             assertFails(
                     cluster.node(leader).transferLeadership(PeerId.of(9)), "peer 9 is not one of the voters [1, 2, 3]");
@@ -256,7 +256,7 @@ class LeaderTransferClusterTest {
             assertFails(cluster.node(leader).transferLeadership(PeerId.of(follower)), "does not follow this leader");
             assertFails(
                     cluster.node(follower).transferLeadership(),
-                    "was not handed over to another peer: the node was closed");
+                    "was not transferred to another peer: the node was closed");
         }
     }
 
@@ -292,7 +292,8 @@ class LeaderTransferClusterTest {
 
             assertFails(
                     cluster.node(leader).transferLeadership(),
-                    " was established; the node has stopped (the protocol thread failed: java.lang.IllegalStateException: thrown by a test)");
+                    " was established; the node has stopped (the protocol thread failed:"
+                            + " java.lang.IllegalStateException: thrown by a test)");
         }
     }
 
@@ -349,9 +350,7 @@ class LeaderTransferClusterTest {
                 transfers.add(cluster.node(leader).transferLeadership());
             }
 
-            assertFails(
-                    cluster.node(leader).transferLeadership(),
-                    "64 such transfers are waiting for their answer already");
+            assertFails(cluster.node(leader).transferLeadership(), "64 transfer requests are already pending");
             assertThat(transfers).noneMatch(CompletableFuture::isDone);
         }
         assertThat(transfers).as("closing completes all requests").allMatch(CompletableFuture::isDone);

@@ -93,7 +93,7 @@ class ListenerTest {
         }
     }
 
-    private static String last(RecordingListener listeners) {
-        return listeners.events.isEmpty() ? "" : listeners.events.get(listeners.events.size() - 1);
+    private static String last(RecordingListener listener) {
+        return listener.events.isEmpty() ? "" : listener.events.get(listener.events.size() - 1);
     }
 }

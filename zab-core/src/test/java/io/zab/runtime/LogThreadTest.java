@@ -118,7 +118,7 @@ class LogThreadTest {
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .singleElement()
                 .asString()
-                .contains("the data directory was deleted under this running node");
+                .contains("the data directory was deleted while this node was running");
     }
 
     @Test
@@ -176,7 +176,8 @@ class LogThreadTest {
         assertThat(errors())
                 .singleElement()
                 .asString()
-                .contains("could not be noted in it", "Delete it, or move it away", CONDEMN.why());
+                .contains(
+                        "rollback marker could not be written", "Delete the directory or move it away", CONDEMN.why());
     }
 
     @Test

@@ -166,13 +166,13 @@ class NodeLogTest {
             cluster.await("it stops", () -> cluster.node(follower).status().failure() != null);
             assertThat(lines)
                     .filteredOn(line ->
-                            line.startsWith("WARN [put-back/" + leader + "] peer " + follower + " is refused: "))
+                            line.startsWith("WARN [put-back/" + leader + "] peer " + follower + " is rejected: "))
                     .singleElement()
                     .asString()
-                    .contains("It was restored from a copy", "start it again", "delete it instead");
+                    .contains("It was restored from a copy", "Restart it", "delete it instead");
             NodeStatus.Peer refused = seenBy(cluster, leader, follower);
             assertThat(refused.counts()).isFalse();
-            assertThat(refused.trouble()).startsWith("refused: ").contains("It was restored from a copy");
+            assertThat(refused.trouble()).startsWith("rejected: ").contains("It was restored from a copy");
 
             cluster.close(follower);
             start(cluster, follower, root);

@@ -64,7 +64,7 @@ class OutcomesTest {
                     .hasMessageContaining("deadline of 50 ms")
                     .hasMessageContaining("peer 1 of cluster \"lonely\" (LOOKING, epoch 0")
                     .hasMessageContaining("Phase: queued")
-                    .hasMessageContaining("Repeating it is safe");
+                    .hasMessageContaining("Retrying is safe");
             assertThat(node.status().outstandingRequests()).isZero();
         }
     }
@@ -107,7 +107,7 @@ class OutcomesTest {
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasMessageContaining("deadline of " + millis + " ms")
                     .hasMessageContaining("Phase: sent as request 1 of peer " + leader)
-                    .hasMessageContaining("It may still be applied, once");
+                    .hasMessageContaining("may still be applied, at most once");
             cluster.network.heal();
             cluster.node(leader).propose(bytes("behind")).get(20, TimeUnit.SECONDS);
 
@@ -116,7 +116,7 @@ class OutcomesTest {
                     .filteredOn("once"::equals)
                     .hasSizeLessThan(2);
             cluster.await(
-                    "permits given back", () -> cluster.node(leader).status().outstandingRequests() == 0);
+                    "permits released", () -> cluster.node(leader).status().outstandingRequests() == 0);
         }
     }
 
@@ -143,7 +143,7 @@ class OutcomesTest {
             for (CompletableFuture<Applied> future : accepted) {
                 future.get(10, TimeUnit.SECONDS);
             }
-            cluster.await("room", () -> node.status().outstandingRequests() == 0);
+            cluster.await("permits released", () -> node.status().outstandingRequests() == 0);
             node.propose(bytes("x")).get(10, TimeUnit.SECONDS);
         }
     }
@@ -176,7 +176,7 @@ class OutcomesTest {
                     .noneMatch(CompletableFuture::isDone);
             assertThat(failure(node.propose(bytes("late"), Duration.ofMillis(30))))
                     .isInstanceOf(OverloadedException.class)
-                    .hasMessageContaining("for all of the deadline of 30 ms");
+                    .hasMessageContaining("no capacity became free within the deadline of 30 ms");
             CompletableFuture<String> third = CompletableFuture.supplyAsync(
                     () -> text(node.propose(bytes("3")).join().result()));
 
@@ -274,7 +274,7 @@ class OutcomesTest {
             first.get(10, TimeUnit.SECONDS);
             second.get(10, TimeUnit.SECONDS);
 
-            cluster.await("room", () -> node.status().outstandingRequests() == 0);
+            cluster.await("permits released", () -> node.status().outstandingRequests() == 0);
             assertThat(node.read(() -> 1, ever).get(10, TimeUnit.SECONDS)).isEqualTo(1);
             assertThat(node.readLocal(() -> 1, ever).get(10, TimeUnit.SECONDS)).isEqualTo(1);
             assertThat(node.readAtLeast(Zxid.NONE, () -> 1, ever).get(10, TimeUnit.SECONDS))
@@ -297,7 +297,7 @@ class OutcomesTest {
             next.get(10, TimeUnit.SECONDS);
 
             assertThat(held.texts()).containsExactly("cancelled", "next");
-            cluster.await("permits given back", () -> node.status().outstandingRequests() == 0);
+            cluster.await("permits released", () -> node.status().outstandingRequests() == 0);
         }
     }
 
@@ -312,7 +312,7 @@ class OutcomesTest {
             assertThat(waiting).isCompletedExceptionally();
             assertThat(failure(waiting))
                     .isInstanceOf(NodeClosedException.class)
-                    .hasMessageContaining("the node was closed before a leader took the request");
+                    .hasMessageContaining("the node was closed before a leader accepted the request");
             assertThat(failure(node.propose(bytes("y"))))
                     .isInstanceOf(NodeClosedException.class)
                     .hasMessageContaining("Peer 1 of cluster \"closed\" is closed");

@@ -63,7 +63,7 @@ class ReadsTest {
                 for (CompletableFuture<Integer> read : reads) {
                     assertThat(failure(read)).isInstanceOf(DeadlinePassedException.class);
                 }
-                cluster.await("permits given back", () -> node.status().outstandingRequests() == 0);
+                cluster.await("permits released", () -> node.status().outstandingRequests() == 0);
             }
             get(node.propose(bytes("room again")));
         }
@@ -107,7 +107,7 @@ class ReadsTest {
             assertThat(get(next)).isNull();
             assertThat(get(node.propose(bytes("x"))).zxid()).isNotNull();
             assertThat(node.status().failure()).isNull();
-            cluster.await("room", () -> node.status().outstandingRequests() == 0);
+            cluster.await("permits released", () -> node.status().outstandingRequests() == 0);
         }
     }
 
@@ -138,7 +138,7 @@ class ReadsTest {
                     .isInstanceOf(DeadlinePassedException.class)
                     .hasMessageContaining("Not read: the deadline of 50 ms passed before a leader was asked")
                     .hasMessageContaining("Phase: queued at peer 1 of cluster \"lonely\" (LOOKING");
-            cluster.await("room", () -> node.status().outstandingRequests() == 0);
+            cluster.await("permits released", () -> node.status().outstandingRequests() == 0);
         }
     }
 
@@ -154,7 +154,7 @@ class ReadsTest {
                     cluster.node(follower).readAtLeast(zxid, cluster.journal(follower)::texts);
             assertThat(failure(cluster.node(follower).readAtLeast(zxid, () -> 1, Duration.ofMillis(30))))
                     .isInstanceOf(DeadlinePassedException.class)
-                    .hasMessageContaining("Phase: waiting for the apply");
+                    .hasMessageContaining("Phase: waiting for the state machine");
             assertThat(there).isNotDone();
             assertThat(get(cluster.node(follower).readLocal(cluster.journal(follower)::texts)))
                     .isEmpty();
@@ -224,7 +224,7 @@ class ReadsTest {
 
             held.go.countDown();
             get(write);
-            cluster.await("room", () -> node.status().outstandingRequests() == 0);
+            cluster.await("permits released", () -> node.status().outstandingRequests() == 0);
             assertThat(get(node.readLocal(() -> 1))).isOne();
         }
     }

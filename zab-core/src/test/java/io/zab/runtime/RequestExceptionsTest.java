@@ -49,23 +49,23 @@ class RequestExceptionsTest {
         List<Case> cases = new ArrayList<>(List.of(
                 new Case("too large", EXCEPTIONS.tooLarge(101), PayloadTooLargeException.class, "limit", "Split it"),
                 new Case(
-                        "no room",
+                        "overloaded",
                         EXCEPTIONS.overloaded(RequestExceptions.NOT_APPLIED, false, ""),
                         OverloadedException.class,
                         "not accepted",
-                        "Repeat it when"),
+                        "Retry when"),
                 new Case(
-                        "read without room",
+                        "read, overloaded",
                         EXCEPTIONS.overloaded(RequestExceptions.NOT_READ, true, ""),
                         OverloadedException.class,
                         "not accepted",
-                        "Repeat it when"),
+                        "Retry when"),
                 new Case(
                         "disk low",
                         EXCEPTIONS.storageLow(1000, 2000, 2250),
                         StorageLowException.class,
                         "not accepted",
-                        "when there is room for 2250 bytes"),
+                        "once it has 2250 bytes free"),
                 new Case(
                         "closed before",
                         EXCEPTIONS.closed(RequestExceptions.NOT_APPLIED, null),
@@ -104,7 +104,7 @@ class RequestExceptionsTest {
                         settled(new Outcome.Unknown(cause), 7, stoppedBy),
                         OutcomeUnknownException.class,
                         "sent as request 7 of peer 1",
-                        "When a later proposal of this peer has been applied"));
+                        "wait until a later proposal from this node is applied"));
                 for (Barrier.Phase phase : Barrier.Phase.values()) {
                     cases.add(new Case(
                             "read, " + phase + ", " + when,
@@ -113,7 +113,7 @@ class RequestExceptionsTest {
                             switch (phase) {
                                 case WAITING -> "queued at peer 1";
                                 case ASKED -> "asked by peer 1";
-                                case POINTED -> "waiting for the apply of peer 1";
+                                case POINTED -> "waiting for the state machine of peer 1";
                             },
                             "safe"));
                 }
@@ -124,7 +124,7 @@ class RequestExceptionsTest {
                 settled(new Outcome.ResultLost(), 7, null),
                 ResultLostException.class,
                 "applied",
-                "Do not repeat it"));
+                "Do not retry"));
         return cases.stream();
     }
 

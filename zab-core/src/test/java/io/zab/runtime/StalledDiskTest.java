@@ -115,7 +115,7 @@ class StalledDiskTest {
         applied.get(20, TimeUnit.SECONDS);
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
         while (!String.valueOf(nodes.get(stalled).status().missing())
-                .contains("its disk has brought nothing to its end for")) {
+                .contains("disk stalled: no pending write completed in")) {
             assertThat(System.nanoTime())
                     .as("timed out: %s", nodes.get(stalled).status())
                     .isLessThan(until);

@@ -57,9 +57,9 @@ class StatusBoardTest {
     void rejectionIsReportedUntilPeerHasSession() {
         refuse(Message.Rejection.FOREIGN_HISTORY);
         publish(Role.LEADING, null);
-        assertThat(other().trouble()).isEqualTo("refused: of this and that");
+        assertThat(other().trouble()).isEqualTo("rejected: of this and that");
         assertThat(other().counts()).isTrue();
-        assertThat(board.missing()).isEqualTo("leads; peer 2: refused: of this and that");
+        assertThat(board.missing()).isEqualTo("leads; peer 2: rejected: of this and that");
 
         publish(Role.LEADING, Zxid.of(1, 1));
         assertThat(other().trouble()).isNull();
@@ -71,10 +71,10 @@ class StatusBoardTest {
     void rejectionAndLinkFailureAreBothReported() {
         refuse(Message.Rejection.FOREIGN_HISTORY);
         board.peerErrors().recordLinkDown(OTHER, "the link broke");
-        assertThat(other().trouble()).isEqualTo("refused: of this and that; the link broke");
+        assertThat(other().trouble()).isEqualTo("rejected: of this and that; the link broke");
 
         board.peerErrors().recordLinkUp(OTHER);
-        assertThat(other().trouble()).as("a link alone is not a session").isEqualTo("refused: of this and that");
+        assertThat(other().trouble()).as("a link alone is not a session").isEqualTo("rejected: of this and that");
     }
 
     /** For example, a process of another cluster may be configured with this cluster's addresses. */

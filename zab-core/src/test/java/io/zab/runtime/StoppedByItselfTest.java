@@ -147,7 +147,7 @@ class StoppedByItselfTest {
 
             assertThatThrownBy(() -> node.awaitReady(Duration.ofSeconds(20)))
                     .as("awaitReady reports the reason")
-                    .hasMessageContaining("its data directory is older than it was");
+                    .hasMessageContaining("its data directory was rolled back");
             awaitStopped(cluster, node, Reason.ROLLED_BACK);
             assertAllFail();
         }

@@ -324,10 +324,10 @@ class QuarantineTest {
         assertThat(linesWhile(() -> reopen(disk, SEGMENT_BYTES).close()))
                 .singleElement()
                 .asString()
-                .contains(
-                        "the file identity is missing and the folder quarantine exists: a quarantine was interrupted, or the file was deleted")
-                .contains("set aside in quarantine/2")
-                .contains("once it does, they may be deleted");
+                .contains("the file identity is missing and the folder quarantine exists: a quarantine was"
+                        + " interrupted, or the file was deleted")
+                .contains("moved to quarantine/2")
+                .contains("the quarantined files may be deleted");
     }
 
     private interface Action {

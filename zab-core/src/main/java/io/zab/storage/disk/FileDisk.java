@@ -254,8 +254,9 @@ public final class FileDisk implements Disk {
         }
         if (lock == null) {
             throw new DataDirectoryException(root + " is in use by " + readOwner(channel)
-                    + ". Stop that process or give this node its own directory. (A process in another container may have"
-                    + " the same pid as this one.) The lock is released when that process ends. Do not delete the file "
+                    + ". Stop that process or give this node its own directory. (A process in another container may"
+                    + " have the same pid as this one.) The lock is released when that process ends. Do not delete"
+                    + " the file "
                     + LOCK + ": both processes could then write.");
         }
         if (!readOnly) {

@@ -44,7 +44,7 @@ class DamagedDirectoryTest {
         nodes.node(id).start();
         assertThat(nodes.awaitCounting(id).get("quarantine")).isEqualTo("quarantine/1");
         assertThat(data.resolve("quarantine/1/meta")).exists();
-        assertThat(Files.readString(nodes.log(id))).contains("All files were set aside in quarantine/1");
+        assertThat(Files.readString(nodes.log(id))).contains("All files were moved to quarantine/1");
     }
 
     private static Path oldestIn(Path folder) throws IOException {

@@ -47,9 +47,11 @@ class RolledBackDirectoryTest {
                     .as("exit status; end of its log: %s", nodes.node(victim).lastWords())
                     .isEqualTo(4);
             assertThat(Files.readString(nodes.log(victim)))
-                    .contains("reason=ROLLED_BACK", "its data directory is older than it was", "and now shows")
-                    .contains("The next start sets this one aside", "unless the log says that this could not be noted")
-                    .doesNotContain("Delete it, or move it away");
+                    .contains("reason=ROLLED_BACK", "its data directory was rolled back", "and now shows")
+                    .contains(
+                            "The next start moves the files to the folder quarantine",
+                            "unless the log says that the rollback marker could not be written")
+                    .doesNotContain("Delete the directory or move it away");
 
             nodes.node(victim).start();
             assertThat(nodes.awaitCounting(victim).get("quarantine")).isEqualTo("quarantine/1");
