@@ -141,7 +141,8 @@ final class GuardedMachine<M extends StateMachine> implements Application {
                         "snapshot",
                         where() + " the snapshot of " + taken + " changed before it was written: "
                                 + Bytes.difference(now, later)
-                                + ". snapshot() must return an immutable view or a copy, because apply continues during the write");
+                                + ". snapshot() must return an immutable view or a copy,"
+                                + " because apply continues during the write");
             }
             out.write(later);
         };

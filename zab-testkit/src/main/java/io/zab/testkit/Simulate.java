@@ -227,8 +227,8 @@ public final class Simulate {
      * @return a command to run in the root of the zab source tree
      */
     public static String replay(Plan plan) {
-        return "java -cp \"zab-testkit/target/classes:zab-core/target/classes:$(find ~/.m2 -name 'slf4j-api-2*.jar' | head -1)\" "
-                + Simulate.class.getName() + " " + plan.words();
+        return "java -cp \"zab-testkit/target/classes:zab-core/target/classes:"
+                + "$(find ~/.m2 -name 'slf4j-api-2*.jar' | head -1)\" " + Simulate.class.getName() + " " + plan.words();
     }
 
     private int many() throws InterruptedException {

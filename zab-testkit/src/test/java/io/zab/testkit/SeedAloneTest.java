@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What makes a seed worth keeping: nothing that runs in a simulation, of the library or of the testkit, hangs on anything else. Read from the byte code. */
+/** Checks in the bytecode that simulated code, in the library and the testkit, depends on nothing but its seed. */
 class SeedAloneTest {
-    private static final List<String> ROOMS = List.of(
+    private static final List<String> PREFIXES = List.of(
             "protocol.",
             "message.",
             "storage.",
@@ -40,17 +40,17 @@ class SeedAloneTest {
             "testkit.GuardedMachine",
             "testkit.MachineWorkload");
 
-    /** Of real processes only. */
+    /** Classes that only real processes use. */
     private static final Pattern NOT_SIMULATED =
             Pattern.compile(".*\\.(FileDisk|ChannelFile|Inspection|HistoryRecorder)\\b.*");
 
     private static final List<JavaClass> SIMULATED = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.zab").stream()
-                    .filter(type -> ROOMS.stream().anyMatch(room -> isIn(type, room)))
+                    .filter(type -> PREFIXES.stream().anyMatch(prefix -> isIn(type, prefix)))
                     .filter(type -> !NOT_SIMULATED.matcher(type.getName()).matches())
                     .toList();
 
-    /** Each with patterns that are looked for in the full name of what is called. */
+    /** Sources of nondeterminism, each with patterns that match the full name of a call target. */
     enum Ban {
         CLOCK("System.(nanoTime|currentTimeMillis)", "java.time.\\w+.now", "java.time.Clock", "java.util.Date"),
         CHANCE(
@@ -72,7 +72,7 @@ class SeedAloneTest {
                 "^java.*\\.(format|printf)\\(java.lang.String",
                 "String.formatted"),
         ORDER_OF_MEMBERS("Class.getDeclared\\w+s\\("),
-        /** Byte code does not show which map is only looked into; so each keeps the order in which it was filled, or is sorted. */
+        /** Bytecode does not show whether a map is iterated, so every map must be insertion-ordered or sorted. */
         ORDER_OF_HASHES(
                 "java.util.(Identity|Weak)?Hash(Map|Set|table).<init>",
                 "java.util.(Set|Map).(of|copyOf)",
@@ -111,30 +111,30 @@ class SeedAloneTest {
 
     @ParameterizedTest
     @EnumSource
-    void nothingInASimulationHangsOn(Ban ban) {
+    void simulatedCodeDoesNotUse(Ban ban) {
         assertThat(ban.brokenBy(SIMULATED)).isEmpty();
     }
 
     @ParameterizedTest
     @EnumSource
-    void itWouldBeNoticed(Ban ban) {
+    void eachBanDetectsAnOffender(Ban ban) {
         assertThat(ban.brokenBy(List.of(new ClassFileImporter().importClass(Offender.class))))
                 .isNotEmpty();
     }
 
     @Test
-    void noStaticFieldCanBeAssigned() {
+    void allStaticFieldsAreFinal() {
         assertThat(SIMULATED.stream().flatMap(type -> type.getFields().stream()))
                 .filteredOn(field -> field.getModifiers().contains(JavaModifier.STATIC))
                 .allMatch(field -> field.getModifiers().contains(JavaModifier.FINAL));
     }
 
     @Test
-    void noRoomIsEmpty() {
-        assertThat(ROOMS).allMatch(room -> SIMULATED.stream().anyMatch(type -> isIn(type, room)));
+    void everyListedPrefixMatchesAClass() {
+        assertThat(PREFIXES).allMatch(prefix -> SIMULATED.stream().anyMatch(type -> isIn(type, prefix)));
     }
 
-    private static boolean isIn(JavaClass type, String room) {
-        return type.getName().startsWith("io.zab." + room);
+    private static boolean isIn(JavaClass type, String prefix) {
+        return type.getName().startsWith("io.zab." + prefix);
     }
 }

@@ -17,12 +17,12 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a user's simulation finds in a user's state machine. */
+/** Tests which bugs the public simulation API finds in a user's state machine. */
 @Tag("long")
 class SimulationTest {
     private static final int SEEDS = 20;
 
-    /** A sum of bytes; mistakes are made in subclasses. */
+    /** Sums payload bytes. Subclasses add bugs. */
     private static class Sum implements StateMachine {
         long sum;
         long count;
@@ -55,14 +55,14 @@ class SimulationTest {
     }
 
     @Test
-    void aDeterministicStateMachinePassesUnderAnyFault() {
+    void deterministicStateMachinePassesUnderAllFaults() {
         SimulationReport report = sum(Sum::new).threads(2).build().run(60);
         assertThat(report.runs()).isEqualTo(60);
         assertThat(report.transactions()).isGreaterThan(1000);
     }
 
     @Test
-    void aRandomNumberInApplyIsFound() {
+    void detectsRandomNumberInApply() {
         class Random extends Sum {
             @Override
             public byte[] apply(Transaction transaction) {
@@ -74,7 +74,7 @@ class SimulationTest {
     }
 
     @Test
-    void aWallClockInApplyIsFound() {
+    void detectsWallClockInApply() {
         class Clock extends Sum {
             @Override
             public byte[] apply(Transaction transaction) {
@@ -86,7 +86,7 @@ class SimulationTest {
     }
 
     @Test
-    void aSnapshotThatLeavesSomethingOutIsFound() {
+    void detectsSnapshotThatOmitsState() {
         class Forgetful extends Sum {
             @Override
             public Snapshot snapshot() {
@@ -106,7 +106,7 @@ class SimulationTest {
     }
 
     @Test
-    void aSnapshotThatIsNoCopyIsFound() {
+    void detectsSnapshotOfLiveState() {
         class Live extends Sum {
             @Override
             public Snapshot snapshot() {
@@ -119,7 +119,7 @@ class SimulationTest {
     }
 
     @Test
-    void aRestoreThatKeepsSomethingIsFound() {
+    void detectsRestoreThatKeepsOldState() {
         class Adding extends Sum {
             @Override
             public void restore(DataInputStream in) throws IOException {
@@ -136,7 +136,7 @@ class SimulationTest {
     }
 
     @Test
-    void anOwnCheckThatFailsIsToldWithWhereAndWithHowToRepeatIt() {
+    void failedCheckReportsLocationAndReplay() {
         Simulation<Sum> simulation = sum(Sum::new)
                 .checkEach(one -> assertThat(one.sum).isLessThan(300))
                 .shrinkFor(Duration.ofSeconds(30))
@@ -156,7 +156,7 @@ class SimulationTest {
     }
 
     @Test
-    void inTheEndAllPeersAreThereAndEqual() {
+    void finalCheckSeesAllPeersWithEqualState() {
         int[] runs = {0};
         sum(Sum::new)
                 .peers(3)
@@ -171,9 +171,9 @@ class SimulationTest {
         assertThat(runs[0]).isEqualTo(60);
     }
 
-    /** It is found behind the last event, which the words must not leave out. */
+    /** The failure occurs after the last event, so the replay options must not stop the run earlier. */
     @Test
-    void whatIsFoundInTheEndIsFoundAgainByItsReplay() {
+    void replayReproducesFailureOfFinalCheck() {
         Simulation<Sum> simulation = sum(Sum::new)
                 .checkAtEnd(all -> {
                     throw new AssertionError("never enough");
@@ -188,9 +188,9 @@ class SimulationTest {
                 .hasMessageStartingWith(failure.broken());
     }
 
-    /** One peer is fewer than three, but that is not what was wrong. */
+    /** Shrinking to one peer would fail the size check, which is a different failure. */
     @Test
-    void aFailureIsNotReducedToThatOfAnotherCheck() {
+    void shrinkingKeepsTheSameFailedCheck() {
         Simulation<Sum> simulation = sum(Sum::new)
                 .peers(3)
                 .checkAtEnd(all -> {
@@ -203,7 +203,7 @@ class SimulationTest {
     }
 
     @Test
-    void aFailureIsToldAsItWasFoundIfThereIsNoTimeToReduceIt() {
+    void zeroShrinkTimeReportsTheOriginalFailure() {
         Simulation<Sum> simulation = sum(Sum::new)
                 .checkAtEnd(all -> assertThat(all).isEmpty())
                 .shrinkFor(Duration.ZERO)
@@ -214,13 +214,13 @@ class SimulationTest {
     }
 
     @Test
-    void aRunForATimeEnds() {
+    void timeLimitedRunEnds() {
         SimulationReport report = sum(Sum::new).threads(2).build().run(1_000, Duration.ofMillis(50));
         assertThat(report.runs()).isPositive();
     }
 
     @Test
-    void whoeverIsInterruptedRunsNoMoreSeeds() {
+    void interruptStopsFurtherSeeds() {
         Simulation<Sum> simulation = sum(Sum::new)
                 .checkAtEnd(all -> Thread.currentThread().interrupt())
                 .build();
@@ -228,9 +228,9 @@ class SimulationTest {
         assertThat(Thread.interrupted()).isTrue();
     }
 
-    /** In pieces as small as zab's own tests draw them it would be under way for longer than a cluster may take to come to rest. */
+    /** With the small chunks that zab's own runs use, the transfer would exceed the liveness time limit. */
     @Test
-    void aLargeStateArrivesInTime() {
+    void largeSnapshotTransfersInTime() {
         byte[] ballast = new byte[1 << 20];
         class Large extends Sum {
             @Override
@@ -258,15 +258,15 @@ class SimulationTest {
     }
 
     @Test
-    void seedsWithoutAnEndEndWithTheFirstFailure() {
+    void unboundedSeedRangeStopsAtFirstFailure() {
         Simulation<Sum> simulation =
                 sum(Sum::new).checkAtEnd(all -> assertThat(all).isEmpty()).build();
         assertThatThrownBy(() -> simulation.run(1, Long.MAX_VALUE)).isInstanceOf(SimulationFailure.class);
     }
 
-    /** When it was written, for instance. */
+    /** For example, the time at which it was written. */
     @Test
-    void aSnapshotMayHoldWhatIsNoStateIfStatesAreComparedOtherwise() {
+    void customDigestAllowsDifferentSnapshotBytes() {
         class Stamped extends Sum {
             private static long written;
 
@@ -284,7 +284,7 @@ class SimulationTest {
     }
 
     @Test
-    void whatThrowsIsTold() {
+    void reportsExceptionFromApply() {
         class Throwing extends Sum {
             @Override
             public byte[] apply(Transaction transaction) {
@@ -297,9 +297,9 @@ class SimulationTest {
                 .contains("too much");
     }
 
-    /** With seed and replay, as anything else. */
+    /** The report includes the seed and replay options, as for any other failure. */
     @Test
-    void soIsAnAssertionOfTheApplicationThatFailsAnywhere() {
+    void reportsAssertionErrorFromSnapshot() {
         class Asserting extends Sum {
             @Override
             public Snapshot snapshot() {
@@ -312,7 +312,7 @@ class SimulationTest {
     }
 
     @Test
-    void whatMakesNoStateMachineIsNoMistakeOfTheLibrary() {
+    void attributesFactoryExceptionToTheApplication() {
         assertThat(failure(() -> {
                             throw new IllegalStateException("no database");
                         })
@@ -322,7 +322,7 @@ class SimulationTest {
     }
 
     @Test
-    void noRequestAtAllIsNoMistakeOfTheLibraryEither() {
+    void attributesNullRequestToTheApplication() {
         Simulation<Sum> simulation =
                 sum(Sum::new).requests(random -> null).shrinkFor(Duration.ZERO).build();
         assertThatThrownBy(() -> simulation.run(SEEDS))
@@ -330,7 +330,7 @@ class SimulationTest {
     }
 
     @Test
-    void allThatIsMissingIsToldAtOnce() {
+    void buildReportsAllInvalidSettings() {
         assertThatThrownBy(() -> Simulation.builder().peers(9).build())
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("stateMachine(...)")
@@ -339,7 +339,7 @@ class SimulationTest {
     }
 
     @Test
-    void theSameSeedIsTheSameRun() {
+    void sameSeedProducesSameState() {
         byte[][] states = {new byte[0], new byte[0]};
         for (int i = 0; i < 2; i++) {
             int turn = i;

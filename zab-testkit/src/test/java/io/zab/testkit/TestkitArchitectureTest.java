@@ -13,31 +13,31 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A simulation is judged by a model of its own. That it hangs on nothing but its seed is for {@link SeedAloneTest}. */
+/** Checks the testkit's package dependencies. {@link SeedAloneTest} checks determinism. */
 class TestkitArchitectureTest {
     private static final JavaClasses PRODUCTION = new ClassFileImporter().importPath(Path.of("target", "classes"));
 
     private static final String MODEL = "io.zab.testkit.model";
     private static final String PREDICATE = "io.zab.testkit.predicate";
 
-    private static final Set<String> SAID = Set.of("io.zab.protocol.PeerStatus", "io.zab.protocol.Outcome");
+    private static final Set<String> REPORTED = Set.of("io.zab.protocol.PeerStatus", "io.zab.protocol.Outcome");
 
-    /** Of the code under test the judges see what it says, of itself and to its callers, and never how it decides. */
+    /** The model and the invariants may see the status and outcomes that a peer reports, but none of its logic. */
     @Test
-    void theModelNeverAsksTheCode() {
-        assertThat(arrowsFrom(
+    void modelDoesNotDependOnProtocolLogic() {
+        assertThat(dependenciesOf(
                         List.of(MODEL, PREDICATE),
                         type -> type.getName().startsWith("io.zab.")
                                 && !Set.of("io.zab", "io.zab.message", MODEL, PREDICATE)
                                         .contains(type.getPackageName())
-                                && !SAID.contains(type.getName().replaceFirst("\\$.*", ""))))
+                                && !REPORTED.contains(type.getName().replaceFirst("\\$.*", ""))))
                 .isEmpty();
     }
 
-    /** It is for whatever an application does with zab, and for stores that are not built on it. */
+    /** The checker must work for any application, including stores not built on zab. */
     @Test
-    void theCheckerOfHistoriesKnowsNothingOfZabButTheZxid() {
-        assertThat(arrowsFrom(
+    void historyCheckerDependsOnlyOnZxid() {
+        assertThat(dependenciesOf(
                         List.of("io.zab.testkit.history"),
                         type -> type.getName().startsWith("io.zab.")
                                 && !type.getName().equals("io.zab.Zxid")
@@ -45,30 +45,30 @@ class TestkitArchitectureTest {
                 .isEmpty();
     }
 
-    /** What only holds with the runtime's threads would hold in no simulation. */
+    /** The runtime needs real threads, which a simulation does not have. */
     @Test
-    void theTestkitDoesNotKnowTheRuntime() {
+    void testkitDoesNotDependOnTheRuntime() {
         List<String> everywhere =
                 PRODUCTION.stream().map(JavaClass::getPackageName).distinct().toList();
-        assertThat(arrowsFrom(everywhere, type -> type.getPackageName().equals("io.zab.runtime")))
+        assertThat(dependenciesOf(everywhere, type -> type.getPackageName().equals("io.zab.runtime")))
                 .isEmpty();
     }
 
-    private static List<String> arrowsFrom(List<String> rooms, Predicate<JavaClass> forbidden) {
-        return in(rooms)
+    private static List<String> dependenciesOf(List<String> packages, Predicate<JavaClass> forbidden) {
+        return in(packages)
                 .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
-                .filter(arrow -> forbidden.test(arrow.getTargetClass().getBaseComponentType()))
+                .filter(dependency -> forbidden.test(dependency.getTargetClass().getBaseComponentType()))
                 .map(Dependency::getDescription)
                 .toList();
     }
 
-    /** The classes of these packages; each must have some, so that no test passes over nothing. */
-    private static Stream<JavaClass> in(List<String> rooms) {
-        for (String room : rooms) {
+    /** Returns the classes of these packages. Each must have some, so that no test passes vacuously. */
+    private static Stream<JavaClass> in(List<String> packages) {
+        for (String name : packages) {
             assertThat(PRODUCTION)
-                    .as(room)
-                    .anyMatch(type -> type.getPackageName().equals(room));
+                    .as(name)
+                    .anyMatch(type -> type.getPackageName().equals(name));
         }
-        return PRODUCTION.stream().filter(type -> rooms.contains(type.getPackageName()));
+        return PRODUCTION.stream().filter(type -> packages.contains(type.getPackageName()));
     }
 }

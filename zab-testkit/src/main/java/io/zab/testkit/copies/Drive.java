@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** The disk of one machine, and what people do to the directory on it. */
+/** The disk of one machine, and the operator errors that can affect its data directory. */
 final class Drive {
     private static final int SEGMENT_BYTES = 600;
-    /** One process in so many has a {@link WriteOrderCheck}. */
-    private static final int HASTY_LIVES = 32;
+    /** One process in this many gets a {@link WriteOrderCheck}. */
+    private static final int WRITE_ORDER_CHECK_EVERY = 32;
 
     private final PeerId owner;
     private final SimDisk disk;
@@ -29,29 +29,29 @@ final class Drive {
         this.disk = new SimDisk("disk" + owner, random.split());
     }
 
-    /** Somebody keeps what a power loss would leave of it. */
+    /** Takes a backup of the synced contents. */
     void copy() {
         copies.add(disk.copy(true, random.split()));
     }
 
-    /** Somebody puts one of the copies, if there are any, in the place of the directory. */
+    /** Restores a random backup, if there is one. */
     void putBack() {
         if (!copies.isEmpty()) {
             disk.become(copies.get(random.nextInt(copies.size())));
         }
     }
 
-    /** The same with the copy that was made last. */
+    /** Restores the latest backup. */
     void putBackLatest() {
         disk.become(copies.get(copies.size() - 1));
     }
 
-    /** Somebody copies the directory of another machine here. */
+    /** Replaces the directory with a copy of another machine's. */
     void becomeCopyOf(Drive original) {
         disk.become(original.disk.copy(true, random.split()));
     }
 
-    /** Somebody moves the directory by way of something that knows only files, as an object store does: empty folders are gone. */
+    /** Moves the directory file by file, as an object store would, which drops empty folders. */
     void moveFileByFile() throws IOException {
         SimDisk moved = new SimDisk(disk.describe(), random.split());
         for (String name : disk.files()) {
@@ -68,17 +68,17 @@ final class Drive {
         disk.become(moved.copy(false, random.split()));
     }
 
-    /** Somebody deletes the directory. */
+    /** Deletes the directory. */
     void wipe() {
         disk.wipe();
     }
 
-    /** It takes syncs for done without doing them, until the power is lost. */
+    /** Makes the disk ignore syncs until the next power loss. */
     void lie() {
         disk.lie();
     }
 
-    /** Its process is gone, and perhaps the power is. */
+    /** Simulates a process crash or a power loss, at random. */
     void crash() {
         if (random.nextBoolean()) {
             disk.powerLoss();
@@ -87,7 +87,7 @@ final class Drive {
         }
     }
 
-    /** Opens a copy of the directory as a process would, to look at it. */
+    /** Opens a copy of the directory for inspection. */
     Store look() throws IOException {
         return open(disk.copy(false, random.split()));
     }
@@ -100,10 +100,13 @@ final class Drive {
         return SimDirectories.PRODUCTION.open(from, owner, SEGMENT_BYTES, random.split());
     }
 
-    /** Now and then one, of the directory that has just been opened. Not on a drive that lies: what was opened there is not durable, so a twin could go back behind it. */
+    /**
+     * Occasionally returns a check for the directory just opened. Never does so if syncs are ignored, because the
+     * recovered state is then not durable.
+     */
     @Nullable
     WriteOrderCheck drawTwin() throws IOException {
-        return random.nextInt(HASTY_LIVES) == 0 && !disk.lies()
+        return random.nextInt(WRITE_ORDER_CHECK_EVERY) == 0 && !disk.lies()
                 ? new WriteOrderCheck(disk, this::open, random.split())
                 : null;
     }

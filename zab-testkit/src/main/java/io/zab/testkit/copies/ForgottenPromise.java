@@ -8,11 +8,12 @@ import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
 
 /**
- * A directory is put back behind a promise of which only one other process knows; then a third one leads. The two take turns with it, and are started anew in between: so word and promise
- * come in every order, and again, and get lost with their senders (rule B9).
+ * Rolls a directory back past an accepted epoch that only one witness knows of, then makes a third peer lead. The
+ * victim and the witness connect to it in turns and restart in between. The report and the victim's {@code AckEpoch}
+ * thus arrive in every order, repeat, or get lost (rule B9).
  */
 final class ForgottenPromise {
-    /** In rounds. */
+    /** The duration of a round trip, in rounds. */
     private static final int ROUND_TRIP = 2;
 
     private static final int TURNS = 6;
@@ -40,7 +41,7 @@ final class ForgottenPromise {
         }
         victim.drive.copy();
         gather(witness);
-        // Now and then the epoch record is acknowledged, too.
+        // Sometimes let the epoch record be acknowledged too.
         pass(random.nextInt(4) == 0 ? 2 * ROUND_TRIP : ROUND_TRIP, witness, voters);
 
         rounds.crash(victim);
@@ -55,14 +56,14 @@ final class ForgottenPromise {
         }
     }
 
-    /** Its promise arrives, or is lost with its process; then it comes again. */
+    /** Lets the follower's {@code AckEpoch} arrive or be lost in a crash, then reconnects it. */
     private void takeTurn(StoredPeer follower) throws IOException {
         pass(random.nextBoolean() ? ROUND_TRIP : 1, leader, List.of(follower));
         rounds.restart(follower);
         pass(ROUND_TRIP, leader, List.of(follower));
     }
 
-    /** It leads before anybody is linked with it, who would else hear that it looks, and leave. Then all come. */
+    /** Makes the hub lead before connecting the others, which would leave if they saw it looking. */
     private void gather(StoredPeer hub) throws IOException {
         hub.lead();
         pass(1, hub, List.of());
@@ -70,7 +71,7 @@ final class ForgottenPromise {
         pass(ROUND_TRIP, hub, voters);
     }
 
-    /** Nothing moves but between that one and those, who follow it. */
+    /** Runs rounds in which only the hub and these followers exchange messages. */
     private void pass(int count, StoredPeer hub, List<StoredPeer> spokes) throws IOException {
         BiPredicate<StoredPeer, StoredPeer> open =
                 (a, b) -> a == hub && spokes.contains(b) || b == hub && spokes.contains(a);

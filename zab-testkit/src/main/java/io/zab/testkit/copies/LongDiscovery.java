@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A discovery is over in a moment, and chance seldom puts anything between two of its promises. Here each takes its time; and whoever has promised comes again meanwhile: in another session, as another
- * process, or with another directory. All are linked with the leader alone, so that what one knows of another has to travel that way.
+ * Stretches the discovery phase, which is normally too short for random faults to hit. Followers that have accepted the
+ * epoch reconnect during it: in a new session, as a new process, or with a new directory. They are connected only to
+ * the leader, so all reports must pass through it.
  */
 final class LongDiscovery {
     private static final int ROUNDS_MAX = 150;
@@ -16,16 +17,16 @@ final class LongDiscovery {
     private final List<StoredPeer> voters;
     private final StoredPeer leader;
     private final SplittableRandom random;
-    /** The one whose directory is deleted whenever it has promised; the leader, if that happens to nobody. */
+    /** The peer whose directory is wiped whenever it has accepted the epoch. If this is the leader, none is wiped. */
     private final StoredPeer unlucky;
-    /** So many rounds a promise may take. */
+    /** The maximum number of rounds to persist an accepted epoch. */
     private final int slowness;
 
-    /** So many rounds the leader's answer may take, to one who has just come. */
+    /** The maximum number of rounds for the leader's reply to a new follower. */
     private final int lag;
 
-    /** Whoever has promised comes again in one of so many rounds. */
-    private final int patience;
+    /** A follower that has accepted the epoch reconnects in one of this many rounds. */
+    private final int reconnectEvery;
 
     private final boolean slowReads;
 
@@ -36,7 +37,7 @@ final class LongDiscovery {
         this.random = random;
         this.unlucky = random.nextInt(3) == 0 ? voters.get(random.nextInt(voters.size())) : leader;
         this.lag = random.nextBoolean() ? 1 : 24;
-        this.patience = 2 << 2 * random.nextInt(4);
+        this.reconnectEvery = 2 << 2 * random.nextInt(4);
         this.slowReads = random.nextBoolean();
         this.slowness = 10 << random.nextInt(5);
     }
@@ -65,7 +66,7 @@ final class LongDiscovery {
         }
     }
 
-    /** Some forget what their process has seen, and some what their directory held. */
+    /** Disconnects a machine. May restart it, which loses its observations, and roll back its directory. */
     private void prepare(StoredPeer machine, boolean forgets) throws IOException {
         voters.forEach(other -> rounds.unlink(machine, other));
         if (!machine.isAlive() || machine.stopped() != null || forgets) {
@@ -84,10 +85,10 @@ final class LongDiscovery {
             machine.stall(machine == unlucky || random.nextInt(3) == 0 ? 0 : random.nextInt(slowness));
         } else if (machine.role() == Role.FOLLOWING
                 && machine.peer().status().epoch() != 0
-                && random.nextInt(machine == unlucky ? 3 : patience) == 0) {
+                && random.nextInt(machine == unlucky ? 3 : reconnectEvery) == 0) {
             comeAgain(machine);
         } else if (slowReads && machine.peer().status().epoch() != 0) {
-            machine.stall(random.nextInt(30)); // So that an adoption takes its time, too.
+            machine.stall(random.nextInt(30)); // Slow down history adoption too.
         }
     }
 

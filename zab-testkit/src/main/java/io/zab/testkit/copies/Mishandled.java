@@ -13,19 +13,25 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One cluster to which all is done that operators are told never to do, without a budget: directories are deleted and put back from copies of any age while others run, a copy is started
- * beside its original, and peers are given other lists of peers. What was acknowledged may be gone then. Still histories never mix, each process does its duties and throws nothing, and left alone nobody uses up epochs in vain.
+ * One run with unlimited operator errors. Directories are deleted or restored from backups of any age while other peers
+ * run, a clone starts next to its original, and peers get wrong peer lists.
+ *
+ * <p>Acknowledged records may be lost. The run checks that histories never mix, that the per-peer invariants hold, that
+ * nothing throws, and that the cluster stops starting new epochs once it is left alone.
  */
 public final class Mishandled {
     private static final int ROUNDS = 1000;
-    /** Most clusters are left in peace for so long: of one that never forms little is learnt. */
+    /** Most runs inject no errors for this many rounds, because a cluster that never bootstraps tests little. */
     private static final int FORMING_ROUNDS = 120;
     /** Ten follower timeouts. */
     private static final int CALM_ROUNDS = 500;
-    /** So often the calm may bring another epoch. */
+    /** The number of quiet periods that may still see a new epoch. */
     private static final int CALMS_MAX = 12;
 
-    /** What may be done in a round: in how many of a thousand at most, and in one of how many seeds (else of two). */
+    /**
+     * An operator error or fault. It has a maximum rate per 1,000 rounds, and is enabled in one of {@code seeds} seeds
+     * (by default two).
+     */
     enum Deed {
         CRASH(20),
         PUT_BACK(30),
@@ -45,7 +51,7 @@ public final class Mishandled {
         MOVE(10, 4),
         FORGOTTEN_PROMISE(30, 4),
         DAWDLE(200, 4),
-        // Little else is learnt of directories that are damaged, or refused, all the time.
+        // Rare, because directories that are always corrupt or refused test little else.
         LYING_DRIVE(40, 8),
         OTHER_PEER_LIST(20, 8);
 
@@ -61,7 +67,7 @@ public final class Mishandled {
             this.seeds = seeds;
         }
 
-        /** Whether it disturbs no peace, and so may be done while the cluster forms. */
+        /** Whether the error has no immediate effect, and is therefore allowed during bootstrap. */
         boolean isSilent() {
             return this == DAWDLE || this == LYING_DRIVE;
         }
@@ -72,15 +78,15 @@ public final class Mishandled {
     private final Rounds rounds;
     private final int size;
     private final Map<Deed, Integer> permille = new EnumMap<>(Deed.class);
-    /** Two machines reach each other if these have a bit in common. */
+    /** Two machines can connect if their bit masks overlap. */
     private final Map<StoredPeer, Integer> sides = new LinkedHashMap<>();
-    /** A link is made in one of so many rounds. */
+    /** A missing link is established in one of this many rounds. */
     private final int dialling;
 
     /**
-     * A run that has not begun; the same seed goes the same way.
+     * Creates a run, which is determined by its seed.
      *
-     * @param trace where every event goes, null for none
+     * @param trace receives every event; may be null
      */
     public Mishandled(long seed, @Nullable PrintStream trace) {
         random = Randoms.of(seed, "mishandled");
@@ -101,14 +107,14 @@ public final class Mishandled {
         }
     }
 
-    /** Runs to its end, once, in this thread. Returns what was broken, null if nothing was. */
+    /** Executes the run on the calling thread. Call only once. Returns the violation, or null if it passed. */
     public @Nullable Violation run() {
         try {
             int peace = random.nextInt(4) == 0 ? 0 : FORMING_ROUNDS;
             while (story.round() < ROUNDS) {
                 live(anyVoter());
                 if (peace > 0 && story.round() == peace && permille.containsKey(Deed.SCHISM)) {
-                    commit(Deed.SCHISM, anyVoter()); // While there is still one history to part.
+                    commit(Deed.SCHISM, anyVoter()); // Now, while there is still a single history to split.
                 }
                 for (Map.Entry<Deed, Integer> each : permille.entrySet()) {
                     if ((story.round() >= peace || each.getKey().isSilent())
@@ -186,7 +192,7 @@ public final class Mishandled {
         }
     }
 
-    /** Some are started anew with a list of only themselves, as if that could make a majority of them. */
+    /** Restarts some peers with a peer list of only themselves, as an operator might to force a majority. */
     private void secede(StoredPeer first) throws IOException {
         List<StoredPeer> listed = voters().stream()
                 .filter(machine -> machine == first || random.nextBoolean())
@@ -196,7 +202,7 @@ public final class Mishandled {
         }
     }
 
-    /** Into two sides; some machines are on both. */
+    /** Partitions the machines into two sides. Some are on both. */
     private void part() {
         rounds.machines().forEach(machine -> sides.put(machine, 1 + random.nextInt(3)));
         for (StoredPeer a : rounds.machines()) {
@@ -239,7 +245,7 @@ public final class Mishandled {
                 return;
             }
         }
-        throw Violation.of("L4", "left alone, epoch after epoch is tried, up to %s", rounds.promisedEpochs());
+        throw Violation.of("L4", "the cluster keeps starting epochs without faults, up to %s", rounds.promisedEpochs());
     }
 
     private StoredPeer ended(StoredPeer machine) {
@@ -255,12 +261,12 @@ public final class Mishandled {
         return voters().get(random.nextInt(size));
     }
 
-    /** The machine on which copies of one voter are started. */
+    /** Returns the machine that runs clones of one voter. */
     private StoredPeer spare() {
         return rounds.machines().get(size);
     }
 
-    /** What the seed has drawn. */
+    /** Returns the parameters that the seed chose. */
     @Override
     public String toString() {
         return "peers=" + size + " dialling=" + dialling + " in 1000 rounds: " + permille;

@@ -14,13 +14,16 @@ import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/** Machines and their links; time passes in rounds. Several machines may run the same peer: everybody else is linked with one of them at a time, as a handshake sees to. */
+/**
+ * Machines and their links, with time advancing in rounds. Several machines may run the same peer id. As with a real
+ * handshake, each other peer is connected to only one of them at a time.
+ */
 final class Rounds {
     private static final long ROUND_NANOS = 20_000_000;
     private static final long WALL_MILLIS = 1_700_000_000_000L;
 
     /** One direction of a link. */
-    private record Wire(StoredPeer from, StoredPeer to, long link, ArrayDeque<Message> underWay) {}
+    private record Wire(StoredPeer from, StoredPeer to, long link, ArrayDeque<Message> inFlight) {}
 
     private final List<StoredPeer> machines = new ArrayList<>();
     private final List<Wire> wires = new ArrayList<>();
@@ -46,7 +49,7 @@ final class Rounds {
         start(machine, machines);
     }
 
-    /** It is told that the peers of these machines are all that there are. */
+    /** Starts a process whose peer list is the peers of these machines. */
     void start(StoredPeer machine, List<StoredPeer> listed) throws IOException {
         TreeSet<PeerId> voters = new TreeSet<>();
         listed.forEach(each -> voters.add(PeerId.of(each.id)));
@@ -70,12 +73,12 @@ final class Rounds {
         }
     }
 
-    /** Processes that have stopped by themselves, or have left. */
+    /** Ends the processes that have stopped or shut down. */
     void endThoseThatAreOver() {
         machines.stream().filter(StoredPeer::isOver).forEach(this::crash);
     }
 
-    /** What is sent to this machine stays under way for so many rounds. */
+    /** Delays messages to this machine for the given number of rounds. */
     void hold(StoredPeer machine, int rounds) {
         heldUntil.put(machine, story.round() + rounds);
     }
@@ -93,10 +96,10 @@ final class Rounds {
     }
 
     /**
-     * One round.
+     * Runs one round.
      *
-     * @param reach whether two machines that have no link get one now
-     * @param arrives whether what is under way from one to the other arrives now
+     * @param reach whether two unconnected machines connect in this round
+     * @param arrives whether the messages in flight from one machine to the other arrive in this round
      */
     void next(BiPredicate<StoredPeer, StoredPeer> reach, BiPredicate<StoredPeer, StoredPeer> arrives)
             throws IOException {
@@ -126,14 +129,14 @@ final class Rounds {
             for (StoredPeer.Sending one : machine.work()) {
                 Wire wire = wire(machine, one.to().value());
                 if (wire != null && wire.link == one.link()) {
-                    wire.underWay.add(one.message());
+                    wire.inFlight.add(one.message());
                 }
             }
         }
     }
 
     private void deliver(Wire wire) {
-        for (Message message = wire.underWay.poll(); message != null; message = wire.underWay.poll()) {
+        for (Message message = wire.inFlight.poll(); message != null; message = wire.inFlight.poll()) {
             story.tell(wire.to.id, "from " + wire.from.id, message);
             wire.to.watched().message(PeerId.of(wire.from.id), wire.link, message);
         }
@@ -154,7 +157,7 @@ final class Rounds {
         return null;
     }
 
-    /** Of each living process. */
+    /** Returns the accepted epoch of each running process. */
     List<Long> promisedEpochs() {
         return machines.stream()
                 .filter(StoredPeer::isAlive)

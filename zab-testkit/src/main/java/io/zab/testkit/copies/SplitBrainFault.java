@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Two histories of one cluster: a majority is put back to copies of a moment ago and goes on by itself, while the others keep what was committed meanwhile. Single deeds seldom add up to that. Within each side some
- * are cut off earlier than others, so that hardly two logs end alike.
+ * Creates two histories in one cluster, which single random errors rarely do. A majority is rolled back to recent
+ * backups and continues alone, while the minority keeps the records committed since. Peers on each side are cut off at
+ * different times, so that their logs end differently.
  */
 final class SplitBrainFault {
     private final Rounds rounds;
@@ -24,13 +25,13 @@ final class SplitBrainFault {
         }
     }
 
-    /** Returns one of those who were not put back. */
+    /** Runs the sequence and returns a peer that was not rolled back. */
     StoredPeer play() throws IOException {
         majority.forEach(machine -> machine.drive.copy());
         List<StoredPeer> all = new ArrayList<>(majority);
         all.addAll(minority);
         if (random.nextInt(4) == 0) {
-            majority.forEach(rounds::crash); // They will have forgotten a promise, too.
+            majority.forEach(rounds::crash); // The new election makes the backups miss an accepted epoch too.
         }
         goOn(all);
         for (StoredPeer machine : majority) {
@@ -40,7 +41,7 @@ final class SplitBrainFault {
         if (random.nextInt(4) > 0) {
             goOn(majority);
         }
-        // Of the two sides only one process remembers what is committed, and it is not the one that will lead.
+        // Restart the majority and the next leader, so that at most one other process remembers the commit point.
         for (StoredPeer machine : all) {
             if (minority.indexOf(machine) < 1) {
                 rounds.restart(machine);

@@ -39,7 +39,10 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** One machine: a disk, and the process that runs on it if one does. In each round it takes what has come, and does at once what it asks of its disk and its application. */
+/**
+ * One machine: a disk and, if running, a process. In each round the process handles its inputs, then executes its
+ * storage and apply work immediately.
+ */
 final class StoredPeer extends UnheededEffects implements Applier.Sink {
     record Sending(PeerId to, long link, Message message) {}
 
@@ -56,14 +59,14 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         }
     }
 
-    /** So little that logs are read from the disk, and snapshots go in pieces. */
+    /** Small limits, so that logs are read from disk and snapshots need several chunks. */
     private static final PeerSettings.Limits LIMITS =
             new PeerSettings.Limits(300, 300, 600, 600, 4000, 4000, 600, 128, 4, 1_000_000);
 
     private static final int PAYLOAD_BYTES_MAX = 1 << 10;
     private static final int SNAPSHOT_EVERY = 8;
 
-    /** Of working and asking for more; by far more than a round needs. */
+    /** A limit on work loops per round, far above what is needed. */
     private static final int TURNS_MAX = 1000;
 
     final int id;
@@ -91,7 +94,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
     private boolean dawdles;
     private SortedSet<PeerId> voters = new TreeSet<>();
 
-    /** A snapshot that is written, and of which the peer does not know yet. */
+    /** A written snapshot that has not been reported to the peer yet. */
     private @Nullable Zxid unreported;
 
     StoredPeer(int id, SplittableRandom random, Story story) {
@@ -113,18 +116,18 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         return alive(peer);
     }
 
-    /** Of the process that runs. */
+    /** Returns the role of the running process. */
     Role role() {
         return role;
     }
 
-    /** Why its process has stopped; null if it has not. */
+    /** Returns why the process stopped, or null if it has not. */
     @Nullable
     Reason stopped() {
         return stopped;
     }
 
-    /** What its process says in a handshake. */
+    /** Returns the process's handshake message. */
     Hello hello() {
         return new Hello(
                 "mishandled",
@@ -137,31 +140,31 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
                 Options.DEFAULT_TIMINGS.followerTimeout());
     }
 
-    /** Of all that the application has applied. */
+    /** Returns a hash of all applied transactions. */
     long digest() {
         return digest;
     }
 
     private static <T> T alive(@Nullable T part) {
         if (part == null) {
-            throw new IllegalStateException("no process runs");
+            throw new IllegalStateException("no process is running");
         }
         return part;
     }
 
-    /** Its disk does nothing for so many rounds, at least. */
+    /** Stalls the disk for at least this many rounds. */
     void stall(int rounds) {
         stalledRounds = Math.max(stalledRounds, rounds);
     }
 
-    /** From now on its snapshots are done at any later time, in whatever role; and each operation has a sync of its own. */
+    /** Makes snapshots complete at random later times, in any role, and gives each operation its own sync. */
     void dawdle() {
         dawdles = true;
     }
 
-    // ---- its process
+    // ---- Process
 
-    /** A process that is told that these are the voters. */
+    /** Starts a process with this peer list. */
     void start(long now, SortedSet<PeerId> listed) throws IOException {
         store = drive.open();
         writeOrder = drive.drawTwin();
@@ -178,10 +181,10 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         peer = new WatchedPeer(settings, found, this, random.split());
         peer.start(now);
         if (FormedWith.contradiction(settings, found.configurations()) != null) {
-            peer().close(Reason.CONFIGURATION_REFUSED); // As a node refuses to start.
+            peer().close(Reason.CONFIGURATION_REFUSED); // A real node refuses to start.
         } else if (found.configurations().stream().anyMatch(this::isFormedByOthers)) {
             throw Violation.of(
-                    "B2", "peer %d takes part as one of %s, in a cluster that others have formed", id, voters);
+                    "B2", "peer %d joins with peer list %s, but the cluster was formed by other peers", id, voters);
         }
     }
 
@@ -189,7 +192,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         return entry.sealed() && !entry.configuration().voters().keySet().equals(voters);
     }
 
-    /** The process is gone, and perhaps the power is. */
+    /** Simulates a process crash or a power loss. */
     void crash() {
         store = null;
         peer = null;
@@ -208,14 +211,14 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         drive.crash();
     }
 
-    /** Without an election; nothing if its process has ended. */
+    /** Makes the peer lead without an election, if it is running. */
     void lead() {
         if (isAlive() && stopped == null) {
             peer().declareCandidate();
         }
     }
 
-    /** Without an election; nothing if its process has ended, or has not that leader in its list. */
+    /** Makes the peer follow without an election, if it is running and has that leader in its peer list. */
     void follow(StoredPeer leader) {
         if (isAlive() && stopped == null && voters.contains(PeerId.of(leader.id))) {
             peer().declareFollower(PeerId.of(leader.id));
@@ -228,29 +231,29 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         }
     }
 
-    /** Its application asks for a hand-over, and closes it as soon as it leads no more. */
+    /** Requests a leadership transfer, and shuts down as soon as the peer stops leading. */
     void retire() {
         retires = true;
         peer().transfer(() -> null);
     }
 
-    /** Its application is about to close it. */
+    /** Starts a graceful shutdown. */
     void leave() {
         leaving = true;
         watched().leave();
     }
 
-    /** Whether its disk has done all that it was asked. */
+    /** Whether no disk operation is pending. */
     boolean isIdle() {
         return logWork.isEmpty();
     }
 
-    /** Whether its process has nothing left to do but to end. */
+    /** Whether the process has stopped and its disk is idle. */
     boolean isOver() {
         return isAlive() && stopped != null && isIdle();
     }
 
-    /** Ends the round whose inputs it has been given, and returns what it sends. */
+    /** Finishes the round and returns the messages to send. */
     List<Sending> work() throws IOException {
         if (retires && role != Role.LEADING) {
             leave();
@@ -260,7 +263,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         boolean diskWorks = stalledRounds-- <= 0;
         for (int turn = 0; diskWorks && !logWork.isEmpty() || !applyWork.isEmpty(); turn++) {
             if (turn == TURNS_MAX) {
-                throw new IllegalStateException("peer " + id + " asks again and again for " + logWork);
+                throw new IllegalStateException("peer " + id + " keeps submitting " + logWork);
             }
             if (diskWorks) {
                 workOnLog();
@@ -270,14 +273,17 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         }
         perhapsReportSnapshot();
         if (stopped == null && peer().hasLeft()) {
-            peer().close(Reason.CLOSED); // It ends like one that has stopped by itself: once its disk is done.
+            peer().close(Reason.CLOSED); // Like any stopped process, it ends once its disk is idle.
         }
         ArrayList<Sending> said = sent;
         sent = new ArrayList<>();
         return said;
     }
 
-    /** Most likely right after a promise, and the disk takes its time over it: nothing else leaves a write under way when a leader's plan comes. */
+    /**
+     * Usually reports the snapshot right after an {@code AckEpoch}, then stalls the disk. Nothing else leaves a write
+     * pending when the leader's sync plan arrives.
+     */
     private void perhapsReportSnapshot() {
         if (unreported == null) {
             return;
@@ -319,7 +325,11 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
                 Zxid durable = peer().status().durable();
                 if (durable.isAfter(cut.to())) {
                     throw Violation.of(
-                            "G6", "peer %d takes %s for durable, and has asked for a cut to %s", id, durable, cut.to());
+                            "G6",
+                            "peer %d reports %s as durable while a truncation to %s is pending",
+                            id,
+                            durable,
+                            cut.to());
                 }
             }
         }
@@ -368,7 +378,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         return new byte[0];
     }
 
-    // ---- what the peer asks
+    // ---- Effects
 
     @Override
     public void send(PeerId to, long link, Message message) {
@@ -397,7 +407,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
 
     @Override
     public void disconnect(PeerId other, long link, String why) {
-        throw Violation.of("Link", "peer %d breaks its link with %s: %s", id, other, why);
+        throw Violation.of("Link", "peer %d closes its link with %s: %s", id, other, why);
     }
 
     @Override

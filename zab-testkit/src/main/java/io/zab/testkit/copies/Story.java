@@ -9,13 +9,16 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What happens in one cluster. Whatever was done to it, whoever has applied the same record has the same state: histories may part, and never mix. */
+/**
+ * Traces a run, and checks that peers that applied the same record have the same state. Histories may diverge but never
+ * mix.
+ */
 final class Story {
     private final Map<Place, Long> digests = new LinkedHashMap<>();
     private final @Nullable PrintStream trace;
     private long round;
 
-    /** @param trace where every event goes, null for none */
+    /** @param trace receives every event; may be null */
     Story(@Nullable PrintStream trace) {
         this.trace = trace;
     }
@@ -37,7 +40,7 @@ final class Story {
 
     void applied(int peer, Place place, long digest) {
         if (digests.computeIfAbsent(place, first -> digest) != digest) {
-            throw Violation.of("S23", "peer %d has applied %s behind another history than somebody else", peer, place);
+            throw Violation.of("S23", "peer %d applied %s after a different history from another peer", peer, place);
         }
     }
 }

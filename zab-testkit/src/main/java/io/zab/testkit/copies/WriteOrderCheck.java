@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * A store keeps the order of its operations by itself, whether anybody waits for a sync between them or not. The protocol mostly does wait, which would hide a missing barrier. So what a process has asked
- * of its store is asked again of a twin of its disk, without any sync; and what a power loss leaves must be what was after one of the operations. (That it is a late enough one the model of whole runs asks.)
+ * Checks that a store keeps its operations in order even without syncs between them. The protocol usually waits for a
+ * sync, which would hide a missing write barrier.
+ *
+ * <p>Each operation of a process is repeated on a copy of its disk without any sync. A power loss must then leave the
+ * state after some prefix of the operations. The model of a full run checks that the prefix is long enough.
  */
 final class WriteOrderCheck {
-    /** Of a life; each of them costs an opening. */
+    /** The limit per process. Each operation costs one recovery. */
     private static final int OPERATIONS_MAX = 40;
 
     interface Opener {
@@ -51,7 +54,7 @@ final class WriteOrderCheck {
     private final SplittableRandom random;
     private final List<State> states = new ArrayList<>();
 
-    /** Of a disk whose directory has just been opened. */
+    /** Creates a check for a disk whose directory was just opened. */
     WriteOrderCheck(SimDisk disk, Opener opener, SplittableRandom random) throws IOException {
         this.twin = disk.twin(random.split());
         this.opener = opener;
@@ -60,9 +63,9 @@ final class WriteOrderCheck {
         states.add(State.of(store));
     }
 
-    /** The process is about to do this. */
+    /** Called before the process executes an operation. */
     void perform(StoreOp op) throws IOException {
-        // The twin has no snapshots of its own, and nothing is found in a directory that is condemned.
+        // The copy has no local snapshots, and a directory marked as rolled back recovers nothing.
         if (states.size() > OPERATIONS_MAX || op instanceof StoreOp.PublishSnapshot || op instanceof StoreOp.Condemn) {
             return;
         }
@@ -73,11 +76,7 @@ final class WriteOrderCheck {
         State found = State.of(opener.open(left));
         if (!states.contains(found)) {
             throw Violation.of(
-                    "Recovery",
-                    "without a sync, a power loss behind %s leaves %s; that never was: %s",
-                    op,
-                    found,
-                    states);
+                    "Recovery", "a power loss after the unsynced %s leaves %s, which is none of %s", op, found, states);
         }
     }
 }

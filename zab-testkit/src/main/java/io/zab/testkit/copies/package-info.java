@@ -1,7 +1,10 @@
 /**
- * What becomes of a cluster whose data directories are deleted, put back and copied beyond all that it bears (rules B9, B10): an epoch may be led twice, so there
- * is no model of what is true. {@link io.zab.testkit.copies.Mishandled} plays that in {@code Rounds}; {@code StoredPeer} is one machine in it: the production protocol and
- * storage, without threads, held to its {@linkplain io.zab.testkit.duty duties}. {@code Drive} is its disk.
+ * Internal: simulates unlimited operator errors with data directories (rules B9, B10). Not intended for applications.
+ *
+ * <p>Directories are deleted, rolled back and cloned, so an epoch may be led twice and the global model does not apply.
+ * {@link io.zab.testkit.copies.Mishandled} drives a run in {@code Rounds}. Each {@code StoredPeer} runs the production
+ * protocol and storage code on a {@code Drive}, without threads, and is checked by the {@linkplain io.zab.testkit.duty
+ * per-peer invariants}.
  */
 @NullMarked
 package io.zab.testkit.copies;

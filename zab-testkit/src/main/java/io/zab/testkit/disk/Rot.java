@@ -5,14 +5,14 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bytes that are not what was written, and nobody is told: a bit that turned over, a sector that reads as zeros, or one that holds what was meant for another
- * place; a write that never reached its place, and perhaps went to another one; the end of a file, or a whole file, that is gone.
+ * A silent corruption: a flipped bit, a zeroed or misplaced sector, a lost or misdirected write, a zeroed file tail, or
+ * a missing file.
  *
- * @param kind in words
- * @param file its name within the directory
- * @param offset in bytes
- * @param bytes what stands there now; none if the file is gone
- * @param besides what is wrong in another place, too; null if nothing is
+ * @param kind a description
+ * @param file the file name within the directory
+ * @param offset the byte offset in the file
+ * @param bytes the corrupt contents; empty if the file is missing
+ * @param besides a second corrupt location, or null
  */
 public record Rot(
         String kind,
@@ -27,7 +27,7 @@ public record Rot(
         return new Rot(kind, file, offset, bytes, null);
     }
 
-    /** Somewhere in one of the files; null if none of them has anything in it. */
+    /** Chooses a random corruption. May return null, and always does if all files are empty. */
     static @Nullable Rot draw(SimDisk disk, RandomGenerator random) {
         List<String> files = ofAccount(disk);
         if (files.isEmpty()) {
@@ -41,7 +41,7 @@ public record Rot(
         }
         String file = files.get(random.nextInt(files.size()));
         SimInode inode = disk.inode(file);
-        // Without its identity a directory that holds nothing else is a new one.
+        // A directory that held only its identity file would look new without it.
         if (random.nextInt(8) == 0 && !file.equals("identity")) {
             return at("the file is gone", file, 0, new byte[0]);
         }
@@ -60,14 +60,17 @@ public record Rot(
         }
         SimInode from = disk.inode(files.get(random.nextInt(files.size())));
         int place = random.nextInt(from.size()) / SECTOR * SECTOR;
-        // Not its own place: after a power loss that would look like a write that survived.
+        // Never copy a sector onto itself: after a power loss that would look like a surviving write.
         byte[] other = from.copy(place, length);
         return from == inode && place == sector
                 ? null
                 : at("a sector that was meant for another place", file, sector, other);
     }
 
-    /** A file from its first byte on: all zeros, or beginning as the one before it does. Null if no file has anything in it. */
+    /**
+     * Chooses a corruption at the start of a file: all zeros, or the first sector of the preceding file. Returns null
+     * if all files are empty.
+     */
     public static @Nullable Rot drawAtABeginning(SimDisk disk, RandomGenerator random) {
         List<String> files = ofAccount(disk);
         if (files.isEmpty()) {
@@ -89,7 +92,7 @@ public record Rot(
                 .toList();
     }
 
-    /** Its place holds what it held before, and in half of the cases another one, not written since, what was meant for it. */
+    /** Reverts a recent write. In half of the cases its data also lands in a sector that has not been written since. */
     private static @Nullable Rot lostWrite(SimDisk disk, List<String> files, RandomGenerator random) {
         List<SimDisk.Written> all = disk.written();
         if (all.isEmpty()) {
@@ -128,17 +131,17 @@ public record Rot(
         return by.stream().anyMatch(one -> one.inode() == inode && one.position() < to && from < one.end());
     }
 
-    /** Whether more than a bit of this file, or of one in this folder, is not what it was. */
+    /** Whether more than one bit is corrupt in a file whose name has this prefix. */
     public boolean takesMoreThanABitOf(String start) {
         return file.startsWith(start) && bytes.length != 1 || besides != null && besides.takesMoreThanABitOf(start);
     }
 
-    /** Whether all from some place on is gone of a file in this folder. */
+    /** Whether the tail of a file in this folder is lost. */
     public boolean takesTheEndOf(String folder) {
         return kind.equals(LOST_END) && file.startsWith(folder);
     }
 
-    /** Whether anything of this file, or of one in this folder, is not what it was. */
+    /** Whether any file whose name has this prefix is corrupt. */
     public boolean touches(String start) {
         return file.startsWith(start) || besides != null && besides.touches(start);
     }

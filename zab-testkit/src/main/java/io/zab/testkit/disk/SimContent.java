@@ -4,19 +4,19 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Bytes of a file, in sectors that never change: a write puts others in their place. So cache, media and all copies of a disk have in common what is the same in them, and
- * what was never written takes no memory: most of a log is zeros that it has been filled with ahead.
+ * The bytes of a file, stored as immutable sectors. The cache, the media and all copies of a disk share unchanged
+ * sectors. Unwritten sectors use no memory, which matters because most of a log is preallocated zeros.
  */
 final class SimContent {
     private static final int SECTOR = 512;
     private static final byte[] ZEROS = new byte[SECTOR];
     private static final byte[] MANY_ZEROS = new byte[8 * SECTOR];
 
-    /** Null, as all behind the last one, for zeros. Behind the end of the file there are zeros only. */
+    /** A null or missing sector is all zeros. Bytes past the end of the file are always zero. */
     private byte[][] sectors = new byte[0][];
 
     private int size;
-    /** Whether a copy may have this very list of sectors: whoever is written first takes one of its own. */
+    /** Whether a copy may share the sector array, which must then be cloned before a write. */
     private boolean shared;
 
     int size() {
@@ -32,7 +32,7 @@ final class SimContent {
         return copy;
     }
 
-    /** As much as fits, from {@code position} to the end. */
+    /** Reads from {@code position} until the buffer is full or the file ends. */
     int read(long position, ByteBuffer into) {
         int length = (int) Math.max(0, Math.min(into.remaining(), size - position));
         int end = (int) position + length;
@@ -46,7 +46,7 @@ final class SimContent {
         return length;
     }
 
-    /** Nobody changes {@code from} afterwards: if it is one whole sector, it is kept. */
+    /** The caller must not modify {@code from} afterwards: an array of exactly one sector is stored without copying. */
     void write(int position, byte[] from, int offset, int length) {
         int end = position + length;
         for (int at = position; at < end; at = nextSector(at)) {
@@ -73,7 +73,7 @@ final class SimContent {
         size = newSize;
     }
 
-    /** Where the next sector begins. */
+    /** Returns the offset of the next sector. */
     static int nextSector(int position) {
         return (position / SECTOR + 1) * SECTOR;
     }

@@ -16,19 +16,22 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One peer's data directory in memory, with the faults of a real one. Survives its processes: a {@linkplain #processCrash() killed process} leaves
- * the cache, a {@linkplain #powerLoss() power loss} only what was synced and, of the rest, whatever the random source picks. A name
- * is durable only after {@link #syncDirectory}; names and contents are lost or kept independently.
+ * An in-memory data directory with the failure modes of a real disk.
  *
- * <p>Every change is one <em>operation</em>; {@link #crashAtOperation} and {@link #failNextSync} make one of them the last. One thread at a time.
+ * <p>A {@linkplain #processCrash() process crash} keeps the page cache. A {@linkplain #powerLoss() power loss} keeps
+ * synced data and a random part of the rest. A file name is durable only after {@link #syncDirectory}; names and
+ * contents are lost independently.
+ *
+ * <p>Each change counts as one <em>operation</em>. Use {@link #crashAtOperation} or {@link #failNextSync} to make one
+ * fail. Not thread-safe.
  */
 public final class SimDisk implements Disk {
-    /** In the message of each failure that is made here. */
+    /** The text that the message of every injected failure contains. */
     public static final String FAILURE = "simulated failure";
 
     private static final long ENOUGH = 1L << 40;
 
-    /** One of the latest writes, and what stood there before. */
+    /** A recent write and the bytes it overwrote. */
     record Written(SimInode inode, int position, byte[] before) {
         int end() {
             return position + before.length;
@@ -55,20 +58,20 @@ public final class SimDisk implements Disk {
     private Consumer<String> changes = what -> {};
 
     /**
-     * @param description for messages
-     * @param random what a power loss leaves; this disk's own
+     * @param description the name used in messages
+     * @param random this disk's own random source, which decides what survives a power loss
      */
     public SimDisk(String description, SplittableRandom random) {
         this.description = description;
         this.random = random;
     }
 
-    /** Who is told which branches the storage takes on it; a copy tells nobody. */
+    /** Sets the listener for the storage code's coverage marks. Copies do not inherit it. */
     public void tellMarks(Consumer<StorageMark> told) {
         marks = told;
     }
 
-    /** Who is told of each change before it is made, in words; a copy tells nobody. */
+    /** Sets the listener that receives a description of each change before it is made. Copies do not inherit it. */
     public void tellChanges(Consumer<String> told) {
         changes = told;
     }
@@ -78,91 +81,96 @@ public final class SimDisk implements Disk {
         marks.accept(mark);
     }
 
-    // ---- What a test does to it
+    // ---- Fault injection
 
-    /** How many changes have been made since the disk is new. */
+    /** Returns the number of changes made so far. */
     public long operations() {
         return operations;
     }
 
-    /** The {@code n}-th change from now, counting from 1, throws {@link SimulatedCrash}, perhaps half done. */
+    /**
+     * Makes the {@code n}-th change from now, counting from 1, throw {@link SimulatedCrash}. It may be partly applied.
+     */
     public void crashAtOperation(long n) {
         crashAt = operations + n;
     }
 
-    /** No crash is to come. */
+    /** Cancels any scheduled crash or I/O failure. */
     public void crashNever() {
         crashAt = Long.MAX_VALUE;
         failNextSync = false;
         failNextTransfer = false;
     }
 
-    /** The next sync of a file fails; what was written may or may not be there, and later syncs tell nothing of it. */
+    /** Makes the next fsync of a file fail. The written data may be lost, and later syncs do not report that. */
     public void failNextSync() {
         failNextSync = true;
     }
 
-    /** The next read or write of a file fails, or whatever else touches the disk, but for the sync of a file; a write may be half done. */
+    /**
+     * Makes the next read, write or other operation fail, except for the fsync of a file. A write may be partly
+     * applied.
+     */
     public void failNextTransfer() {
         failNextTransfer = true;
     }
 
     /**
-     * There is room for so many more bytes, until {@link #makeRoom}.
+     * Limits the free space to {@code bytes} until {@link #makeRoom} is called.
      *
-     * @param atSync whether what finds no room fails only when it is synced; until then it is read as if all were well
+     * @param atSync whether a write that does not fit fails only at the next sync, and is readable until then
      */
     public void fill(long bytes, boolean atSync) {
         room = bytes;
         fullAtSync = atSync;
     }
 
-    /** There is room enough again. */
+    /** Removes the limit on free space. */
     public void makeRoom() {
         room = Long.MAX_VALUE;
     }
 
-    /** Whether room is scarce. */
+    /** Whether the free space is limited. */
     public boolean isFilled() {
         return room != Long.MAX_VALUE;
     }
 
-    /** Whether anything can be opened: a machine whose descriptors are all in use opens nothing until somebody closes one. What is open already stays so. */
+    /** Sets whether file descriptors are available. Files that are already open are unaffected. */
     public void mayOpen(boolean may) {
         mayOpen = may;
     }
 
-    /** Whether its machine has descriptors left. */
+    /** Whether file descriptors are available. */
     public boolean mayOpen() {
         return mayOpen;
     }
 
-    /** Until the power is lost the drive says of each sync that it is done, and does nothing: then anything that was written meanwhile may be gone. A copy or a twin is honest. */
+    /** Makes syncs report success without doing anything, until the next power loss. Copies do not inherit this. */
     public void lie() {
         lies = true;
     }
 
-    /** Whether its syncs do nothing. */
+    /** Whether syncs are being ignored. */
     public boolean lies() {
         return lies;
     }
 
-    /** The process is gone; the operating system keeps what it wrote. Its open files are dead. */
+    /** Simulates a process crash. Written data is kept, and open files become invalid. */
     public void processCrash() {
         owner = null;
         process++;
         crashNever();
     }
 
-    /** The machine is gone: what was not synced is lost, kept or torn as the random source wills. */
+    /** Simulates a power loss. Each unsynced change is lost, kept or torn at random. */
     public void powerLoss() {
         processCrash();
-        written.clear(); // Which of them have happened is not known.
+        written.clear(); // It is unknown which of these writes survived.
         names.powerLoss(random);
         lies = false;
     }
 
-    /** The machine is gone, and with it everything that was not synced. */
+    /** Simulates a power loss that discards every unsynced change. */
     public void powerLossLosingAllUnsynced() {
         processCrash();
         written.clear();
@@ -170,39 +178,39 @@ public final class SimDisk implements Disk {
         lies = false;
     }
 
-    /** The directory has been emptied. */
+    /** Deletes all contents. */
     public void wipe() {
         processCrash();
         written.clear();
         names.clear();
     }
 
-    /** The files that there are, with their folders, sorted. */
+    /** Returns the paths of all files, sorted. */
     public List<String> files() {
         return names.files();
     }
 
-    /** How long a file is. */
+    /** Returns the length of a file. */
     public int size(String name) {
         return inode(name).size();
     }
 
-    /** Bits of one byte have turned over, in the cache and on the media; nobody is told. */
+    /** Silently flips bits of one byte, in the cache and on the media. */
     public void rot(String name, int offset, int bits) {
         inode(name).rot(offset, bits);
     }
 
-    /** Some bytes of some file are no longer what was written; null if there are none, or what {@code random} drew. Nothing has happened yet. */
+    /** Chooses a random corruption without applying it. May return null. */
     public @Nullable Rot drawRot(RandomGenerator random) {
         return Rot.draw(this, random);
     }
 
-    /** The latest writes, in their order. */
+    /** Returns the most recent writes, oldest first. */
     List<Written> written() {
         return List.copyOf(written);
     }
 
-    /** It happens, in the cache and on the media, and nobody is told. */
+    /** Silently applies a corruption to the cache and the media. */
     public void rot(Rot rot) {
         Rot besides = rot.besides();
         if (besides != null) {
@@ -217,10 +225,10 @@ public final class SimDisk implements Disk {
     }
 
     /**
-     * Another disk that holds the same, all of it synced.
+     * Returns a copy with all contents synced.
      *
-     * @param ofMedia as if the power had gone and everything unsynced with it
-     * @param itsOwn what a power loss leaves of the copy
+     * @param ofMedia whether to omit unsynced changes, as a power loss would
+     * @param itsOwn the copy's random source
      */
     public SimDisk copy(boolean ofMedia, SplittableRandom itsOwn) {
         SimDisk copy = new SimDisk("a copy of " + description, itsOwn);
@@ -229,9 +237,9 @@ public final class SimDisk implements Disk {
     }
 
     /**
-     * Another disk that holds the same, and of which as much was synced, with nothing wrong.
+     * Returns a copy with the same synced and unsynced contents, and no pending faults.
      *
-     * @param itsOwn what a power loss leaves of it
+     * @param itsOwn the copy's random source
      */
     public SimDisk twin(SplittableRandom itsOwn) {
         SimDisk twin = new SimDisk("a twin of " + description, itsOwn);
@@ -239,7 +247,7 @@ public final class SimDisk implements Disk {
         return twin;
     }
 
-    /** What this disk holds is replaced by what {@code image} does, all of it synced. */
+    /** Replaces the contents of this disk with those of {@code image}, all synced. */
     public void become(SimDisk image) {
         wipe();
         names.copy(image.names, false);

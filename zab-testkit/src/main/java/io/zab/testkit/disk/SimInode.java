@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
-/** The content of one file, whatever its name: what the process reads, what the media hold, and the changes in between. */
+/** The contents of one file: the page cache, the media, and the unsynced changes between them. */
 final class SimInode {
-    /** A change that no sync has covered yet; {@code bytes} is empty for a change of the length. */
+    /** An unsynced change. {@code bytes} is empty for a resize. */
     private record Change(long position, byte[] bytes, boolean resize) {}
 
     private SimContent cache = new SimContent();
@@ -35,12 +35,12 @@ final class SimInode {
         cache.resize((int) newSize);
     }
 
-    /** Bits of the byte at {@code offset} turn over. */
+    /** Flips bits of the byte at {@code offset}. */
     void rot(int offset, int bits) {
         rot(offset, new byte[] {(byte) (copy(offset, 1)[0] ^ bits)});
     }
 
-    /** From {@code offset} on these bytes are read, whatever was written. */
+    /** Overwrites the cache and the media at {@code offset}. */
     void rot(int offset, byte[] bytes) {
         for (SimContent content : List.of(cache, media)) {
             if (offset < content.size()) {
@@ -49,14 +49,14 @@ final class SimInode {
         }
     }
 
-    /** So many bytes from {@code offset} on, as a process reads them; zeros behind the end. */
+    /** Reads bytes from the cache, padding with zeros past the end. */
     byte[] copy(int offset, int length) {
         byte[] copy = new byte[length];
         cache.read(offset, ByteBuffer.wrap(copy));
         return copy;
     }
 
-    /** A file of its own that holds the same, all of it synced: what this one's process reads, or what its media hold. */
+    /** Returns a fully synced copy of either the media or the cache. */
     SimInode copy(boolean ofMedia) {
         SimInode copy = new SimInode();
         copy.cache = (ofMedia ? media : cache).copy();
@@ -64,7 +64,7 @@ final class SimInode {
         return copy;
     }
 
-    /** Another file that holds the same, and of which as much was synced. */
+    /** Returns a copy with the same synced and unsynced contents. */
     SimInode twin() {
         SimInode twin = new SimInode();
         twin.cache = cache.copy();
@@ -73,7 +73,7 @@ final class SimInode {
         return twin;
     }
 
-    /** All of the first {@code count} changes reach the media. */
+    /** Writes the first {@code count} unsynced changes to the media. */
     void sync(int count) {
         for (int i = 0; i < count; i++) {
             apply(unsynced.get(i), null);
@@ -86,8 +86,8 @@ final class SimInode {
     }
 
     /**
-     * A sync failed. Each file system does something else then: pages that were not written count as clean, and no later sync will write them; or the file is read as
-     * it was before; and some of it may be on the media.
+     * Simulates a failed fsync. File systems differ: unwritten pages may be marked clean and never written, or the
+     * cache may revert to the old contents. Some changes may have reached the media.
      */
     void syncFailed(SplittableRandom random) {
         switch (random.nextInt(5)) {
@@ -101,7 +101,7 @@ final class SimInode {
         }
     }
 
-    /** Power is lost: of what no sync covered something may have reached the media, sector by sector and in any order. */
+    /** Simulates a power loss. Any subset of the unsynced sectors may have reached the media. */
     void powerLoss(SplittableRandom random) {
         int mode = random.nextInt(5);
         int kept = random.nextInt(unsynced.size() + 1);
@@ -116,7 +116,7 @@ final class SimInode {
         cache = media.copy();
     }
 
-    /** All that no sync covered is lost. */
+    /** Discards all unsynced changes. */
     void loseUnsynced() {
         unsynced.clear();
         cache = media.copy();

@@ -11,8 +11,9 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names of a disk: files and folders as its processes see them, and as a power loss would leave them. A change of a name is durable once its folder is synced; until then it is lost or kept
- * for itself, whatever happens to the others and to what the file holds.
+ * The file and folder names of a disk, both as processes see them and as a power loss would leave them. A name change
+ * is durable once its folder is synced. Until then it may be lost, independently of other names and of the file's
+ * contents.
  */
 final class SimNames {
     private sealed interface Change {
@@ -38,14 +39,14 @@ final class SimNames {
         return slash < 0 ? "" : name.substring(0, slash);
     }
 
-    // ---- as processes see them
+    // ---- Visible state
 
-    /** The files that there are, with their folders, sorted. */
+    /** Returns the paths of all files, sorted. */
     List<String> files() {
         return List.copyOf(files.keySet());
     }
 
-    /** The files in this folder, without it, sorted. */
+    /** Returns the names of the files in a folder, sorted. */
     List<String> in(String folder) {
         int begins = folder.isEmpty() ? 0 : folder.length() + 1;
         List<String> found = new ArrayList<>();
@@ -87,7 +88,7 @@ final class SimNames {
         pending.add(new Pending(folderOf(name), new Change.Remove(name)));
     }
 
-    // ---- as a power loss leaves them
+    // ---- Durable state
 
     void sync(String folder) {
         if (pending.isEmpty()) {
@@ -103,7 +104,7 @@ final class SimNames {
         for (Pending one : synced) {
             makeDurable(one.change);
             if (one.change instanceof Change.Rename rename) {
-                // What made the old name comes before: a later sync of its folder must not bring that back.
+                // Drop the pending creation of the old name, so that a later sync of its folder does not bring it back.
                 pending.removeIf(earlier -> earlier.change instanceof Change.Put put
                                 && put.name.equals(rename.from)
                                 && put.inode == rename.inode
@@ -127,7 +128,10 @@ final class SimNames {
         }
     }
 
-    /** The power is gone; of the changes that were not synced {@code some} decides which are kept, null keeps none. What each file holds is judged in the same way. */
+    /**
+     * Simulates a power loss for names and contents. {@code some} chooses which unsynced changes survive; null keeps
+     * none.
+     */
     void powerLoss(@Nullable SplittableRandom some) {
         for (Pending one : pending) {
             if (some != null && some.nextBoolean()) {
@@ -137,7 +141,7 @@ final class SimNames {
         pending.clear();
         files.clear();
         folders.clear();
-        // Sorted, so that a folder comes after the one that holds it, and is lost with it.
+        // The set is sorted, so a folder is visited after its parent and is lost with it.
         for (String folder : List.copyOf(durableFolders)) {
             if (!durableFolders.contains(folderOf(folder)) && folder.contains("/")) {
                 durableFolders.remove(folder);
@@ -155,7 +159,7 @@ final class SimNames {
         }
     }
 
-    /** The name is gone, from the cache and from the media, and nobody is told. */
+    /** Silently removes a name from the cache and the media. */
     void vanish(String name) {
         files.remove(name);
         durableFiles.remove(name);
@@ -171,9 +175,9 @@ final class SimNames {
         pending.clear();
     }
 
-    // ---- copies
+    // ---- Copies
 
-    /** These become a copy of {@code others}, all of it synced; {@code ofMedia}: as if the power had gone there and everything unsynced with it. */
+    /** Becomes a fully synced copy of {@code others}. With {@code ofMedia}, their unsynced changes are omitted. */
     void copy(SimNames others, boolean ofMedia) {
         clear();
         folders.addAll(ofMedia ? others.durableFolders : others.folders);
@@ -182,7 +186,7 @@ final class SimNames {
         durableFiles.putAll(files);
     }
 
-    /** These become a copy of {@code others}, of which as much is synced. */
+    /** Becomes a copy of {@code others} with the same synced and unsynced state. */
     void twin(SimNames others) {
         clear();
         Map<SimInode, SimInode> inodes = new LinkedHashMap<>();

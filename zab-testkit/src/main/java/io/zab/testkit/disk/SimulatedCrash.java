@@ -1,6 +1,9 @@
 package io.zab.testkit.disk;
 
-/** The process ends here, in the middle of whatever it does. An {@link Error}, so that nothing on the way takes it for a failure that it can handle. */
+/**
+ * Ends a simulated process in the middle of a disk operation. It is an {@link Error} so that the code under test does
+ * not handle it as an I/O failure.
+ */
 public final class SimulatedCrash extends Error {
     private static final long serialVersionUID = 1;
 

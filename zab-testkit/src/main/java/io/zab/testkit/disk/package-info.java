@@ -1,13 +1,10 @@
 /**
- * A disk that forgets: what a power loss, a killed process or a failed sync leaves of what was written.
+ * Internal: a simulated disk that models process crashes, power losses, failed syncs and corruption. Not intended for
+ * applications.
  *
- * <pre>
- *   write ──▶ cache (what the process reads) ── sync ──▶ media (what a power loss leaves)
- *   create, rename, delete ──▶ names ── syncDirectory ──▶ durable names
- * </pre>
- *
- * Start at {@link io.zab.testkit.disk.SimDisk}. Implements {@link io.zab.storage.Disk}, so that the production log and recovery code run on it; used by
- * the simulator, the scenarios and tests of the storage. One thread at a time.
+ * <p>{@link io.zab.testkit.disk.SimDisk} implements {@link io.zab.storage.Disk}, so the production log and recovery
+ * code run on it. Writes go to a cache and reach the media on {@code sync}. Creates, renames and deletes become durable
+ * on {@code syncDirectory}. The classes are not thread-safe.
  */
 @NullMarked
 package io.zab.testkit.disk;

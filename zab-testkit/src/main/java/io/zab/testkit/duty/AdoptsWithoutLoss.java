@@ -14,16 +14,20 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An adoption is from the directory that promised, and lasts until all has come; and none goes on that would cut this log for a history that lacks what is known to be committed.
- * Nor does an epoch begin without that.
+ * A prospective leader adopts a history only from the directory that accepted its epoch, and waits until all of it has
+ * arrived. It neither truncates its log for a history that lacks a known commit, nor starts an epoch without that
+ * commit.
  */
 final class AdoptsWithoutLoss extends PeerInvariant {
 
     private final Supplier<Zxid> committed;
     private @Nullable Session source;
-    /** The latest commit that anybody has spoken of. */
+    /** The highest commit that any peer has reported. */
     private Place latest = Place.NONE;
-    /** Its formation, if the word came with a promise that was not refused; else the peer need not have believed it. */
+    /**
+     * The cluster identity of that commit, if it came in an {@code AckEpoch} that was not rejected. Otherwise null, and
+     * the peer may ignore the commit.
+     */
     private @Nullable FormationId believedOf;
 
     AdoptsWithoutLoss(Situation situation, Supplier<Zxid> committed) {
@@ -43,10 +47,10 @@ final class AdoptsWithoutLoss extends PeerInvariant {
             source = it.term.promises.get(other);
             Link link = it.link(other);
             if (source == null || link == null || !source.storage.equals(link.process.storage())) {
-                throw broken("adopts from a directory of peer %s that has not promised", other);
+                throw broken("adopts from a directory of peer %s that has not accepted its epoch", other);
             }
         } else if (kind == FailoverStep.Kind.EPOCH_CHOSEN) {
-            hears(it.log.placeOf(committed.get()), null); // With its own promise.
+            hears(it.log.placeOf(committed.get()), null); // The leader's own commit point.
         }
     }
 
@@ -63,7 +67,7 @@ final class AdoptsWithoutLoss extends PeerInvariant {
 
     private void requireWhatWasHeard() {
         Configuration own = it.log.configuration();
-        // Of two histories the later commit counts, and that may be in the promise that it takes in now.
+        // The later commit wins between two histories, and it may be in the AckEpoch being processed now.
         boolean overtaken = it.promising != null
                 && it.promising.promise().commits().stream()
                         .anyMatch(each -> each.zxid().isAfter(latest.zxid()));
@@ -71,14 +75,14 @@ final class AdoptsWithoutLoss extends PeerInvariant {
                 && own.formation().equals(believedOf)
                 && !overtaken
                 && it.log.range().lacks(latest)) {
-            throw broken("begins its epoch without %s, of which it was told that it is committed", latest);
+            throw broken("starts its epoch without %s, which was reported to it as committed", latest);
         }
     }
 
     private void requireAll() {
         if (source != null
                 && !it.log.last().zxid().equals(source.promise().range().last())) {
-            throw broken("goes on before it has all of the history of %s", source);
+            throw broken("continues before receiving the whole history of %s", source);
         }
     }
 
@@ -92,16 +96,16 @@ final class AdoptsWithoutLoss extends PeerInvariant {
             hears(new Place(commitIn(message), 0), null);
         }
         if (session != null && source != null) {
-            judge(source);
+            checkAdoption(source);
         }
     }
 
-    private void judge(Session adopted) {
+    private void checkAdoption(Session adopted) {
         HistoryRange better = adopted.promise().range();
         boolean lacksHeard = believedOf != null && believedOf.equals(adopted.info.formation()) && better.lacks(latest);
         if (better.lacks(it.log.last()) && (lacksHeard || better.lacks(it.log.placeOf(committed.get())))) {
             throw broken(
-                    "cuts its log for the history of %s, which lacks the commit %s",
+                    "truncates its log for the history of %s, which lacks the commit %s",
                     adopted, lacksHeard ? latest : committed.get());
         }
     }

@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a process has found in its directory, and has asked its disk to make of that. */
+/** The log of one process: what it recovered, plus all operations it has submitted since. */
 final class AskedLog {
     private final TreeMap<Zxid, Configuration> configurations = new TreeMap<>();
-    /** Where each seal stands, and the configuration that it names. */
+    /** Maps the zxid of each seal to the zxid of the configuration that it seals. */
     private final TreeMap<Zxid, Zxid> seals = new TreeMap<>();
 
     private Zxid base;
-    /** But for what has been appended in the last epoch. */
+    /** Excludes the appends of the last epoch. */
     private EpochEnds ends;
 
     private Place last;
@@ -106,7 +106,7 @@ final class AskedLog {
         return last;
     }
 
-    /** In this history. */
+    /** Returns the log position of a zxid in this history. */
     Place placeOf(Zxid zxid) {
         return new Place(zxid, ends.leadershipOf(zxid.epoch()));
     }
@@ -119,28 +119,28 @@ final class AskedLog {
         return appendedBytes;
     }
 
-    /** Rises whenever configurations or seals may have changed. */
+    /** Increases whenever configurations or seals may have changed. */
     long version() {
         return version;
     }
 
-    /** The newest one. */
+    /** Returns the newest configuration, or null. */
     @Nullable
     Configuration configuration() {
         return configurations.isEmpty() ? null : configurations.lastEntry().getValue();
     }
 
-    /** Where the newest configuration stands; 0:0 if there is none. */
+    /** Returns the zxid of the newest configuration, or 0:0. */
     Zxid configuredAt() {
         return configurations.isEmpty() ? Zxid.NONE : configurations.lastKey();
     }
 
-    /** Where the newest seal stands; 0:0 if there is none. */
+    /** Returns the zxid of the newest seal, or 0:0. */
     Zxid sealedAt() {
         return seals.isEmpty() ? Zxid.NONE : seals.lastKey();
     }
 
-    /** Where the configuration stands that the newest seal names; 0:0 if there is none. */
+    /** Returns the zxid of the newest sealed configuration, or 0:0. */
     Zxid sealed() {
         return seals.getOrDefault(sealedAt(), Zxid.NONE);
     }
@@ -149,7 +149,7 @@ final class AskedLog {
         return !seals.isEmpty();
     }
 
-    /** Whether that directory counts in a formed cluster, whatever is known of commits (rule B5). */
+    /** Whether the directory is a voting member of a bootstrapped cluster, whatever commits are known (rule B5). */
     boolean surelyCounts(PeerId peer, StorageId storage) {
         return isFormed()
                 && configurations.tailMap(sealed()).values().stream().allMatch(each -> each.binds(peer, storage));
@@ -159,7 +159,7 @@ final class AskedLog {
         return surelyCounts(session.peer, session.storage);
     }
 
-    /** Whether it does not, whatever is known of commits. */
+    /** Whether the session's peer is a learner, whatever commits are known. */
     boolean isLearner(Session session) {
         return isFormed() && !configurations.lastEntry().getValue().binds(session.peer, session.storage);
     }

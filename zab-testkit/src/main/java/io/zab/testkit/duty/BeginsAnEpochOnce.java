@@ -11,11 +11,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader begins no epoch of which a follower shows that an earlier process has begun it, and none that a quorum could not follow.
+ * A leader does not start an epoch if a follower shows that an earlier process already started it, or if no quorum
+ * could follow it.
  */
 final class BeginsAnEpochOnce extends PeerInvariant {
 
-    /** The directories that have had a session with this leadership, and may have its epoch from there. */
+    /** The directories that had a session in this term, and may therefore have accepted the epoch from it. */
     private final Set<StorageId> admitted = new LinkedHashSet<>();
 
     BeginsAnEpochOnce(Situation situation) {
@@ -37,7 +38,7 @@ final class BeginsAnEpochOnce extends PeerInvariant {
                 admitted.add(from.process.storage()) && info.promise().epoch() == epoch;
         if (it.log.last().epoch() < epoch && (promisedUnasked || info.last().epoch() == epoch)) {
             throw broken(
-                    "is about to begin epoch %d with %s, which came with %s and a log up to %s",
+                    "is about to reuse epoch %d: %s connected with accepted epoch %s and a log up to %s",
                     epoch, from, info.promise(), info.last());
         }
     }
@@ -51,7 +52,7 @@ final class BeginsAnEpochOnce extends PeerInvariant {
                     .filter(each -> each.promise().commits().stream().noneMatch(history::lacks))
                     .count();
             if (!it.isMajority(able + 1)) {
-                throw broken("begins an epoch that only %d others can follow", able);
+                throw broken("starts an epoch that only %d others can follow", able);
             }
         }
     }

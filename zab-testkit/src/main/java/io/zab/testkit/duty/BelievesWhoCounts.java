@@ -14,25 +14,28 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The word that a directory is older than it was is acted upon if it comes with the promise of one who counts.
- * Nobody stops for the word of a learner; nor, once it has served, for that of a mere link, or of one who could not follow (rule B10).
+ * A leader acts on a rollback report in the {@code AckEpoch} of a voting member. No peer stops because of a learner's
+ * report. A peer that has served also does not stop for a report sent outside a session, or by a peer that could not
+ * follow it (rule B10).
  */
 final class BelievesWhoCounts extends PeerInvariant {
 
-    /** Those who came when it was established, and know of commits that its history lacks. */
+    /** Sessions that began after the leader was established, and that know of commits its history lacks. */
     private final Set<Session> strangers = new LinkedHashSet<>();
-    /** Of each directory the most that it had promised when it came, before this epoch. */
+    /** For each directory, the accepted epoch that it reported on connecting, if below this epoch. */
     private final Map<StorageId, Long> cameWith = new LinkedHashMap<>();
 
-    /** The words that this leadership had to believe, of bound directories that had come and not promised yet. */
+    /** Binding reports about voting members that have connected but not yet accepted the epoch. */
     private final Map<Session, Sighting> beforeItsPromise = new LinkedHashMap<>();
 
-    /** The bound directories that this process has found out for certain, and with which version of its configurations. */
-    private final Map<StorageId, Long> foundOut = new LinkedHashMap<>();
+    /**
+     * The voting members that this process has detected as rolled back, with the configuration version at that time.
+     */
+    private final Map<StorageId, Long> detected = new LinkedHashMap<>();
 
     private @Nullable Message taken;
     private boolean hasServed;
-    /** What its own directory held when its role began. */
+    /** The peer's own accepted epoch and last zxid when its role began. */
     private long ownPromise;
 
     private Zxid ownEnd = Zxid.NONE;
@@ -72,12 +75,15 @@ final class BelievesWhoCounts extends PeerInvariant {
         }
     }
 
-    /** With the promise that it has given meanwhile it shows as much as anybody has seen of it. */
+    /**
+     * Requires that detected rollbacks are passed on: a directory that has since accepted a new epoch no longer shows
+     * its rollback.
+     */
     private void requireRemembered(Message.AckEpoch ack) {
-        foundOut.values().removeIf(version -> version != it.log.version());
-        for (StorageId storage : foundOut.keySet()) {
+        detected.values().removeIf(version -> version != it.log.version());
+        for (StorageId storage : detected.keySet()) {
             if (ack.witnessed().stream().noneMatch(each -> each.storage().equals(storage) && each.isForgetful())) {
-                throw broken("has found out that %s is older than it was, and does not tell its next leader", storage);
+                throw broken("detected the rollback of %s, but does not report it to its next leader", storage);
             }
         }
     }
@@ -85,12 +91,12 @@ final class BelievesWhoCounts extends PeerInvariant {
     @Override
     void turns(Reason reason, @Nullable PeerId leader) {
         if (reason == Reason.ROLLED_BACK && taken instanceof Message.Forgotten && hasServed) {
-            throw broken("has served, and stops for the word of a link");
+            throw broken("has served, but stops for a rollback report outside a session");
         }
         if (reason == Reason.ROLLED_BACK
                 && taken instanceof Message.AckEpoch
                 && it.term.promises.values().stream().noneMatch(this::mayStopIt)) {
-            throw broken("stops for the word of one who does not count, or could not follow");
+            throw broken("stops for a rollback report from a learner or a peer that could not follow");
         }
         strangers.clear();
         beforeItsPromise.clear();
@@ -99,78 +105,81 @@ final class BelievesWhoCounts extends PeerInvariant {
         ownEnd = it.log.last().zxid();
     }
 
-    private boolean mayStopIt(Session teller) {
-        return !strangers.contains(teller)
-                && !it.log.isLearner(teller)
-                && teller.promise().witnessed().stream()
+    private boolean mayStopIt(Session reporter) {
+        return !strangers.contains(reporter)
+                && !it.log.isLearner(reporter)
+                && reporter.promise().witnessed().stream()
                         .anyMatch(each -> each.isOf(it.self, it.storage) && each.exceeds(ownPromise, ownEnd));
     }
 
     @Override
     void took(Link from, Message message) {
         taken = null;
-        Session teller = it.promising;
-        Sighting earlier = teller == null ? null : beforeItsPromise.remove(teller);
+        Session reporter = it.promising;
+        Sighting earlier = reporter == null ? null : beforeItsPromise.remove(reporter);
         if (earlier != null && from.session != null) {
             requireExpelled(from.session, earlier);
         }
-        if (teller == null || !mustBeBelieved(teller)) {
+        if (reporter == null || !mustBeBelieved(reporter)) {
             return;
         }
-        for (Sighting word : teller.promise().witnessed()) {
-            if (word.isOf(it.self, it.storage) && showsMoreThan(word, ownPromise)) {
-                throw broken("leads on, and %s says of its directory: %s", teller, word);
+        for (Sighting report : reporter.promise().witnessed()) {
+            if (report.isOf(it.self, it.storage) && showsMoreThan(report, ownPromise)) {
+                throw broken("keeps leading although %s reported its rollback: %s", reporter, report);
             }
-            Session promiser = it.term.promises.get(word.peer());
+            Session promiser = it.term.promises.get(report.peer());
             if (promiser != null
                     && promiser.rejection == Message.Rejection.ROLLED_BACK
-                    && promiser.storage.equals(word.storage())
+                    && promiser.storage.equals(report.storage())
                     && it.log.surelyCounts(promiser)
-                    && hasSkipped(promiser, word)) {
-                foundOut.put(promiser.storage, it.log.version());
+                    && hasSkipped(promiser, report)) {
+                detected.put(promiser.storage, it.log.version());
             }
-            Link link = it.link(word.peer());
+            Link link = it.link(report.peer());
             Session other = link == null ? null : link.session;
-            if (other != null && other.storage.equals(word.storage())) {
-                requireExpelled(other, word);
+            if (other != null && other.storage.equals(report.storage())) {
+                requireExpelled(other, report);
             }
         }
     }
 
-    /** As soon as it has promised, if the word is of more than it came with. */
-    private void requireExpelled(Session other, Sighting word) {
-        boolean showsLess = word.exceeds(other.info.promise().epoch(), other.info.last());
-        boolean forgot = showsLess || hasSkipped(other, word);
+    /** Requires that a follower reported as rolled back is rejected as soon as it has accepted the epoch. */
+    private void requireExpelled(Session other, Sighting report) {
+        boolean showsLess = report.exceeds(other.info.promise().epoch(), other.info.last());
+        boolean forgot = showsLess || hasSkipped(other, report);
         if (forgot && other.promise != null) {
-            throw broken("keeps %s, and was told of that directory: %s", other, word);
+            throw broken("keeps %s despite a rollback report: %s", other, report);
         }
         if (forgot && it.log.surelyCounts(other)) {
-            beforeItsPromise.put(other, word);
+            beforeItsPromise.put(other, report);
         }
     }
 
-    /** Before anybody is served, also one that is refused, unless its history is another one altogether. */
-    private boolean mustBeBelieved(Session teller) {
-        if (!it.log.surelyCounts(teller)) {
+    /**
+     * Whether the leader must act on this follower's reports. Until it is established, that includes a rejected
+     * follower, unless its history is entirely different.
+     */
+    private boolean mustBeBelieved(Session reporter) {
+        if (!it.log.surelyCounts(reporter)) {
             return false;
         }
-        return teller.rejection == null
-                || teller.rejection == Message.Rejection.FOREIGN_HISTORY
+        return reporter.rejection == null
+                || reporter.rejection == Message.Rejection.FOREIGN_HISTORY
                         && !it.term.established
-                        && teller.promise().range().last().epoch() < it.term.epoch
+                        && reporter.promise().range().last().epoch() < it.term.epoch
                         && it.log
                                         .range()
                                         .ends()
-                                        .begunTwice(teller.promise().range().ends())
+                                        .begunTwice(reporter.promise().range().ends())
                                 == 0;
     }
 
-    /** Whether the word is of a promise between the one that it came with and this epoch. */
-    private boolean hasSkipped(Session other, Sighting word) {
-        return showsMoreThan(word, cameWith.getOrDefault(other.storage, it.term.epoch));
+    /** Whether the report shows an accepted epoch between the one that the follower connected with and this epoch. */
+    private boolean hasSkipped(Session other, Sighting report) {
+        return showsMoreThan(report, cameWith.getOrDefault(other.storage, it.term.epoch));
     }
 
-    private boolean showsMoreThan(Sighting word, long promise) {
-        return word.isForgetful() || promise < word.promise() && word.promise() < it.term.epoch;
+    private boolean showsMoreThan(Sighting report, long promise) {
+        return report.isForgetful() || promise < report.promise() && report.promise() < it.term.epoch;
     }
 }

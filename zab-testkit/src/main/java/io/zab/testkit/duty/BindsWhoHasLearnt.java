@@ -4,11 +4,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A learner that holds the epoch record is bound once those who count hold the last seal. One whose disk stands still holds up nobody.
+ * A learner that holds the epoch record is promoted once the voting members hold the last seal. A member with a stalled
+ * disk does not delay this.
  */
 final class BindsWhoHasLearnt extends PeerInvariant {
 
-    private long judgedAt;
+    private long checkedAt;
     private long version;
     private @Nullable Session wasDue;
 
@@ -18,28 +19,27 @@ final class BindsWhoHasLearnt extends PeerInvariant {
 
     @Override
     void stays() {
-        // Once a heartbeat is enough.
-        if (!it.term.established || it.term.handsOver || !it.isPast(judgedAt, it.timings.heartbeat())) {
+        // Check once per heartbeat interval.
+        if (!it.term.established || it.term.handsOver || !it.isPast(checkedAt, it.timings.heartbeat())) {
             return;
         }
         Session due = !it.log.sealed().equals(it.log.configuredAt())
                 ? null
                 : it.sessions().stream()
-                        .filter(each -> it.log.isLearner(each)
-                                && each.acknowledged.epoch() == it.term.epoch
-                                && isNobodyAwaited())
+                        .filter(each ->
+                                it.log.isLearner(each) && each.acknowledged.epoch() == it.term.epoch && awaitsNoVoter())
                         .findFirst()
                         .orElse(null);
-        // Twice, since whoever was awaited may have been given up behind its decision in this round.
+        // Require two checks in a row: the leader may have stopped waiting for a member after it decided in this round.
         if (due != null && due == wasDue && version == it.log.version()) {
-            throw broken("does not bind %s, which holds all up to %s", due, due.acknowledged);
+            throw broken("does not promote %s, which has acknowledged %s", due, due.acknowledged);
         }
         wasDue = due;
-        judgedAt = it.now;
+        checkedAt = it.now;
         version = it.log.version();
     }
 
-    private boolean isNobodyAwaited() {
+    private boolean awaitsNoVoter() {
         List<Session> counting =
                 it.sessions().stream().filter(it.log::surelyCounts).toList();
         return it.isMajority(counting.size() + 1)

@@ -6,7 +6,10 @@ import io.zab.protocol.Mark;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The duties of one process; and for what happens in every step, those of them that do something about it: to tell the others takes as long. */
+/**
+ * The per-peer invariants of one process. For speed, frequent events go only to the invariants that override the
+ * method.
+ */
 final class Duties {
     private static final Hook TAKES = new Hook("takes", Link.class, Message.class);
     private static final Hook TOOK = new Hook("took", Link.class, Message.class);
@@ -33,7 +36,7 @@ final class Duties {
         this.stays = STAYS.among(duties);
     }
 
-    /** A method of {@link PeerInvariant}, and whether a class overrides it. */
+    /** Determines whether a class overrides one method of {@link PeerInvariant}. */
     private static final class Hook extends ClassValue<Boolean> {
         private final String name;
         private final Class<?>[] parameters;
@@ -42,12 +45,12 @@ final class Duties {
             this.name = name;
             this.parameters = parameters;
             if (!isDeclaredBy(PeerInvariant.class)) {
-                // Nobody would be told, and nobody would object to anything.
-                throw new IllegalArgumentException("A duty has no method " + name + List.of(parameters));
+                // A wrong name would silently disable the checks.
+                throw new IllegalArgumentException("PeerInvariant has no method " + name + List.of(parameters));
             }
         }
 
-        /** Those that override it, in their order. */
+        /** Returns the invariants that override the method, in order. */
         PeerInvariant[] among(PeerInvariant[] duties) {
             List<PeerInvariant> found = new ArrayList<>();
             for (PeerInvariant duty : duties) {

@@ -7,8 +7,8 @@ import io.zab.message.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A vote lasts only as long as its candidate stands and is in two-way touch, and nobody is followed on an old word (ZOOKEEPER-131).
- * A successor that was named has the vote without that, for the time of a hand-over.
+ * A peer votes only for a current candidate that it is connected to both ways, and follows no leader on outdated
+ * information (ZOOKEEPER-131). The target of a leadership transfer is exempt until the transfer times out.
  */
 final class ElectsWhomItReaches extends PeerInvariant {
 
@@ -37,21 +37,21 @@ final class ElectsWhomItReaches extends PeerInvariant {
     void turns(Reason reason, @Nullable PeerId leader) {
         Link link = it.link(leader);
         if (reason == Reason.FOUND_LEADER && (link == null || !it.isTwoWay(link))) {
-            throw broken("follows peer %s, with which it is not in two-way touch", leader);
+            throw broken("follows peer %s without being connected both ways", leader);
         }
     }
 
     @Override
     void stays() {
-        // Without a link it has told nobody what its vote is now.
+        // Without links, the peer has not announced its current vote.
         if (!it.term.elects || it.links.isEmpty() || vote == null || vote.equals(it.self)) {
             return;
         }
         boolean awaited = vote.equals(successor) && !it.isPast(it.term.since, it.timings.handOver());
         Link link = it.link(vote);
-        boolean stands = link != null && it.isTwoWay(link) && link.latest != null && link.latest.candidate();
-        if (!awaited && !stands) {
-            throw broken("still votes for peer %s, which does not stand, or is not in two-way touch", vote);
+        boolean isCandidate = link != null && it.isTwoWay(link) && link.latest != null && link.latest.candidate();
+        if (!awaited && !isCandidate) {
+            throw broken("still votes for peer %s, which is not a candidate or not connected both ways", vote);
         }
     }
 }

@@ -9,7 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nobody goes on looking who is in touch with the leader of an epoch above its promise, unless it has just left that one: the quorum may need it.
+ * A looking peer follows a connected leader whose epoch is above its accepted epoch, unless it has just left that
+ * leader. The quorum may need it.
  */
 final class FollowsWhoLeads extends PeerInvariant {
 
@@ -32,13 +33,13 @@ final class FollowsWhoLeads extends PeerInvariant {
             return;
         }
         for (Link link : it.links) {
-            Message.Notify word = link.latest;
-            if (word != null
-                    && link.peer.equals(word.leader())
-                    && word.epoch() > it.log.promise().epoch()
+            Message.Notify notification = link.latest;
+            if (notification != null
+                    && link.peer.equals(notification.leader())
+                    && notification.epoch() > it.log.promise().epoch()
                     && it.isTwoWay(link)
                     && !hasJustLeft(link.peer)) {
-                throw broken("does not follow %s, which leads epoch %d", link, word.epoch());
+                throw broken("does not follow %s, which leads epoch %d", link, notification.epoch());
             }
         }
     }

@@ -8,11 +8,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time of an attempt to have a leader begins anew with each promise or acknowledgement, and each attempt that took too long gives the next one more.
- * Else slow disks would prevent a leader, not delay one.
+ * The timeout for establishing a leader restarts with each {@code AckEpoch} or ack, and grows after each attempt that
+ * timed out. Otherwise slow disks would prevent a leader rather than delay one.
  */
 final class GivesOthersTheirTime extends PeerInvariant {
-    /** So many times its limit an attempt is given at most. */
+    /** The maximum timeout multiplier. */
     static final int PATIENCE_MAX = 4;
 
     private int patience = 1;
@@ -59,7 +59,7 @@ final class GivesOthersTheirTime extends PeerInvariant {
     private void timedOut(long since, Duration limit) {
         if (!it.isPast(since, limit.multipliedBy(patience))) {
             throw broken(
-                    "gives up after %d ms, and owes %d times %d ms",
+                    "gives up after %d ms, but must wait %d times %d ms",
                     (it.now - since) / 1_000_000, patience, limit.toMillis());
         }
         patience = Math.min(patience + 1, PATIENCE_MAX);

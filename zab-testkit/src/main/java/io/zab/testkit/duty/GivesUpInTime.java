@@ -6,7 +6,8 @@ import io.zab.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nobody waits past its limit for a silent leader or for a successor that does not catch up, nor at all for voters that have left (ZOOKEEPER-3109).
+ * No peer waits past its timeout for a silent leader or a lagging transfer target. A prospective leader does not wait
+ * at all once too many voters have disconnected (ZOOKEEPER-3109).
  */
 final class GivesUpInTime extends PeerInvariant {
 
@@ -26,14 +27,14 @@ final class GivesUpInTime extends PeerInvariant {
     @Override
     void unlinked() {
         if (it.term.leads() && !it.term.established && !it.isMajority(it.links.size() + 1)) {
-            throw broken("waits for a quorum, and is linked with %s only", it.links);
+            throw broken("waits for a quorum, but is connected only to %s", it.links);
         }
     }
 
     @Override
     void stays() {
         if (it.term.handsOver && it.isPast(handsOverSince, it.timings.handOver())) {
-            throw broken("has taken nothing for longer than a hand-over may last");
+            throw broken("has paused requests for longer than the leadership transfer timeout");
         }
         Link leader = it.term.role == Role.FOLLOWING ? it.link(it.term.leader) : null;
         if (leader != null && it.isPast(leader.heardAt, it.timings.followerTimeout())) {

@@ -11,13 +11,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader sends each follower its heartbeats, however far behind that one is, and keeps the log that a follower needs behind its snapshot.
+ * A leader sends heartbeats to every follower, however far it lags, and retains the log that a follower needs after its
+ * snapshot.
  */
 final class KeepsItsFollowers extends PeerInvariant {
-    /** So many windows may be appended meanwhile; whoever is slower than that must not fill the leader's disk. */
+    /** The retention limit, in follower windows. A slower follower must not fill the leader's disk. */
     private static final int KEPT_WINDOWS = 32;
 
-    /** How much had been appended when each follower began to be synchronised. */
+    /** The number of bytes appended when each follower's synchronization began. */
     private final Map<Session, Long> begun = new LinkedHashMap<>();
 
     private final Map<Session, Zxid> snapshots = new LinkedHashMap<>();
@@ -59,7 +60,7 @@ final class KeepsItsFollowers extends PeerInvariant {
                     && since < KEPT_WINDOWS * it.settings.limits().followerWindowBytes()
                     && publish.keepFrom().isAfter(Zxid.max(snapshot, session.acknowledged))) {
                 throw broken(
-                        "keeps its log from %s on, and %s goes on from the snapshot at %s",
+                        "retains its log only from %s, but %s continues from the snapshot at %s",
                         publish.keepFrom(), session, snapshot);
             }
         }
@@ -72,7 +73,7 @@ final class KeepsItsFollowers extends PeerInvariant {
         }
         for (Link link : it.links) {
             if (link.session != null && it.isPast(link.session.beatAt, it.timings.heartbeat())) {
-                throw broken("has left out a heartbeat for %s", link);
+                throw broken("skipped a heartbeat for %s", link);
             }
         }
     }

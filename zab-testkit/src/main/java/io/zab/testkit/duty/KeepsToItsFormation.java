@@ -7,7 +7,8 @@ import io.zab.message.StoreOp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A leader admits and synchronises no directory of another formation, and goes on with a forming only if most of the directories that began it are there.
+ * A leader neither admits nor synchronizes a directory with another cluster identity. It resumes a bootstrap only if a
+ * majority of the original directories are present.
  */
 final class KeepsToItsFormation extends PeerInvariant {
 
@@ -33,7 +34,7 @@ final class KeepsToItsFormation extends PeerInvariant {
         FormationId theirs = session == null ? null : session.info.formation();
         Configuration own = it.log.configuration();
         if (theirs != null && own != null && !theirs.equals(own.formation())) {
-            throw broken("takes %s for a follower, which is of another formation", session);
+            throw broken("admits %s, which has another cluster identity", session);
         }
     }
 
@@ -51,7 +52,7 @@ final class KeepsToItsFormation extends PeerInvariant {
                     .filter(earlier.voters()::containsValue)
                     .count();
             if (2 * same <= earlier.voters().size()) {
-                throw broken("goes on forming with %d of the directories that began it", same);
+                throw broken("resumes a bootstrap with only %d of the original directories", same);
             }
         }
     }

@@ -8,7 +8,8 @@ import java.util.Objects;
 import java.util.function.Supplier;
 
 /**
- * A peer goes by the newest configuration and seal of its log, also after a cut; and what a seal has proven outlives it.
+ * A peer uses the newest configuration and seal in its log, also after a truncation. The commit that a seal proves
+ * survives the seal's removal.
  */
 final class KnowsItsConfiguration extends PeerInvariant {
 
@@ -23,7 +24,7 @@ final class KnowsItsConfiguration extends PeerInvariant {
     @Override
     void stores(StoreOp op) {
         if (op instanceof StoreOp.Truncate cut && cut.committed().isBefore(Zxid.min(it.log.sealed(), cut.to()))) {
-            throw broken("cuts to %s, and keeps no word that %s is committed", cut.to(), it.log.sealed());
+            throw broken("truncates to %s without recording that %s is committed", cut.to(), it.log.sealed());
         }
     }
 
@@ -41,7 +42,7 @@ final class KnowsItsConfiguration extends PeerInvariant {
         }
         if (!configuredAt.equals(it.log.configuredAt()) || !sealedAt.equals(it.log.sealedAt())) {
             throw broken(
-                    "goes by a configuration at %s and a seal at %s; its log has them at %s and %s",
+                    "uses a configuration at %s and a seal at %s; its log has them at %s and %s",
                     configuredAt, sealedAt, it.log.configuredAt(), it.log.sealedAt());
         }
     }

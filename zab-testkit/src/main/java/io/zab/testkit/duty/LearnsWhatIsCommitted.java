@@ -10,13 +10,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What another one knows to be committed is learnt if this log holds that very record, and never if it is one of another history (rule B10).
+ * A peer adopts another peer's commit point if its log holds that exact record, and never if the record is from a
+ * different history (rule B10).
  */
 final class LearnsWhatIsCommitted extends PeerInvariant {
 
     private final Supplier<Zxid> committed;
     private boolean hasAdopted;
-    /** What it knew when word of another history came. */
+    /** The commit point before a notification from a different history. */
     private @Nullable Zxid before;
 
     LearnsWhatIsCommitted(Situation situation, Supplier<Zxid> committed) {
@@ -45,10 +46,10 @@ final class LearnsWhatIsCommitted extends PeerInvariant {
     @Override
     void took(Link from, Message message) {
         if (before != null && !before.equals(committed.get())) {
-            throw broken("takes %s for committed by the word of %s, which has another history", committed.get(), from);
+            throw broken("adopts commit point %s from %s, which has a different history", committed.get(), from);
         }
         Session session = it.promising;
-        // The plan of an adoption was made with what was known before.
+        // An adoption is planned with the earlier commit point.
         if (session != null && session.rejection == null && !hasAdopted) {
             Place known = session.promise().knownCommit();
             if (!it.log.range().lacks(known) && committed.get().isBefore(known.zxid())) {

@@ -5,17 +5,17 @@ import io.zab.message.Message;
 import io.zab.message.Opening;
 import org.jspecify.annotations.Nullable;
 
-/** What has come over one link of a process. */
+/** The state of one link, derived from what the process received on it. */
 final class Link {
     final PeerId peer;
     final long number;
     final Opening process;
     long heardAt;
-    /** As long as the other side has said nothing, the handshake has just been two-way. */
+    /** Until the other side reports otherwise, the handshake proves that the link works both ways. */
     boolean hearsBack = true;
 
     Message.@Nullable Notify latest;
-    /** While the process leads, and that peer follows. */
+    /** Set while this process leads and that peer follows. */
     @Nullable
     Session session;
 

@@ -10,7 +10,7 @@ import io.zab.testkit.model.Violation;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** One thing that a process owes, by what it was given. The class name says it. Whoever objects throws {@link Violation}. */
+/** An invariant of one process, checked from its inputs and effects. A failed check throws {@link Violation}. */
 abstract class PeerInvariant {
     final Situation it;
     private final String rule;
@@ -20,34 +20,34 @@ abstract class PeerInvariant {
         this.rule = rule;
     }
 
-    /** It is about to take in a message of a link that is up. */
+    /** Called before the peer processes a message from a current link. */
     void takes(Link from, Message message) {}
 
-    /** It has, and has done all that follows at once. */
+    /** Called after the peer has processed that message. */
     void took(Link from, Message message) {}
 
     void sends(Link to, Message message) {}
 
-    /** It has taken in that this link is up. */
+    /** Called after the peer has processed a link coming up. */
     void linked(Link link) {}
 
-    /** It has taken in that a link is down. */
+    /** Called after the peer has processed a link going down. */
     void unlinked() {}
 
-    /** Its application is about to close it; perhaps not for the first time. */
+    /** Called when a graceful shutdown is requested, possibly more than once. */
     void toldToLeave() {}
 
-    /** Its role ends; the situation is still that of the role. */
+    /** Called when a role ends. The situation still describes the old role. */
     void turns(Reason reason, @Nullable PeerId leader) {}
 
     void steps(FailoverStep.Kind kind, @Nullable PeerId other) {}
 
-    /** It asks this of its disk; the log is still as it was before. */
+    /** Called for each storage operation, before it is applied to the situation's log. */
     void stores(StoreOp op) {}
 
     void marks(Mark mark) {}
 
-    /** A round is over in which its role has judged the time, and stays. */
+    /** Called after a round in which the peer checked its timeouts and kept its role. */
     void stays() {}
 
     final Violation broken(String format, @Nullable Object... values) {

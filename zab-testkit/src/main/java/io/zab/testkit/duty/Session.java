@@ -7,7 +7,7 @@ import io.zab.message.StorageId;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What a follower and its leader have said to each other since one FOLLOWERINFO. */
+/** The state of one leader-follower session, which starts with a {@code FollowerInfo}. */
 final class Session {
     final PeerId peer;
     final StorageId storage;
@@ -15,9 +15,9 @@ final class Session {
     Message.@Nullable AckEpoch promise;
     Zxid acknowledged = Zxid.NONE;
     long diskWaitNanos;
-    /** When the leader sent its last heartbeat; when the session began, if it has sent none. */
+    /** The time of the leader's last heartbeat, or the start of the session if there was none. */
     long beatAt;
-    /** Why the leader has ended it. */
+    /** Why the leader ended the session, or null. */
     Message.@Nullable Rejection rejection;
 
     Session(Link link, Message.FollowerInfo info, long now) {
@@ -27,12 +27,12 @@ final class Session {
         this.beatAt = now;
     }
 
-    /** Of a session in which it was given. */
+    /** Returns the follower's {@code AckEpoch}, which must have arrived. */
     Message.AckEpoch promise() {
         return Objects.requireNonNull(promise);
     }
 
-    /** A message of this session has come. */
+    /** Records a message of this session. */
     void takes(Message message) {
         if (message instanceof Message.Ack ack) {
             acknowledged = Zxid.max(acknowledged, ack.durable());

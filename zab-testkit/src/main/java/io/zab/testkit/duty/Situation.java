@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Where a process stands, by its inputs and effects alone. Times are protocol time: a pause of the process counts as one heartbeat at most. */
+/**
+ * The state of a process, derived only from its inputs and effects. Times are in protocol time, which counts a pause of
+ * the process as at most one heartbeat interval.
+ */
 final class Situation {
     final PeerSettings settings;
     final PeerSettings.Timings timings;
@@ -24,15 +27,15 @@ final class Situation {
     Term term = new Term(Role.STOPPED, null, 0);
     long now;
     long clock;
-    /** Reads that the disk has not answered. */
+    /** The number of pending disk reads. */
     int reads;
-    /** Since when these wait without the disk having brought anything to its end. */
+    /** The time since which reads have been pending without any disk operation completing. */
     long readsWaitSince;
-    /** The snapshot that its application is being given. */
+    /** The snapshot being restored, or null. */
     @Nullable
     Zxid restoring;
 
-    /** Of a leader: the session in which the message that it takes in now is the promise. */
+    /** On a leader, the session whose {@code AckEpoch} is being processed, or null. */
     @Nullable
     Session promising;
 
@@ -49,7 +52,7 @@ final class Situation {
         clock = clockNanos;
     }
 
-    /** Whether more than so much time has passed since then. */
+    /** Whether more than {@code limit} has passed since {@code then}. */
     boolean isPast(long then, Duration limit) {
         return now - then > limit.toNanos();
     }
@@ -68,7 +71,7 @@ final class Situation {
         return null;
     }
 
-    /** Null if that is not the one that is up. */
+    /** Returns the link, or null if that number is not the current link. */
     @Nullable
     Link link(PeerId to, long number) {
         Link link = link(to);
@@ -79,7 +82,7 @@ final class Situation {
         return link.hearsBack && !isPast(link.heardAt, timings.linkTimeout());
     }
 
-    /** Those that go on, of a leader. */
+    /** Returns the leader's current sessions. */
     List<Session> sessions() {
         List<Session> sessions = new ArrayList<>();
         for (Link link : links) {

@@ -7,19 +7,22 @@ import io.zab.protocol.Mark;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is closed stays for a heartbeat after it has last handed over, also if it had done so before: its successor may need its acknowledgements.
- * Whoever goes sooner says why, and that must be true.
+ * A closing peer stays for one heartbeat interval after its last leadership transfer, even one that preceded the close,
+ * because the new leader may need its acks. A peer that leaves earlier must give a reason that is true.
  */
 final class StaysForItsSuccessor extends PeerInvariant {
-    /** What {@code ZabNode.close()} promises to wait. */
+    /** The wait that {@code ZabNode.close()} guarantees. */
     private static final long WAITS_NANOS = 1_000_000_000;
 
-    /** By the clock, as all times here, since whoever closes a node waits for it. */
-    private @Nullable Long toldAt;
+    /**
+     * When the shutdown was requested. All times here are clock times, because the caller of {@code close()} is
+     * waiting.
+     */
+    private @Nullable Long requestedAt;
 
     private long ledAt;
     private boolean hasLed;
-    /** It has waited as long as it may, or reaches no quorum. */
+    /** Whether the peer has reached its time limit or has no quorum. */
     private boolean excused;
 
     StaysForItsSuccessor(Situation situation) {
@@ -28,8 +31,8 @@ final class StaysForItsSuccessor extends PeerInvariant {
 
     @Override
     void toldToLeave() {
-        if (toldAt == null) {
-            toldAt = it.clock;
+        if (requestedAt == null) {
+            requestedAt = it.clock;
         }
     }
 
@@ -47,13 +50,13 @@ final class StaysForItsSuccessor extends PeerInvariant {
     @Override
     void marks(Mark mark) {
         if (mark == Mark.LEFT_WITHOUT_WAITING_ON) {
-            if (toldAt == null || it.clock - toldAt < WAITS_NANOS) {
-                throw broken("leaves as if it had waited for a second");
+            if (requestedAt == null || it.clock - requestedAt < WAITS_NANOS) {
+                throw broken("leaves on a timeout before one second has passed");
             }
             excused = true;
         } else if (mark == Mark.LEFT_WITHOUT_A_QUORUM) {
             if (surelyReachesAQuorum()) {
-                throw broken("leaves as if it reached no quorum, and is linked with %s", it.links);
+                throw broken("leaves for lack of a quorum, but is connected to %s", it.links);
             }
             excused = true;
         } else if (mark == Mark.LEFT_TO_A_SUCCESSOR) {
@@ -70,7 +73,7 @@ final class StaysForItsSuccessor extends PeerInvariant {
 
     private void leaves() {
         if (hasLed && it.clock - ledAt < it.timings.heartbeat().toNanos()) {
-            throw broken("leaves %d us after it has handed over", (it.clock - ledAt) / 1000);
+            throw broken("leaves %d us after transferring leadership", (it.clock - ledAt) / 1000);
         }
     }
 }

@@ -11,17 +11,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The promise that a bound directory has given is told to every later leader, and to a later process that finds less in that directory.
- * That it has found less is told with every promise that leaves after that.
- * Asked until the log is cut, or has another configuration or seal.
+ * A peer reports a voting member's accepted epoch to every later leader, and to any later process of that member that
+ * recovered less. Once it detects a rollback, it includes that in every {@code AckEpoch}. Checked until the log is
+ * truncated or gets a new configuration or seal.
  */
 final class TellsWhatItHasSeen extends PeerInvariant {
     private record Seen(PeerId peer, BootId process, long epoch) {}
 
     private final TreeMap<StorageId, Seen> seen = new TreeMap<>();
-    private final TreeSet<StorageId> foundOut = new TreeSet<>();
+    private final TreeSet<StorageId> detected = new TreeSet<>();
     private long version;
-    private @Nullable Link told;
+    private @Nullable Link notified;
 
     TellsWhatItHasSeen(Situation situation) {
         super(situation, "B9");
@@ -36,34 +36,36 @@ final class TellsWhatItHasSeen extends PeerInvariant {
         }
     }
 
-    /** Of directories that are not bound a peer remembers a few only. */
+    /**
+     * Resets the check when membership may have changed, because a peer remembers only a few unregistered directories.
+     */
     private void forgetIfOthersMayBeBound() {
         if (version != it.log.version()) {
             version = it.log.version();
             seen.clear();
-            foundOut.clear();
+            detected.clear();
         }
     }
 
     @Override
     void sends(Link to, Message message) {
         if (message instanceof Message.Forgotten) {
-            told = to;
+            notified = to;
             forgetIfOthersMayBeBound();
             if (it.log.surelyCounts(to.peer, to.process.storage())) {
-                foundOut.add(to.process.storage());
+                detected.add(to.process.storage());
             }
         } else if (message instanceof Message.AckEpoch ack) {
             forgetIfOthersMayBeBound();
             seen.forEach((storage, one) -> {
                 if (ack.witnessed().stream()
                         .noneMatch(each -> each.isOf(one.peer, storage) && each.promise() >= one.epoch)) {
-                    throw broken("does not tell %s that peer %s has promised epoch %d", to, one.peer, one.epoch);
+                    throw broken("does not report to %s that peer %s accepted epoch %d", to, one.peer, one.epoch);
                 }
             });
             for (Sighting each : ack.witnessed()) {
-                if (foundOut.contains(each.storage()) && !each.isForgetful()) {
-                    throw broken("does not tell %s that it has found out the directory of peer %s", to, each.peer());
+                if (detected.contains(each.storage()) && !each.isForgetful()) {
+                    throw broken("does not report to %s the rollback of peer %s", to, each.peer());
                 }
             }
         }
@@ -77,8 +79,8 @@ final class TellsWhatItHasSeen extends PeerInvariant {
         if (one != null
                 && !one.process.equals(theirs.boot())
                 && theirs.promise().epoch() < one.epoch
-                && told != link) {
-            throw broken("does not tell %s that its directory had promised epoch %d", link, one.epoch);
+                && notified != link) {
+            throw broken("does not report to %s that its directory had accepted epoch %d", link, one.epoch);
         }
     }
 }

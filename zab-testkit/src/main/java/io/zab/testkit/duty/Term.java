@@ -6,20 +6,20 @@ import io.zab.Role;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** One role of a process, from its beginning to its end, by the steps that the process has told of. */
+/** One period of a process in one role, derived from the failover steps that it reports. */
 final class Term {
     final Role role;
     final @Nullable PeerId leader;
     final long since;
-    /** Of a leader: for each other peer the last session in which it has promised. A promise outlives its session. */
+    /** For a leader: the last session in which each peer accepted the epoch. The acceptance outlives the session. */
     final TreeMap<PeerId, Session> promises = new TreeMap<>();
-    /** Of a leader: the one that it has chosen, 0 before. */
+    /** For a leader: the chosen epoch, or 0 before it is chosen. */
     long epoch;
 
     boolean established;
-    /** Of a leader: whether it takes nothing new, for a successor to catch up. */
+    /** For a leader: whether it has paused new requests so that a transfer target can catch up. */
     boolean handsOver;
-    /** Of one who looks: whether its log has settled, so that it takes part in the election. */
+    /** For a looking peer: whether its log writes have finished, so that it takes part in the election. */
     boolean elects;
 
     Term(Role role, @Nullable PeerId leader, long since) {

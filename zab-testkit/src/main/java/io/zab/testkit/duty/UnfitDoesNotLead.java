@@ -3,11 +3,12 @@ package io.zab.testkit.duty;
 import io.zab.message.Message;
 
 /**
- * Whoever has a disk that hangs in a read neither stands nor leads on, and whoever is being restored ranks below its equals.
+ * A peer with a stalled disk read neither is a candidate nor keeps leading. A peer that is restoring a snapshot lowers
+ * its priority.
  */
 final class UnfitDoesNotLead extends PeerInvariant {
 
-    private boolean stands;
+    private boolean isCandidate;
 
     UnfitDoesNotLead(Situation situation) {
         super(situation, "lead");
@@ -16,9 +17,9 @@ final class UnfitDoesNotLead extends PeerInvariant {
     @Override
     void sends(Link to, Message message) {
         if (message instanceof Message.Notify notify) {
-            stands = notify.candidate();
+            isCandidate = notify.candidate();
             if (it.restoring != null && notify.own().priority() >= it.settings.priority()) {
-                throw broken("ranks like any other while its application is given the snapshot at %s", it.restoring);
+                throw broken("keeps its full priority while restoring the snapshot at %s", it.restoring);
             }
         }
     }
@@ -28,13 +29,13 @@ final class UnfitDoesNotLead extends PeerInvariant {
         if (it.reads == 0 || !it.isPast(it.readsWaitSince, it.timings.diskStall())) {
             return;
         }
-        if (it.term.elects && stands && !it.links.isEmpty()) {
-            throw broken("stands, and its disk hangs in a read");
+        if (it.term.elects && isCandidate && !it.links.isEmpty()) {
+            throw broken("is a candidate although a disk read is stalled");
         }
         if (it.term.leads()
                 && it.isPast(
                         it.readsWaitSince, it.timings.diskStall().multipliedBy(GivesOthersTheirTime.PATIENCE_MAX))) {
-            throw broken("leads on, and its disk hangs in a read");
+            throw broken("keeps leading although a disk read is stalled");
         }
     }
 }

@@ -19,7 +19,7 @@ import io.zab.protocol.Request;
 import io.zab.protocol.Transfer;
 import org.jspecify.annotations.Nullable;
 
-/** Passes each effect on, and then shows it to the duties: so the story of a run has the one that was objected to. */
+/** Forwards each effect before the invariants check it, so that the trace includes the offending effect. */
 record WatchedEffects(Effects outside, Situation it, Duties duties) implements Effects {
     @Override
     public void send(PeerId to, long link, Message message) {

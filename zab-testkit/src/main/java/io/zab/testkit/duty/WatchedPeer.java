@@ -16,15 +16,17 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Peer} that is held to its duties. The inputs that have a method here must go through it, and mean what they mean there; all others go to {@link #peer()}. Each throws
- * {@link io.zab.testkit.model.Violation} if the peer fails a duty. One thread at a time.
+ * Wraps a {@link Peer} and checks the per-peer invariants.
+ *
+ * <p>Inputs that have a method here must go through it; all others go to {@link #peer()}. Each method throws
+ * {@link io.zab.testkit.model.Violation} if an invariant fails. Not thread-safe.
  */
 public final class WatchedPeer {
     private final Situation it;
     private final Duties duties;
     private final Peer peer;
 
-    /** Around a new peer, which is made of these. */
+    /** Creates a peer from these arguments and wraps it. */
     public WatchedPeer(PeerSettings settings, Recovered found, Effects effects, RandomGenerator random) {
         it = new Situation(settings, found);
         duties = new Duties(
@@ -46,30 +48,30 @@ public final class WatchedPeer {
         peer = new Peer(settings, found, new WatchedEffects(effects, it, duties), random);
     }
 
-    /** For all that no duty hangs on. */
+    /** Returns the peer, for inputs that no invariant observes. */
     public Peer peer() {
         return peer;
     }
 
-    /** The one of its log, as it would name it in a hello; null if the log has none. */
+    /** Returns the cluster identity in the peer's log, or null if there is none. */
     public @Nullable FormationId formation() {
         Configuration newest = it.log.configuration();
         return newest == null ? null : newest.formation();
     }
 
-    /** {@link Peer#start}. */
+    /** Calls {@link Peer#start}. */
     public void start(long nowNanos) {
         it.clock = nowNanos;
         peer.start(nowNanos);
     }
 
-    /** {@link Peer#tick}. */
+    /** Calls {@link Peer#tick}. */
     public void tick(long nowNanos, long wallMillis) {
         it.tick(nowNanos);
         peer.tick(nowNanos, wallMillis);
     }
 
-    /** {@link Peer#endOfInput}. */
+    /** Calls {@link Peer#endOfInput}. */
     public void endOfInput() {
         Term before = it.term;
         peer.endOfInput();
@@ -80,7 +82,7 @@ public final class WatchedPeer {
         }
     }
 
-    /** {@link Peer#linkUp}; the link before has been reported down. */
+    /** Calls {@link Peer#linkUp}. The previous link must have been reported down. */
     public void linkUp(PeerId other, long number, Opening theirs) {
         Link link = new Link(other, number, theirs, it.now);
         it.links.add(link);
@@ -88,7 +90,7 @@ public final class WatchedPeer {
         duties.all.forEach(duty -> duty.linked(link));
     }
 
-    /** {@link Peer#linkDown}. */
+    /** Calls {@link Peer#linkDown}. */
     public void linkDown(PeerId other, long number, String detail) {
         boolean wasUp = it.links.remove(it.link(other, number));
         peer.linkDown(other, number, detail);
@@ -97,7 +99,7 @@ public final class WatchedPeer {
         }
     }
 
-    /** {@link Peer#heard}. */
+    /** Calls {@link Peer#heard}. */
     public void heard(PeerId other, long number) {
         Link link = it.link(other, number);
         if (link != null) {
@@ -106,13 +108,13 @@ public final class WatchedPeer {
         peer.heard(other, number);
     }
 
-    /** {@link Peer#message}. */
+    /** Calls {@link Peer#message}. */
     public void message(PeerId from, long number, Message message) {
         Link link = it.link(from, number);
         if (link != null) {
             it.takes(link, message);
         }
-        // Pings are many, and all that they say is in the situation.
+        // Pings are frequent, and the situation already records all they carry.
         if (link == null || message instanceof Message.LinkPing) {
             peer.message(from, number, message);
             return;
@@ -126,26 +128,26 @@ public final class WatchedPeer {
         }
     }
 
-    /** {@link Peer#leave}. */
+    /** Calls {@link Peer#leave}. */
     public void leave() {
         duties.all.forEach(PeerInvariant::toldToLeave);
         peer.leave();
     }
 
-    /** {@link Peer#stored}. */
+    /** Calls {@link Peer#stored}. */
     public void stored(long number) {
         it.readsWaitSince = it.now;
         peer.stored(number);
     }
 
-    /** {@link Peer#read}. */
+    /** Calls {@link Peer#read}. */
     public void read(long id, ReadResult result) {
         it.reads--;
         it.readsWaitSince = it.now;
         peer.read(id, result);
     }
 
-    /** {@link Peer#restored}. */
+    /** Calls {@link Peer#restored}. */
     public void restored(Zxid zxid, @Nullable PeerEntry own) {
         if (zxid.equals(it.restoring)) {
             it.restoring = null;

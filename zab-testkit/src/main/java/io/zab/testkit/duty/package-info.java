@@ -1,11 +1,12 @@
 /**
- * What each process owes by what it was given, whatever the others do.
+ * Internal: per-peer invariants, which check one process against its own inputs. Not intended for applications.
  *
- * <p>The predicates ask whether a cluster keeps its promises. They say nothing of a rule that is broken behind another one that holds, or that costs time only;
- * and they need a model that knows one history. A duty sees the inputs and effects of one process, so it tries each rule for itself, also where more went wrong
- * than a cluster bears. It asks for no more than is certain from outside.
+ * <p>Cluster invariants miss a broken rule if another rule masks it or if it only costs time, and their model assumes a
+ * single history. A per-peer invariant sees the inputs and effects of one process, so it tests each rule separately,
+ * even after a loss of quorum. It requires only what can be determined from outside the peer.
  *
- * <p>{@link io.zab.testkit.duty.WatchedPeer} stands around a peer, keeps its {@code Situation}, and tells each {@code PeerInvariant}.
+ * <p>{@link io.zab.testkit.duty.WatchedPeer} wraps a peer, maintains its {@code Situation} and notifies each
+ * {@code PeerInvariant}.
  */
 @NullMarked
 package io.zab.testkit.duty;

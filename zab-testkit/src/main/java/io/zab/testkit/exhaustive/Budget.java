@@ -1,6 +1,8 @@
 package io.zab.testkit.exhaustive;
 
-/** What may still go wrong, or be asked, on the way to a state: four bits each in one number, so that it is part of the state. */
+/**
+ * The faults and requests still allowed on a path. Each count takes four bits of one int, which is part of the state.
+ */
 enum Budget {
     CRASH,
     WIPE,

@@ -1,35 +1,35 @@
 package io.zab.testkit.exhaustive;
 
-/** One thing that may happen next in a state, as a number: the kind, two peers, and one more number. */
+/** Encodes a possible next transition as an int: a kind, two peers a and b, and an argument n. */
 final class Choice {
     enum Kind {
         /** The next message from a arrives at b. */
         DELIVER,
-        /** An urgent message from a arrives at b, before what was sent earlier. */
+        /** An urgent message from a arrives at b ahead of earlier messages. */
         OVERTAKE,
-        /** The disk of a completes a sync of all that waits. */
+        /** The disk of a syncs all pending operations. */
         SYNC,
-        /** a notices that the link to b is broken; what was still under way is lost. */
+        /** Peer a notices that its link to b is broken. Messages in flight to a are lost. */
         NOTICE,
-        /** a and b have a new link. */
+        /** Peers a and b connect. */
         LINK,
         /** A process of a starts. */
         START,
-        /** The process of a is gone, and of the operations that its disk had not synced the first n have survived. */
+        /** The process of a crashes, and its first n unsynced operations survive. */
         CRASH,
-        /** The same, and the directory of a is empty. */
+        /** The process of a crashes, and its directory is wiped. */
         WIPE,
         /** The link between a and b breaks. */
         BREAK,
-        /** So much time passes at a that something comes of it. */
+        /** Time passes at a until a timeout has an effect. */
         TIMEOUT,
         SUBMIT,
         READ,
-        /** a declares itself a candidate, whatever anybody votes. */
+        /** Peer a tries to lead, regardless of the votes. */
         CANDIDATE,
-        /** a follows b, whatever anybody votes. */
+        /** Peer a follows b, regardless of the votes. */
         FOLLOW,
-        /** a, who leads, is asked to hand over to b. */
+        /** Leader a is asked to transfer leadership to b. */
         TRANSFER
     }
 
@@ -49,7 +49,7 @@ final class Choice {
         return choice >>> 12 & 15;
     }
 
-    /** To whom it happens. */
+    /** Returns the peer that the transition affects. */
     static int actor(int choice) {
         return switch (kind(choice)) {
             case DELIVER, OVERTAKE -> b(choice);

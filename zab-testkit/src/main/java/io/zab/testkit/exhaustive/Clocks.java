@@ -3,7 +3,7 @@ package io.zab.testkit.exhaustive;
 import io.zab.protocol.Peer;
 import java.lang.reflect.Field;
 
-/** Lets protocol time begin where moments can be told from other numbers ({@link Fingerprint}); a peer would begin at 0. */
+/** Moves a peer's protocol time from 0 to a range in which {@link Fingerprint} can recognize timestamps. */
 final class Clocks {
     private Clocks() {}
 

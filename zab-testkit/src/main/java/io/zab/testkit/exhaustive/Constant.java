@@ -2,7 +2,10 @@ package io.zab.testkit.exhaustive;
 
 import java.util.random.RandomGenerator;
 
-/** Draws the same number again and again, another one in each process: enough for ids, and no state that would tell two paths apart. */
+/**
+ * A random source that always returns one value, different for each process. That suffices for ids, and adds no state
+ * that would distinguish two paths.
+ */
 record Constant(long value) implements RandomGenerator {
     @Override
     public long nextLong() {

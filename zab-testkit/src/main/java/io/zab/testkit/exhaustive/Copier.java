@@ -20,8 +20,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies a graph of objects, private fields included, so that one state can have several futures: a peer is written to be run, not to be copied, and stays so.
- * What it does not know how to copy it refuses, by name.
+ * Deep-copies an object graph by reflection, so that the search can branch without the peer supporting copies. Throws
+ * for a class that it does not know how to copy.
  */
 final class Copier {
     private final Shapes shapes;
@@ -32,7 +32,7 @@ final class Copier {
         this.shapes = shapes;
     }
 
-    /** A copy that shares nothing with {@code root} that can change. */
+    /** Returns a copy that shares no mutable state with {@code root}. */
     <T> T copy(T root) {
         copies.clear();
         @SuppressWarnings("unchecked")
@@ -85,7 +85,10 @@ final class Copier {
         }
     }
 
-    /** Makes an object without running any constructor of its class, as deserialisation does. By name, since the compiler warns of this class in any other way. */
+    /**
+     * Returns a constructor that skips the class's own constructors, as deserialization does. Uses reflection because
+     * the compiler warns about any direct use of this factory.
+     */
     private Constructor<?> blank(Class<?> type) {
         return blank.computeIfAbsent(type, key -> {
             try {
@@ -97,7 +100,7 @@ final class Copier {
                                 key,
                                 Object.class.getDeclaredConstructor());
             } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("No way to make a " + key.getName(), e);
+                throw new IllegalStateException("Cannot instantiate a " + key.getName(), e);
             }
         });
     }
@@ -135,8 +138,7 @@ final class Copier {
         } else if (from instanceof List<?>) {
             return unmodifiable(from);
         }
-        throw new IllegalStateException(
-                "Nobody has said how a " + from.getClass().getName() + " is copied");
+        throw new IllegalStateException("No copy rule for " + from.getClass().getName());
     }
 
     private Object elements(Collection<?> from, Collection<Object> to) {
@@ -167,11 +169,11 @@ final class Copier {
             to = new HashMap<>(from);
         } else {
             throw new IllegalStateException(
-                    "Nobody has said how a " + from.getClass().getName() + " is copied");
+                    "No copy rule for " + from.getClass().getName());
         }
         to.replaceAll((key, value) -> {
             if (copyOf(key) != key) {
-                throw new IllegalStateException("A key that can change: " + key);
+                throw new IllegalStateException("Cannot copy a map with a mutable key: " + key);
             }
             return copyOf(value);
         });

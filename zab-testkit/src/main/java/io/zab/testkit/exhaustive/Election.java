@@ -8,28 +8,31 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A formed cluster whose links suddenly are those of a graph, for ever: time passes for all in step, messages take a round, disks sync at once. A link that carries
- * nothing breaks at once; one that carries in one direction only stays up until somebody notices, and is never made again.
+ * Checks leader election after a bootstrapped cluster's links are permanently reduced to a graph. Time advances in
+ * lockstep, messages take one round, and disks sync immediately. A link that is blocked both ways breaks at once. A
+ * one-way link stays up until a peer closes it, and is never re-established.
  */
 final class Election {
     private static final long ROUND_NANOS = 20_000_000;
     private static final long SECOND = 1_000_000_000 / ROUND_NANOS;
-    /** Ten follower timeouts for somebody to lead, and half of that to see that nobody does who cannot. */
+    /**
+     * Ten follower timeouts to elect a leader. Half of that is used to check that a graph without a quorum has none.
+     */
     private static final long ROUNDS_MAX = 10 * SECOND;
 
     private static final long ROUNDS_WITHOUT = 5 * SECOND;
-    /** So long the same one leads and it is said to stay. */
+    /** A leader counts as stable after this long. */
     private static final long STAYS = 2 * SECOND;
-    /** Until then a one-way link may be taken for a whole one, and a leader has not noticed whom it has lost. */
+    /** The grace period for noticing one-way links and lost followers. */
     private static final long NOTICED = 3 * SECOND;
 
-    private record UnderWay(int from, int to, Message message) {}
+    private record InFlight(int from, int to, Message message) {}
 
     private final LinkGraph graph;
     private final Member[] members;
     private final long[][] links;
-    private List<UnderWay> underWay = new ArrayList<>();
-    private final StringBuilder objections = new StringBuilder();
+    private List<InFlight> inFlight = new ArrayList<>();
+    private final StringBuilder problems = new StringBuilder();
     private int leader;
     private long leadsSince;
     private long round;
@@ -50,7 +53,7 @@ final class Election {
         }
     }
 
-    /** What is wrong with how this cluster behaves; empty if nothing is. */
+    /** Runs the election and returns the problems found, or an empty string. */
     static String judge(LinkGraph graph, Path formed) {
         return new Election(graph, formed).run();
     }
@@ -69,25 +72,25 @@ final class Election {
             round();
         }
         if (able && (leader == 0 || round - leadsSince < STAYS)) {
-            objections.append("nobody leads for long; ");
+            problems.append("no stable leader; ");
         }
         if (!able && leader != 0) {
-            objections.append(leader).append(" still leads without a quorum; ");
+            problems.append(leader).append(" still leads without a quorum; ");
         }
-        if (objections.length() > 0) {
+        if (problems.length() > 0) {
             for (int a = 1; a <= graph.size(); a++) {
                 PeerStatus status = members[a].peer().status();
-                objections.append(a + " " + status.role() + " " + status.leader() + " epoch " + status.epoch() + ", ");
+                problems.append(a + " " + status.role() + " " + status.leader() + " epoch " + status.epoch() + ", ");
             }
         }
-        return objections.toString();
+        return problems.toString();
     }
 
     private void round() {
         round++;
-        List<UnderWay> arriving = underWay;
-        underWay = new ArrayList<>();
-        for (UnderWay one : arriving) {
+        List<InFlight> arriving = inFlight;
+        inFlight = new ArrayList<>();
+        for (InFlight one : arriving) {
             if (links[one.to][one.from] != 0) {
                 give(one.to, new Input.Deliver(PeerId.of(one.from), links[one.to][one.from], one.message));
             }
@@ -114,7 +117,7 @@ final class Election {
             leadsSince = round;
         }
         if (leader != 0 && !graph.isAble(leader) && round > NOTICED) {
-            objections.append(leader).append(" leads without a quorum; ");
+            problems.append(leader).append(" leads without a quorum; ");
         }
     }
 
@@ -124,7 +127,7 @@ final class Election {
         for (Member.Sending one : done.sent()) {
             int other = one.to().value();
             if (graph.carries(to, other)) {
-                underWay.add(new UnderWay(to, other, one.message()));
+                inFlight.add(new InFlight(to, other, one.message()));
             }
         }
         for (Event event : done.events()) {
@@ -132,7 +135,7 @@ final class Election {
                     && change.to() == Role.LEADING
                     && !graph.isAble(to)
                     && round > NOTICED) {
-                objections.append(to).append(" is elected, who cannot reach a quorum; ");
+                problems.append(to).append(" is elected but cannot reach a quorum; ");
             }
         }
         for (PeerId other : done.broken()) {

@@ -16,11 +16,11 @@ import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.ModelRead;
 import java.util.List;
 
-/** Something that a step of one peer did, as the model and the predicates are told of it. */
+/** An action of one peer during a step, to be reported to the model and the invariants. */
 sealed interface Event {
     void tell(Model model, ModelPeer peer);
 
-    /** Whether the model, or a predicate, remembers it; else it is only judged. */
+    /** Whether the event changes the state of the model or an invariant, rather than only being checked. */
     default boolean isRemembered() {
         return true;
     }

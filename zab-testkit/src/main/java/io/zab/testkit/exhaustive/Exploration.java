@@ -7,19 +7,19 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that can happen to three peers from one start on, in two ways: all orders of so many choices; and all ways to a rest on which something unusual happens at
- * most so many times.
+ * The result of exploring a three-peer cluster from one start state. Two searches run: every ordering up to a depth,
+ * and every path to a quiescent state with a bounded number of deviations from the default schedule.
  *
- * @param start where it started
- * @param depth every state within so many choices was looked at
- * @param deviations every state on the way to a rest with so many unusual choices was looked at
- * @param states distinct states of the cluster, with all that the model remembers
- * @param transitions choices taken
- * @param members distinct states of single peers among them
- * @param ghosts distinct states of the model among them
- * @param violation the promise that was found broken, null if none was
- * @param length how many choices from the start lead to it
- * @param story these choices in words, empty if no promise was broken
+ * @param start the name of the start state
+ * @param depth all states within this many choices were visited
+ * @param deviations all paths with up to this many non-default choices were visited
+ * @param states the number of distinct cluster states, including the model's state
+ * @param transitions the number of choices taken
+ * @param members the number of distinct states of single peers
+ * @param ghosts the number of distinct states of the model
+ * @param violation the violation found, or null
+ * @param length the number of choices from the start state to the violation
+ * @param story a trace of those choices; empty if there is no violation
  */
 public record Exploration(
         String start,
@@ -34,33 +34,33 @@ public record Exploration(
         String story) {
 
     /**
-     * How far to go.
+     * The limits of an exploration.
      *
-     * @param depth all orders of so many choices
-     * @param deviations all ways to a rest with so many unusual choices
-     * @param statesMax each of both stops when it has reached so many
+     * @param depth the maximum number of choices in the breadth-first search
+     * @param deviations the maximum number of non-default choices on a path to a quiescent state
+     * @param statesMax each of the two searches stops after this many states
      */
     public record Bounds(int depth, int deviations, long statesMax) {}
 
-    /** All starts, in order. */
+    /** Returns the names of all start states. */
     public static List<String> starts() {
         return Arrays.stream(Start.values()).map(Start::name).toList();
     }
 
-    /** What a start is, and what may go wrong from there. */
+    /** Describes a start state and the faults and requests allowed from it. */
     public static String about(String start) {
-        return Start.valueOf(start).told();
+        return Start.valueOf(start).description();
     }
 
-    /** How far a start is explored before a change is taken. */
+    /** Returns the default bounds of a start state, which CI uses. */
     public static Bounds bounds(String start) {
         return Start.valueOf(start).bounds();
     }
 
     /**
-     * Explores from one start, until a promise is broken.
+     * Explores from one start state, stopping at the first violation.
      *
-     * @throws IllegalArgumentException if there is no such start
+     * @throws IllegalArgumentException if there is no such start state
      */
     public static Exploration of(String start, Bounds bounds) {
         World world = new World(Start.SIZE);
@@ -69,18 +69,18 @@ public record Exploration(
             path = Start.valueOf(start).lead(world);
         } catch (Path.AtStart early) {
             Explorer.Found found = new Explorer.Found(early.violation(), early.choices(), 0);
-            return told(start, world, 0, 0, new Visited(), early.choices().size(), found);
+            return result(start, world, 0, 0, new Visited(), early.choices().size(), found);
         }
         Visited all = new Visited();
         Explorer breadth = new Explorer(path, all, bounds.statesMax());
         breadth.breadth(bounds.depth());
         Explorer.Found found = breadth.found();
         if (found != null) {
-            return told(start, world, breadth.depth(), 0, all, breadth.transitions(), found);
+            return result(start, world, breadth.depth(), 0, all, breadth.transitions(), found);
         }
         Explorer ends = new Explorer(path, all, bounds.statesMax());
         ends.deviations(bounds.deviations());
-        return told(
+        return result(
                 start,
                 world,
                 breadth.depth(),
@@ -90,7 +90,7 @@ public record Exploration(
                 ends.found());
     }
 
-    private static Exploration told(
+    private static Exploration result(
             String start,
             World world,
             int depth,
@@ -111,12 +111,12 @@ public record Exploration(
                 found == null ? "" : Story.of(Start.SIZE, found.choices(), found.start()));
     }
 
-    /** One line. */
+    /** Returns a one-line summary. */
     @Override
     public String toString() {
         return String.format(
                 Locale.ROOT,
-                "%-11s depth %2d, %d deviations to the end: %,9d states, %,9d transitions; %,d of peers, %,d of the model",
+                "%-11s depth %2d, %d deviations: %,9d states, %,9d transitions; %,d peer states, %,d model states",
                 start,
                 depth,
                 deviations,

@@ -7,8 +7,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All states that can be reached in so many choices, or with so many deviations from what usually happens; the fewest first, so that no violation has a shorter story
- * than the one that is found. What is behind a state that has been reached before is not looked at again.
+ * Searches all states within a number of choices, or of deviations from the default schedule. The search is
+ * breadth-first, so it finds a shortest counterexample. Each state is expanded only once.
  */
 final class Explorer {
     private final Path start;
@@ -26,12 +26,12 @@ final class Explorer {
     private boolean full;
     private @Nullable Found found;
 
-    /** A broken promise, and the choices that lead to it from the very beginning. */
+    /** A violation, and the choices that lead to it from the empty cluster. */
     record Found(Violation violation, List<Integer> choices, int start) {}
 
     /**
-     * @param all what this and others have reached, to be counted once
-     * @param statesMax it stops when it has seen so many
+     * @param all the states reached by any explorer, so that each is counted once
+     * @param statesMax the number of states after which the search stops
      */
     Explorer(Path start, Visited all, long statesMax) {
         this.all = all;
@@ -45,7 +45,7 @@ final class Explorer {
         numbers.add(0);
     }
 
-    /** Looks at all that {@code depthMax} choices lead to. */
+    /** Visits all states within {@code depthMax} choices. */
     void breadth(int depthMax) {
         while (depth < depthMax && !isOver()) {
             begin();
@@ -58,7 +58,7 @@ final class Explorer {
         }
     }
 
-    /** Looks at all ways to a rest on which something else than usual happens at most {@code deviationsMax} times. */
+    /** Visits all paths to a quiescent state with at most {@code deviationsMax} non-default choices. */
     void deviations(int deviationsMax) {
         asUsual();
         while (depth < deviationsMax && !isOver()) {
@@ -142,12 +142,12 @@ final class Explorer {
         return hash;
     }
 
-    /** Choices taken, to a new state or to one that was known. */
+    /** Returns the number of choices taken, including those that led to a known state. */
     long transitions() {
         return transitions;
     }
 
-    /** All states within so many choices, or deviations, were looked at. */
+    /** Returns the number of choices or deviations that was explored completely. */
     int depth() {
         return depth;
     }

@@ -21,15 +21,18 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash over all that a graph of objects holds, private fields included: two graphs with the same hash have the same future.
+ * Hashes an object graph by reflection. Graphs with equal hashes are treated as the same state.
  *
- * <p>Moments count by their distance from now. They are known by their size ({@link #EPOCH}), since clocks start there; what lies further back than every timeout
- * reaches is as good as one that lies just there.
+ * <p>Timestamps are hashed relative to the current time. They are recognized by their magnitude, because clocks start
+ * at {@link #EPOCH}. All timestamps older than the longest timeout hash equally.
  */
 final class Fingerprint {
-    /** Where the clocks start. No zxid, session or number of an operation comes near. */
+    /** The origin of all clocks, far above any zxid, session number or operation number. */
     static final long EPOCH = 1L << 61;
-    /** Further back than any duration of {@link World#TIMINGS} that the protocol compares with, twice the follower timeout being the longest. */
+    /**
+     * Longer than any duration that the protocol derives from {@link World#TIMINGS}. The longest is twice the follower
+     * timeout.
+     */
     static final long HORIZON = 4_000_000_000L;
 
     private static final List<Class<?>> BY_CONTENT =
@@ -43,7 +46,7 @@ final class Fingerprint {
     private long now;
     private long hash;
 
-    /** Whether the order in which a linked map or set was filled is part of the state. */
+    /** Whether the insertion order of a linked map or set is part of the state. */
     enum Filling {
         MATTERS,
         IS_CHANCE
@@ -153,7 +156,7 @@ final class Fingerprint {
         }
     }
 
-    /** In the order of the keys' hashes: that of a hash table depends on how it came about. */
+    /** Hashes an unordered map in the order of its keys' hashes, because its iteration order depends on its past. */
     private void map(Map<?, ?> at) {
         mix(at.size());
         if (!(at instanceof HashMap<?, ?>) || at instanceof LinkedHashMap<?, ?> && filling == Filling.MATTERS) {
@@ -173,7 +176,7 @@ final class Fingerprint {
         }
     }
 
-    /** The hash of a value by itself. */
+    /** Returns the hash of one value, independent of the running hash. */
     private long alone(Object value) {
         long before = hash;
         hash = 19;

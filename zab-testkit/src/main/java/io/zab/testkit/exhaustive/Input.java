@@ -5,15 +5,15 @@ import io.zab.message.Message;
 import io.zab.message.Opening;
 import org.jspecify.annotations.Nullable;
 
-/** What one step gives to one peer. With the state of that peer it decides everything that the peer does. */
+/** The input to one peer in one step. Together with the peer's state, it determines everything that the peer does. */
 sealed interface Input {
     /** A process starts on the directory. */
     record Start() implements Input {}
 
-    /** The process is gone; so many of the operations that waited for a sync are on the disk nevertheless. */
+    /** The process crashes, and the first {@code kept} unsynced operations survive. */
     record Crash(int kept) implements Input {}
 
-    /** The process is gone, and the directory is empty. */
+    /** The process crashes, and its directory is wiped. */
     record Wipe() implements Input {}
 
     record Deliver(PeerId from, long link, Message message) implements Input {}
@@ -22,13 +22,13 @@ sealed interface Input {
 
     record LinkDown(PeerId peer, long link) implements Input {}
 
-    /** All that waits is on the disk. */
+    /** All pending operations become durable. */
     record Sync() implements Input {}
 
-    /** Time passes until something comes of it; all links are alive meanwhile, but nothing is heard of the leader. */
+    /** Time passes until a timeout has an effect. All links stay alive, but the leader is silent. */
     record Timeout() implements Input {}
 
-    /** So much time passes, whatever comes of it. */
+    /** A fixed time passes. */
     record Pass(long nanos) implements Input {}
 
     record Submit() implements Input {}
@@ -37,6 +37,6 @@ sealed interface Input {
 
     record Transfer(PeerId target) implements Input {}
 
-    /** Makes itself a candidate if null, else follows, whatever anybody votes. */
+    /** The peer follows {@code leader}, or tries to lead if that is null, regardless of the votes. */
     record Coup(@Nullable PeerId leader) implements Input {}
 }

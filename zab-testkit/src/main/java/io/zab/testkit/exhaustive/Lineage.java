@@ -11,11 +11,11 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Objects that are many, dear to keep and cheap to make again. Each has a number and is known by what it was made from, and how; only those that were asked for last
- * are kept. Nobody changes one that is here.
+ * A numbered collection of objects that are expensive to keep and cheap to rebuild. It records each object's parent and
+ * the change that produced it, and caches only the most recently used objects. Stored objects must not be modified.
  *
- * @param <T> of what class
- * @param <C> a change that makes one from another
+ * @param <T> the object type
+ * @param <C> the type of a change that turns one object into another
  */
 final class Lineage<T, C> {
     private record Origin<C>(int from, C change) {}
@@ -23,14 +23,14 @@ final class Lineage<T, C> {
     private final Copier copier;
     private final BiConsumer<T, C> perform;
     private final List<@Nullable Origin<C>> origins = new ArrayList<>();
-    /** Those that were not made from any other. */
+    /** The objects without a parent. */
     private final Map<Integer, T> first = new HashMap<>();
 
     private final Map<Integer, T> kept;
 
     /**
-     * @param perform carries out a change; the same on the same object, however often
-     * @param keptMax how many are kept
+     * @param perform applies a change; must be deterministic
+     * @param keptMax the cache size
      */
     Lineage(Copier copier, BiConsumer<T, C> perform, int keptMax) {
         this.copier = copier;
@@ -45,32 +45,32 @@ final class Lineage<T, C> {
         };
     }
 
-    /** How many there are, kept or not. */
+    /** Returns the number of objects, cached or not. */
     int size() {
         return origins.size();
     }
 
-    /** Adds one that was made from nothing, and returns its number. */
+    /** Adds an object without a parent and returns its number. */
     int add(T one) {
         first.put(size(), one);
         origins.add(null);
         return size() - 1;
     }
 
-    /** Adds one that is what {@code change} makes of a copy of number {@code from}, and returns its number. */
+    /** Adds the result of applying {@code change} to a copy of object {@code from}, and returns its number. */
     int add(T one, int from, C change) {
         kept.put(size(), one);
         origins.add(new Origin<>(from, change));
         return size() - 1;
     }
 
-    /** Number {@code number}, not to be changed. */
+    /** Returns an object, which the caller must not modify. */
     T of(int number) {
         T near = near(number);
         return near == null ? again(number) : near;
     }
 
-    /** One like number {@code number}, for its own use. */
+    /** Returns a copy of an object, which the caller may modify. */
     T copy(int number) {
         return copier.copy(of(number));
     }
@@ -86,7 +86,7 @@ final class Lineage<T, C> {
         for (int at = number; near == null; near = near(at)) {
             Origin<C> origin = origins.get(at);
             if (origin == null) {
-                throw new IllegalStateException("number " + at + " was made from nothing and is not there");
+                throw new IllegalStateException("root object " + at + " is missing");
             }
             way.push(origin.change);
             at = origin.from;

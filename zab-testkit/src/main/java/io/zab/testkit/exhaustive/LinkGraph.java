@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Which of a few peers can be heard by which.
+ * A directed connectivity graph.
  *
- * @param size how many peers, numbered from 1
+ * @param size the number of peers, numbered from 1
  * @param arrows one bit for each ordered pair
  */
 record LinkGraph(int size, long arrows) {
-    /** Every graph whose links are two-way. */
+    /** Returns all graphs with only two-way links. */
     static List<LinkGraph> twoWay(int size) {
         List<LinkGraph> all = new ArrayList<>();
         int pairs = size * (size - 1) / 2;
@@ -29,7 +29,7 @@ record LinkGraph(int size, long arrows) {
         return all;
     }
 
-    /** Every graph, with links in one direction only among them. */
+    /** Returns all graphs, including those with one-way links. */
     static List<LinkGraph> oneWay(int size) {
         List<LinkGraph> all = new ArrayList<>();
         int pairs = size * (size - 1) / 2;
@@ -51,7 +51,7 @@ record LinkGraph(int size, long arrows) {
         return 1L << 8 * (a - 1) + b - 1;
     }
 
-    /** Whether what a sends arrives at b. */
+    /** Whether messages from a reach b. */
     boolean carries(int a, int b) {
         return (arrows & bit(a, b)) != 0;
     }
@@ -60,7 +60,7 @@ record LinkGraph(int size, long arrows) {
         return carries(a, b) && carries(b, a);
     }
 
-    /** Whether it is in two-way touch with a quorum, itself included. */
+    /** Whether the peer is connected both ways to a quorum, counting itself. */
     boolean isAble(int peer) {
         int touch = 1;
         for (int other = 1; other <= size; other++) {

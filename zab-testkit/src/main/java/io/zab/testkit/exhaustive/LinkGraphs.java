@@ -4,19 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Every graph of links between a few peers, and who leads in it.
+ * The result of checking leader election on every connectivity graph of one size.
  *
- * @param graphs how many were tried
- * @param able in how many of them somebody is in two-way touch with a quorum
- * @param objections what was wrong, a line for each graph
+ * @param graphs the number of graphs checked
+ * @param able the number of graphs in which some peer is connected both ways to a quorum
+ * @param objections one line for each graph that failed
  */
 public record LinkGraphs(int graphs, int able, List<String> objections) {
-    /** All graphs of {@code size} peers whose links are two-way. */
+    /** Checks all graphs of {@code size} peers with only two-way links. */
     public static LinkGraphs twoWay(int size) {
         return of(size, LinkGraph.twoWay(size));
     }
 
-    /** All graphs of {@code size} peers, with links in one direction only among them. */
+    /** Checks all graphs of {@code size} peers, including those with one-way links. */
     public static LinkGraphs oneWay(int size) {
         return of(size, LinkGraph.oneWay(size));
     }

@@ -32,11 +32,12 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One machine: its directory, and the process that runs on it if one does. A step gives it one input and a round, and lets it apply and read at once what it may; all else
- * (syncs, messages, time) are steps of their own. It is copied, field by field, whenever a state has several futures.
+ * One machine: a directory and, if running, a process. A step handles one input, runs a round, and immediately performs
+ * any applies and reads. Syncs, deliveries and timeouts are separate steps. The search copies a member whenever it
+ * branches.
  */
 final class Member implements Effects, Applier.Sink {
-    /** Somewhere to go. */
+    /** An outgoing message. */
     record Sending(PeerId to, Message message) {}
 
     private record Reading(long id, ReadOp op) {}
@@ -66,7 +67,7 @@ final class Member implements Effects, Applier.Sink {
 
     private final int id;
     private final int size;
-    /** Whether pings are under way like other messages; else both ends of a link hear each other while it is up. */
+    /** Whether pings are sent as real messages. Otherwise both ends of a link hear each other while it is up. */
     private boolean pings;
 
     private final TreeMap<PeerId, Long> links = new TreeMap<>();
@@ -87,7 +88,7 @@ final class Member implements Effects, Applier.Sink {
     private @Nullable Applier applier;
     private @Nullable Opening opening;
 
-    // What the step under way has done; empty between two steps.
+    // The output of the current step; empty between steps.
     private ArrayList<Event> events = new ArrayList<>();
     private ArrayList<Sending> sent = new ArrayList<>();
     private ArrayList<PeerId> broken = new ArrayList<>();
@@ -116,25 +117,25 @@ final class Member implements Effects, Applier.Sink {
 
     Peer peer() {
         if (peer == null) {
-            throw new IllegalStateException("no process of peer " + id + " runs");
+            throw new IllegalStateException("peer " + id + " is down");
         }
         return peer;
     }
 
     private Applier applier() {
         if (applier == null) {
-            throw new IllegalStateException("no process of peer " + id + " runs");
+            throw new IllegalStateException("peer " + id + " is down");
         }
         return applier;
     }
 
-    /** What its last process found in its directory; null before it had one. */
+    /** Returns what the last process recovered, or null if there has been none. */
     @Nullable
     Opening opening() {
         return opening;
     }
 
-    /** The result of the last step; may be taken once. */
+    /** Returns and clears the output of the last step. */
     Done take() {
         Done done = new Done(events, sent, broken);
         events = new ArrayList<>();
@@ -143,12 +144,11 @@ final class Member implements Effects, Applier.Sink {
         return done;
     }
 
-    /** What a step did. */
+    /** The output of a step. */
     record Done(List<Event> events, List<Sending> sent, List<PeerId> broken) {}
 
     // ---- Steps
 
-    /** One step. */
     void step(Input input) {
         if (input instanceof Input.Crash crash) {
             log.crash(crash.kept());
@@ -233,7 +233,7 @@ final class Member implements Effects, Applier.Sink {
         }
     }
 
-    /** What the apply and log threads would do: at once, since when they do it is not what is tried here. */
+    /** Does the work of the apply thread and log reads immediately. The search does not vary their timing. */
     private void work() {
         while (!toApply.isEmpty() || !toRead.isEmpty()) {
             for (Reading reading : List.copyOf(toRead)) {
@@ -291,7 +291,7 @@ final class Member implements Effects, Applier.Sink {
         return message instanceof Message.Notify || message instanceof Message.Heartbeat;
     }
 
-    /** What is said again and again while time passes, a last time only. */
+    /** Keeps only the last of the periodic messages sent to each peer during a timeout. */
     private void leaveOutRepetitions() {
         for (int i = sent.size() - 1; i >= 0; i--) {
             Sending last = sent.get(i);
@@ -340,7 +340,7 @@ final class Member implements Effects, Applier.Sink {
 
     @Override
     public void restore(SnapshotHeader header) {
-        throw new IllegalStateException("There are no snapshots here, but " + header);
+        throw new IllegalStateException("The exhaustive search does not support snapshots: " + header);
     }
 
     @Override

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** All states that any member has been in, each with a number, and what each does with each input that it was given. */
+/** Numbers all states of single members, and caches the result of each state and input. */
 final class Members {
-    /** What choices depend on; kept when the member itself is not. */
+    /** The facts that determine a member's choices. They are kept even when the member is evicted. */
     record Facts(
             boolean alive,
             int pending,
@@ -49,7 +49,7 @@ final class Members {
         return facts.get(member);
     }
 
-    /** Adds one that nothing has happened to, and returns its number. */
+    /** Adds a member in its initial state and returns its number. */
     int begin(Member member) {
         numbers.putIfAbsent(hash(member), members.size());
         facts.add(factsOf(member));
@@ -74,9 +74,9 @@ final class Members {
     }
 
     /**
-     * The step of {@code member} with {@code input}.
+     * Returns the step that {@code member} takes on {@code input}.
      *
-     * @param code a number that stands for {@code input}
+     * @param code a number that identifies {@code input}
      */
     Step step(int member, long code, Input input) {
         return steps.computeIfAbsent(new Given(member, code), given -> compute(member, input));
@@ -113,12 +113,12 @@ final class Members {
         return members.add(member, number, input);
     }
 
-    /** In this state, not to be changed. */
+    /** Returns the member in this state, which the caller must not modify. */
     Member of(int number) {
         return members.of(number);
     }
 
-    /** In this state, for its own use. */
+    /** Returns a copy of the member in this state. */
     Member copy(int number) {
         return members.copy(number);
     }

@@ -6,13 +6,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** All messages that were ever sent, and all contents that a link ever had, each with a number; 0 is the empty link. */
+/** Numbers all distinct messages and all distinct link queues. Queue 0 is empty. */
 final class Messages {
     private final List<Message> messages = new ArrayList<>();
     private final Map<Message, Integer> numbers = new HashMap<>();
 
     private final List<int[]> queues = new ArrayList<>(List.of(new int[0]));
-    /** By a content and the message that comes behind it. */
+    /** Maps a queue and a message to the queue with that message appended. */
     private final Numbers longer = new Numbers();
 
     int number(Message message) {
@@ -28,7 +28,7 @@ final class Messages {
         return messages.get(number);
     }
 
-    /** The messages on a link, the first to arrive first. */
+    /** Returns the messages of a queue, in order of arrival. */
     int[] content(int queue) {
         return queues.get(queue);
     }
@@ -54,7 +54,7 @@ final class Messages {
         return left;
     }
 
-    /** The place of the first message that may overtake those before it; 0 if the first of all is one, -1 if there is none. */
+    /** Returns the index of the first urgent message, which may overtake those before it, or -1. */
     int firstUrgent(int queue) {
         int[] content = queues.get(queue);
         for (int i = 0; i < content.length; i++) {

@@ -1,21 +1,21 @@
 package io.zab.testkit.exhaustive;
 
-/** Many keys with a number each, in some 24 bytes for each: a map of objects would take four times as much. */
+/** A map from long to int that takes about 24 bytes per entry, a quarter of a boxed map. */
 final class Numbers {
     private static final int NONE = -1;
 
     private long[] keys = new long[1 << 10];
-    /** One more than the number; 0 where there is no key. */
+    /** The value plus one; 0 marks an empty slot. */
     private int[] numbers = new int[1 << 10];
 
     private int size;
 
-    /** The number of {@code key}, -1 if it has none. */
+    /** Returns the value of {@code key}, or -1. */
     int of(long key) {
         return numbers[place(keys, numbers, key)] - 1;
     }
 
-    /** Gives {@code key} this number if it has none. Returns the one that it had, or -1. */
+    /** Sets the value of {@code key} if it has none. Returns the previous value, or -1. */
     int putIfAbsent(long key, int number) {
         int at = place(keys, numbers, key);
         if (numbers[at] != 0) {
@@ -43,10 +43,10 @@ final class Numbers {
         numbers = theirs;
     }
 
-    /** Where {@code key} is, or would be. */
+    /** Returns the slot that holds {@code key}, or the empty slot where it belongs. */
     private static int place(long[] keys, int[] numbers, long key) {
         int mask = keys.length - 1;
-        // Spread over all bits: keys count up.
+        // Scramble the bits, because keys are often consecutive.
         int at = (int) (key * 0x9E3779B97F4A7C15L >>> 32) & mask;
         while (numbers[at] != 0 && keys[at] != key) {
             at = at + 1 & mask;

@@ -4,7 +4,7 @@ import io.zab.testkit.model.Violation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A way through a world, one choice after the other, that leads to where an exploration starts. */
+/** Builds the sequence of choices that leads to a start state. */
 final class Path {
     private static final int AT_MOST = 5_000;
 
@@ -29,7 +29,7 @@ final class Path {
         return choices;
     }
 
-    /** Takes this choice. */
+    /** Takes one choice. */
     Path take(Choice.Kind kind, int a, int b, int n) {
         return take(Choice.of(kind, a, b, n));
     }
@@ -44,7 +44,7 @@ final class Path {
         return this;
     }
 
-    /** A promise was broken before the exploration had begun. */
+    /** Thrown if an invariant fails on the way to the start state. */
     static final class AtStart extends RuntimeException {
         private static final long serialVersionUID = 1;
         private final transient Violation violation;
@@ -66,14 +66,14 @@ final class Path {
         }
     }
 
-    /** So much may go wrong, or be asked, from here on. */
+    /** Sets how many faults or requests of this kind are allowed from here. */
     Path allow(Budget what, int count) {
         int at = world.at().budget();
         state[at] = what.with(state[at], count);
         return this;
     }
 
-    /** All processes run, and are linked. */
+    /** Starts and connects all processes. */
     Path allUp() {
         for (int id = 1; id <= world.size(); id++) {
             take(Choice.Kind.START, id, 0, 0);
@@ -86,7 +86,7 @@ final class Path {
         return this;
     }
 
-    /** All that is under way from a to b arrives. */
+    /** Delivers all messages in flight from a to b. */
     Path arrive(int a, int b) {
         while (state[world.at().queue(a, b)] != 0) {
             take(Choice.Kind.DELIVER, a, b, 0);
@@ -94,12 +94,12 @@ final class Path {
         return this;
     }
 
-    /** Whatever is under way comes to its end, in one order. */
+    /** Follows the default schedule until the cluster is quiescent. */
     Path settle() {
         return settleWithout(0);
     }
 
-    /** The same, but nothing happens to {@code peer}: what the others send to it waits. */
+    /** Like {@link #settle}, but {@code peer} takes no steps, and messages to it stay queued. */
     Path settleWithout(int peer) {
         for (int i = 0; i < AT_MOST; i++) {
             int next = world.usual(state, peer);
@@ -108,10 +108,10 @@ final class Path {
             }
             take(next);
         }
-        throw new IllegalStateException("it never comes to rest");
+        throw new IllegalStateException("the cluster does not become quiescent");
     }
 
-    /** Who leads, established; 0 if nobody does. */
+    /** Returns the established leader, or 0. */
     int leader() {
         for (int id = 1; id <= world.size(); id++) {
             if (world.facts(state, id).established()) {

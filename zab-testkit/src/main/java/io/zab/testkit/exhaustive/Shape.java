@@ -18,24 +18,27 @@ import java.util.UUID;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What objects of one class are made of, and how one of them is copied. Fields come in the order of their names, which is the same in every JVM. */
+/**
+ * The fields of a class and how to copy its instances. Fields are sorted by name, so their order is the same in every
+ * JVM.
+ */
 final class Shape {
     enum Kind {
-        /** Never changes, so copies share it. */
+        /** Immutable, so copies share it. */
         VALUE,
-        /** A record or a lambda: built anew if anything in it has been copied. */
+        /** A record or lambda, which is rebuilt if any of its fields was copied. */
         BUILT,
         COLLECTION,
         MAP,
         ARRAY,
-        /** Everything else: an object with an identity. */
+        /** Any other object, which has an identity. */
         OBJECT
     }
 
     final Class<?> type;
     final Kind kind;
     final Field[] fields;
-    /** Tells classes apart, lambdas of one class among them, within one JVM. */
+    /** Distinguishes classes, including lambdas, within one JVM. */
     final long nameHash;
 
     private final @Nullable Constructor<?> constructor;
@@ -58,7 +61,7 @@ final class Shape {
         try {
             return new Shape(type, kind(type), fields(type), constructor(type));
         } catch (NoSuchMethodException e) {
-            throw new IllegalStateException("No way to build a " + type.getName(), e);
+            throw new IllegalStateException("Cannot find the constructor of " + type.getName(), e);
         }
     }
 
@@ -76,14 +79,16 @@ final class Shape {
         } else if (type.getName().startsWith("io.zab.")) {
             return Kind.OBJECT;
         }
-        throw new IllegalStateException("Nobody has said how a " + type.getName() + " is copied");
+        throw new IllegalStateException("No copy rule for " + type.getName());
     }
 
-    /** All of {@code io.zab} and {@code io.zab.message} are values by design. */
+    /**
+     * Whether instances are immutable. All types in {@code io.zab} and {@code io.zab.message} are treated as values.
+     */
     private static boolean isValue(Class<?> type) {
-        String room = type.getPackageName();
-        return room.equals("io.zab.message")
-                || room.equals("io.zab")
+        String packageName = type.getPackageName();
+        return packageName.equals("io.zab.message")
+                || packageName.equals("io.zab")
                 || type.isEnum()
                 || type.getSuperclass() != null && type.getSuperclass().isEnum()
                 || List.of(
@@ -99,12 +104,12 @@ final class Shape {
                 || type == PeerSettings.class
                 || Buffer.class.isAssignableFrom(type)
                 || RandomGenerator.class.isAssignableFrom(type)
-                || Comparator.class.isAssignableFrom(type) && !room.startsWith("io.zab");
+                || Comparator.class.isAssignableFrom(type) && !packageName.startsWith("io.zab");
     }
 
     private static List<Field> fields(Class<?> type) {
         List<Field> all = new ArrayList<>();
-        // What a peer was told once is the same in all states of one life.
+        // PeerSettings is constant during a process, so its fields are skipped.
         boolean ours = type.getName().startsWith("io.zab.")
                 && !Enum.class.isAssignableFrom(type)
                 && type != PeerSettings.class;
@@ -134,11 +139,11 @@ final class Shape {
         return null;
     }
 
-    /** A record or lambda of these. */
+    /** Builds a record or lambda from field values. */
     Object build(@Nullable Object[] values) {
         try {
             if (constructor == null) {
-                throw new IllegalStateException(type + " is not built");
+                throw new IllegalStateException(type + " is not a record or lambda");
             }
             return constructor.newInstance(values);
         } catch (ReflectiveOperationException e) {

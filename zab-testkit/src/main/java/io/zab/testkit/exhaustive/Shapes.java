@@ -1,6 +1,6 @@
 package io.zab.testkit.exhaustive;
 
-/** The shape of each class that was met. */
+/** Caches the shape of each class. */
 final class Shapes extends ClassValue<Shape> {
     @Override
     protected Shape computeValue(Class<?> type) {

@@ -1,15 +1,14 @@
 package io.zab.testkit.exhaustive;
 
-/** Where an exploration starts, and what may go wrong or be asked from there on. */
+/** The start states of the search, each with the faults and requests allowed from it. */
 enum Start {
-    /** Three empty directories, all linked; one crash. */
-    FORMING(12, 2, "three empty directories, all linked; one may crash") {
+    FORMING(12, 2, "three empty directories, all connected; allows one crash") {
         @Override
         Path lead(World world) {
             return new Path(world).allUp().allow(Budget.CRASH, 1);
         }
     },
-    REQUESTS(7, 2, "an established leader with a request under way; two more, and two crashes") {
+    REQUESTS(7, 2, "an established leader with a request in flight; allows two requests and two crashes") {
         @Override
         Path lead(World world) {
             Path path = new Path(world).allUp().settle();
@@ -19,7 +18,8 @@ enum Start {
                     .allow(Budget.CRASH, 2);
         }
     },
-    DISCOVERY(7, 2, "the leader has just crashed with a request under way; another crash, a break, and a silence") {
+    DISCOVERY(
+            7, 2, "the leader has just crashed with a request in flight; allows a crash, a link break and a timeout") {
         @Override
         Path lead(World world) {
             Path path = new Path(world).allUp().settle();
@@ -34,8 +34,7 @@ enum Start {
                     .allow(Budget.TIMEOUT, 1);
         }
     },
-    TWO_LEADERS(
-            6, 2, "two who declare themselves candidates beside an established leader; a coup, a request and a crash") {
+    TWO_LEADERS(6, 2, "two forced candidates and an established leader; allows a forced role, a request and a crash") {
         @Override
         Path lead(World world) {
             Path path = new Path(world).allUp().settle();
@@ -47,10 +46,7 @@ enum Start {
                     .allow(Budget.CRASH, 1);
         }
     },
-    HAND_OVER(
-            7,
-            2,
-            "a leader that was asked to hand over, with a request under way; another request, a crash and a break") {
+    HAND_OVER(7, 2, "a leadership transfer with a request in flight; allows a request, a crash and a link break") {
         @Override
         Path lead(World world) {
             Path path = new Path(world).allUp().settle();
@@ -64,7 +60,7 @@ enum Start {
                     .allow(Budget.BREAK, 1);
         }
     },
-    REBINDING(11, 2, "a follower's directory was emptied and its process starts again; a crash and a break") {
+    REBINDING(11, 2, "a follower restarts with a wiped directory; allows a crash and a link break") {
         @Override
         Path lead(World world) {
             Path path = new Path(world).allUp().settle();
@@ -79,7 +75,8 @@ enum Start {
     READS(
             5,
             2,
-            "a read's answer and a request are under way, another request is acknowledged, a follower declares itself a candidate; two reads, a request, a coup and a break") {
+            "a read reply and a request in flight, one request acknowledged, and a forced candidate;"
+                    + " allows two reads, a request, a forced role and a link break") {
         @Override
         Path lead(World world) {
             Path path = new Path(world).allUp().settle();
@@ -109,7 +106,8 @@ enum Start {
     LEFT_BEHIND(
             7,
             2,
-            "a leader that has served reads and has not heard that another one was established; two reads, a request and a break") {
+            "a leader that has served reads and is unaware of its successor;"
+                    + " allows two reads, a request and a link break") {
         @Override
         Path lead(World world) {
             Path path = new Path(world).allUp().settle();
@@ -130,31 +128,31 @@ enum Start {
         }
     };
 
-    /** How many peers. */
+    /** The cluster size. */
     static final int SIZE = 3;
 
     private final int depth;
     private final int deviations;
-    private final String told;
+    private final String description;
 
-    Start(int depth, int deviations, String told) {
+    Start(int depth, int deviations, String description) {
         this.depth = depth;
         this.deviations = deviations;
-        this.told = told;
+        this.description = description;
     }
 
     Exploration.Bounds bounds() {
         return new Exploration.Bounds(depth, deviations, Long.MAX_VALUE);
     }
 
-    String told() {
-        return told;
+    String description() {
+        return description;
     }
 
-    /** The way there. */
+    /** Builds the path to this state. */
     abstract Path lead(World world);
 
-    /** The third of three. */
+    /** Returns the peer that is neither a nor b. */
     private static int other(int a, int b) {
         return 6 - a - b;
     }

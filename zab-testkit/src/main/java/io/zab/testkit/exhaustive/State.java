@@ -1,8 +1,8 @@
 package io.zab.testkit.exhaustive;
 
 /**
- * A state of the cluster as a few numbers: that of each member's state, of the model's, of what is on each link in each direction, of each link, and what may still go
- * wrong. Two states are the same if these are.
+ * The layout of a cluster state as an int array: the state numbers of each member and of the model, the remaining
+ * budget, each link, and each link queue. Equal arrays are the same state.
  */
 final class State {
     private final int size;
@@ -17,7 +17,7 @@ final class State {
         return size + 2 + 3 * pairs;
     }
 
-    /** Peer {@code id}'s state, from 1. */
+    /** Returns the index of peer {@code id}, counted from 1. */
     int member(int id) {
         return id - 1;
     }
@@ -30,19 +30,22 @@ final class State {
         return size + 1;
     }
 
-    /** The link between two peers: its number and, below that, which ends are up and whether it is broken. */
+    /**
+     * Returns the index of the link between two peers. Its low bits say which ends are up and whether it is broken; the
+     * rest is its number.
+     */
     int link(int a, int b) {
         int low = Math.min(a, b);
         int high = Math.max(a, b);
         return size + 2 + (high - 1) * (high - 2) / 2 + low - 1;
     }
 
-    /** What is under way from a to b. */
+    /** Returns the index of the queue from a to b. */
     int queue(int a, int b) {
         return size + 2 + pairs + (a - 1) * (size - 1) + (b < a ? b - 1 : b - 2);
     }
 
-    // ---- A link
+    // ---- Link encoding
 
     static final int BROKEN = 4;
     private static final int NUMBER = 3;
@@ -51,7 +54,7 @@ final class State {
         return link >>> NUMBER;
     }
 
-    /** The bit of {@code a}'s end of its link to {@code b}. */
+    /** Returns the bit for {@code a}'s end of its link to {@code b}. */
     static int end(int a, int b) {
         return a < b ? 1 : 2;
     }
@@ -64,12 +67,12 @@ final class State {
         return (link & BROKEN) != 0;
     }
 
-    /** The next link between two. */
-    static int anew(int link) {
+    /** Returns the next link between the same peers, with both ends up. */
+    static int reconnected(int link) {
         return (link >>> NUMBER) + 1 << NUMBER | 3;
     }
 
-    /** After {@code a}'s end is down. */
+    /** Returns the link after {@code a}'s end has gone down. */
     static int without(int link, int a, int b) {
         return link & ~end(a, b) | BROKEN;
     }

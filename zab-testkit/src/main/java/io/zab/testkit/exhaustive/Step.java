@@ -5,15 +5,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one member does with one input: computed once, however many states of the cluster it happens in.
+ * The result of giving one input to one member state. It is computed once and shared by all cluster states.
  *
- * @param number of this step
- * @param next the member's state afterwards
- * @param remembered whether the model remembers anything of it
- * @param to to whom it sends
- * @param messages what
- * @param broken the links that it broke
- * @param failure what it threw, if it did
+ * @param number the number of this step
+ * @param next the member's next state
+ * @param remembered whether the step changes the model
+ * @param to the recipients of its messages
+ * @param messages the numbers of those messages
+ * @param broken the peers whose links it closed
+ * @param failure the exception it threw, or null
  */
 record Step(
         int number,

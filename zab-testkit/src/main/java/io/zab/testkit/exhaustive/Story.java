@@ -5,7 +5,7 @@ import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Say;
 import java.util.List;
 
-/** A list of choices in words: what happens, and what the peer that it happens to says of itself afterwards. */
+/** Formats a list of choices as a trace, with the status of the affected peer after each. */
 final class Story {
     private final World world;
     private final StringBuilder text = new StringBuilder();
@@ -17,9 +17,9 @@ final class Story {
     }
 
     /**
-     * Takes the choices once more and tells of them.
+     * Replays the choices and returns the trace.
      *
-     * @param from the first that is told; those before led to the start
+     * @param from the first choice to print; earlier ones lead to the start state
      */
     static String of(int size, List<Integer> choices, int from) {
         Story story = new Story(new World(size));
@@ -31,16 +31,16 @@ final class Story {
 
     private void take(int choice, int number) {
         String what = what(choice);
-        String told;
+        String result;
         int actor = Choice.actor(choice);
         try {
             state = world.after(state, choice);
-            told = shown(world.members().of(state[world.at().member(actor)]));
+            result = shown(world.members().of(state[world.at().member(actor)]));
         } catch (Violation violation) {
-            told = "breaks a promise";
+            result = "violates an invariant";
         }
         if (number > 0) {
-            text.append(String.format("%4d  %-60s peer %d: %s%n", number, what, actor, told));
+            text.append(String.format("%4d  %-60s peer %d: %s%n", number, what, actor, result));
         }
     }
 

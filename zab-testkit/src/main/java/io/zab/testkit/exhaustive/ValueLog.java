@@ -17,8 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A directory as the values that it holds, without bytes: what is certain, and the operations behind it that a crash may take. No snapshots: here a history is a dozen
- * records long.
+ * A data directory modelled as values rather than bytes: the durable state, and the pending operations that a crash may
+ * lose. It has no snapshots, because a history here has only about a dozen records.
  */
 final class ValueLog {
     private record Pending(long number, StoreOp op) {}
@@ -37,7 +37,7 @@ final class ValueLog {
         return storage;
     }
 
-    /** How many operations wait for a sync. */
+    /** Returns the number of unsynced operations. */
     int pending() {
         return pending.size();
     }
@@ -46,7 +46,7 @@ final class ValueLog {
         pending.add(new Pending(number, op));
     }
 
-    /** Carries out the first {@code count} operations that wait, and returns the number of the last of them. */
+    /** Makes the first {@code count} pending operations durable and returns the number of the last one. */
     long sync(int count) {
         long last = 0;
         for (int i = 0; i < count; i++) {
@@ -70,20 +70,20 @@ final class ValueLog {
         } else if (op instanceof StoreOp.Truncate truncate) {
             on.removeIf(batch -> batch.last().isAfter(truncate.to()));
         } else if (!(op instanceof StoreOp.SavePromise)) {
-            throw new IllegalStateException("There are no snapshots here, but " + op);
+            throw new IllegalStateException("The exhaustive search does not support snapshots: " + op);
         }
     }
 
-    /** The process is gone, and with it all operations but the first {@code kept} that waited. */
+    /** Simulates a crash that only the first {@code kept} pending operations survive. */
     void crash(int kept) {
         sync(kept);
         pending.clear();
     }
 
-    /** Sees all that was asked for. */
+    /** Reads the log, including pending operations. */
     ReadResult read(ReadOp op) {
         if (!(op instanceof ReadOp.ReadLog read)) {
-            throw new IllegalStateException("There are no snapshots here, but " + op);
+            throw new IllegalStateException("The exhaustive search does not support snapshots: " + op);
         }
         List<Batch> all = new ArrayList<>(batches);
         pending.forEach(one -> perform(one.op, all));
@@ -97,7 +97,7 @@ final class ValueLog {
             }
         }
         return found.isEmpty()
-                ? new ReadResult.Unavailable("nothing stands behind " + read.after())
+                ? new ReadResult.Unavailable("no record follows " + read.after())
                 : new ReadResult.Batches(found);
     }
 

@@ -1,6 +1,6 @@
 package io.zab.testkit.exhaustive;
 
-/** The hashes of all states that have been reached, 8 bytes each. */
+/** The set of visited state hashes, stored as plain longs. */
 final class Visited {
     private long[] table = new long[1 << 16];
     private int size;
@@ -9,7 +9,7 @@ final class Visited {
         return size;
     }
 
-    /** Whether it is new. */
+    /** Adds a hash and returns whether it was new. */
     boolean add(long hash) {
         long value = hash == 0 ? 1 : hash;
         if (!insert(table, value)) {

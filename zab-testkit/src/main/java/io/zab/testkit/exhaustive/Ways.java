@@ -5,13 +5,13 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
-/** How each state was reached first: from which, by which choice. */
+/** Records the parent state and the choice by which each state was first reached. */
 final class Ways {
     private int[] from = new int[1 << 16];
     private int[] choice = new int[1 << 16];
     private int count = 1;
 
-    /** Notes a new state, the start being number 0, and returns its number. */
+    /** Records a new state and returns its number. The start state is number 0. */
     int add(int before, int by) {
         if (count == from.length) {
             from = Arrays.copyOf(from, 2 * count);
@@ -22,7 +22,7 @@ final class Ways {
         return count++;
     }
 
-    /** The choices that lead from the start to this state. */
+    /** Returns the choices that lead from the start state to this state. */
     List<Integer> to(int state) {
         List<Integer> way = new ArrayList<>();
         for (int at = state; at != 0; at = from[at]) {

@@ -15,17 +15,20 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.IntConsumer;
 
-/** A small cluster: which choices there are in a state, and the state that one of them leads to. */
+/** The transition system of a small cluster: the choices enabled in a state, and the state that each leads to. */
 final class World {
-    /** The deadline of every request and read: no moment, so that it is the same however late it is. */
+    /**
+     * The deadline of every request and read. It lies outside the timestamp range, so its fingerprint does not change
+     * with time.
+     */
     static final long NEVER = Fingerprint.EPOCH + (1L << 51);
 
     static final long WALL_MILLIS = 1_700_000_000_000L;
     static final long TICK_NANOS = 50_000_000;
-    /** A bit more than twice the follower timeout, the longest that anybody waits. */
+    /** A little over twice the follower timeout, which is the longest wait in the protocol. */
     static final int ROUNDS_OF_A_TIMEOUT = 44;
 
-    /** Some 30 MB of peers, and as much of models. */
+    /** The cache size: about 30 MB of peers, and as much of models. */
     private static final int KEPT = 1 << 12;
 
     static final PeerSettings.Timings TIMINGS = new PeerSettings.Timings(
@@ -44,7 +47,7 @@ final class World {
     private final Messages messages = new Messages();
     private final Members members;
     private final Judge judge;
-    /** All that any process has begun with, each with a number. */
+    /** Numbers the distinct recovered states of processes. */
     private final Map<Opening, Integer> openings = new HashMap<>();
 
     World(int size) {
@@ -52,8 +55,8 @@ final class World {
     }
 
     /**
-     * @param size how many peers
-     * @param kept how many states of single peers, and of the model, are at hand; others are made again when they are needed
+     * @param size the number of peers
+     * @param kept how many peer states and model states to cache; others are rebuilt on demand
      */
     World(int size, int kept) {
         this.size = size;
@@ -100,7 +103,7 @@ final class World {
         return messages;
     }
 
-    /** All down, all directories empty. */
+    /** Returns the state in which all peers are down and all directories are empty. */
     int[] initial() {
         int[] state = new int[at.length()];
         for (int id = 1; id <= size; id++) {
@@ -114,7 +117,7 @@ final class World {
         return members.facts(state[at.member(id)]);
     }
 
-    // ---- What may happen
+    // ---- Enabled choices
 
     void choices(int[] state, IntConsumer to) {
         int budget = state[at.budget()];
@@ -149,12 +152,15 @@ final class World {
         }
     }
 
-    /** What happens next if nothing else does: whatever is under way, in the order of the peers' numbers, and who is down starts again; -1 at rest. */
+    /**
+     * Returns the default choice: the first delivery, sync, link change or restart, in peer order. Returns -1 if the
+     * cluster is quiescent.
+     */
     int usual(int[] state) {
         return usual(state, 0);
     }
 
-    /** The same, but nothing happens to {@code without}. */
+    /** Returns the default choice among those that do not affect peer {@code without}. */
     int usual(int[] state, int without) {
         int[] first = {-1};
         choices(state, choice -> {
@@ -178,7 +184,7 @@ final class World {
         }
     }
 
-    /** Of a as the sender, or the one who acts. */
+    /** Enumerates the choices between two peers in which a sends or acts. */
     private void ofPair(int[] state, int a, int b, IntConsumer to) {
         int budget = state[at.budget()];
         int link = state[at.link(a, b)];
@@ -206,7 +212,7 @@ final class World {
         }
     }
 
-    /** As a handshake decides (rule B2). */
+    /** Whether a handshake would succeed (rule B2). */
     private boolean mayLink(int[] state, int a, int b) {
         Members.Facts one = facts(state, a);
         Members.Facts other = facts(state, b);
@@ -217,9 +223,9 @@ final class World {
                         || one.formation().equals(other.formation()));
     }
 
-    // ---- What follows
+    // ---- Transitions
 
-    /** The state after {@code choice}; throws what a predicate objects. */
+    /** Returns the state after {@code choice}. Throws if an invariant fails. */
     int[] after(int[] before, int choice) {
         int[] state = before.clone();
         int a = Choice.a(choice);
@@ -268,7 +274,7 @@ final class World {
     }
 
     private void link(int[] state, int a, int b) {
-        int link = State.anew(state[at.link(a, b)]);
+        int link = State.reconnected(state[at.link(a, b)]);
         state[at.link(a, b)] = link;
         Members.Facts ofA = facts(state, a);
         Members.Facts ofB = facts(state, b);
@@ -277,7 +283,7 @@ final class World {
     }
 
     private void up(int[] state, int a, int b, Members.Facts theirs, long number) {
-        Opening opening = Objects.requireNonNull(theirs.opening(), "a process that is linked");
+        Opening opening = Objects.requireNonNull(theirs.opening(), "a connected process has an opening");
         long which = openings.computeIfAbsent(opening, any -> openings.size());
         step(state, a, 3L << 60 | which << 24 | number << 4 | b, new Input.LinkUp(PeerId.of(b), number, opening));
     }

@@ -1,19 +1,20 @@
 /**
- * Everything that can happen to a few peers, instead of some of it: the production {@code Peer}s in a world of values, every choice of what comes next taken, each state
- * looked at once, and the {@linkplain io.zab.testkit.predicate predicates} asked after every step.
+ * Internal: a bounded model checker for the production {@code Peer}. Not intended for applications.
  *
- * <pre>
- *   Start ─▶ Path ─▶ Explorer ── choice ──▶ World ── input ──▶ Members: Member (Peer, Applier, ValueLog)
- *                       ▲                     │                    copied, stepped, known by its Fingerprint
- *                       └── State, a few ◀────┴── events ─▶ Judge: Model and Predicates, likewise
- *                           numbers                           Lineage: of both the last that were needed, others made again
+ * <p>It takes every enabled choice, visits each state once, and checks the {@linkplain io.zab.testkit.predicate cluster
+ * invariants} after every step. The entry points are {@link io.zab.testkit.exhaustive.Exploration} and
+ * {@link io.zab.testkit.exhaustive.LinkGraphs}.
  *
- *   LinkGraphs ─▶ Election: the same members, time in step, the links of a graph for ever
- * </pre>
+ * <ul>
+ *   <li>{@code Start} and {@code Path} build a start state, and {@code Explorer} searches from it.
+ *   <li>{@code World} lists each {@code Choice} in a state and applies it.
+ *   <li>{@code Members} numbers the states of peers, and {@code Judge} those of the model. Both cache them in a
+ *       {@code Lineage}.
+ *   <li>{@code Copier} and {@code Fingerprint} copy and hash states by reflection, which works only on the class path.
+ *   <li>{@code Election} runs the same members in lockstep on one connectivity graph.
+ * </ul>
  *
- * Start at {@link io.zab.testkit.exhaustive.Exploration} and {@link io.zab.testkit.exhaustive.LinkGraphs}, which {@code io.zab.testkit.Exhaust} calls; then
- * {@code World} and {@code Choice}. A peer knows nothing of being copied: {@code Copier} and {@code Fingerprint} read its private fields, which works on the class path
- * only. {@code docs/internals/exhaustive.md} says what is left out, and why. One thread for each exploration.
+ * <p>Each exploration runs on one thread. {@code docs/internals/exhaustive.md} explains what the search omits.
  */
 @NullMarked
 package io.zab.testkit.exhaustive;

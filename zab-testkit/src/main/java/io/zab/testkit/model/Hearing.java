@@ -4,8 +4,8 @@ import io.zab.PeerId;
 import io.zab.message.Message;
 
 /**
- * When a process last took in something from a session with each other peer, in protocol time: by the clock, but a pause of the process itself counts as one heartbeat at
- * most.
+ * Tracks when a process last received a session message from each peer. Times are in protocol time, which follows the
+ * clock but counts a pause of the process as at most one heartbeat interval.
  */
 public final class Hearing {
     private final long[] heard;
@@ -15,31 +15,31 @@ public final class Hearing {
     private long now;
     private long clock;
 
-    /** Of a process that starts, and has heard of nobody; peers are numbered from 1 to {@code size}. */
+    /** Creates the tracker for a new process that has heard from no peer. Peers are numbered from 1 to {@code size}. */
     public Hearing(int self, int size, long heartbeatNanos, long leaderTimeoutNanos, long clockNanos) {
         this.self = self;
         heard = new long[size + 1];
         heartbeat = heartbeatNanos;
-        // Whoever leads judges silence ten times a heartbeat, and not more often.
+        // A leader checks for silent followers only ten times per heartbeat interval.
         silence = leaderTimeoutNanos + heartbeatNanos / 10;
         now = 2 * silence;
         clock = clockNanos;
     }
 
-    /** A round begins. */
+    /** Advances the time at the start of a round. */
     public void round(long clockNanos) {
         now += Math.max(0, Math.min(clockNanos - clock, heartbeat));
         clock = clockNanos;
     }
 
-    /** A message is taken in. What a link says of itself is no word of a follower. */
+    /** Records a received message. Link-level messages such as pings do not count. */
     public void heard(PeerId from, Message message) {
         if (message instanceof Message.InSession || message instanceof Message.FollowerInfo) {
             heard[from.value()] = now;
         }
     }
 
-    /** How many peers have been heard of within the leader timeout, this one among them. */
+    /** Returns the number of peers heard from within the leader timeout, including this one. */
     public int lately() {
         int count = 0;
         for (int peer = 1; peer < heard.length; peer++) {

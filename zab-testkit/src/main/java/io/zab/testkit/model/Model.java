@@ -20,11 +20,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The ghost state: it watches operations, completed syncs and messages, keeps what follows from them, and tells the observers.
+ * The ghost state of a cluster. It derives the global state from storage operations, completed syncs and messages, and
+ * notifies the observers.
  *
- * <p>A batch of epoch e is <em>committed</em> once a quorum's disks have held it while their promise was e: exactly those disks may ever
- * acknowledge it to the leader of e. Holding it later, on behalf of another leader, is not enough (that would be counting an older epoch's
- * record); it is then committed by the later epoch record.
+ * <p>A batch of epoch e is <em>committed</em> once a quorum has stored it durably while their accepted epoch was e.
+ * Only those peers can acknowledge it to the leader of e. Storing it later for another leader does not count; the batch
+ * is then committed together with that leader's epoch record.
  */
 public final class Model {
     private final ModelPeer[] peers;
@@ -39,7 +40,7 @@ public final class Model {
     private boolean commitsMayBeMissing;
     private @Nullable String beyond;
 
-    /** A model of a new cluster of {@code size} peers, numbered from 1. */
+    /** Creates the model of a new cluster of {@code size} peers, numbered from 1. */
     public Model(int size, List<? extends Observer> observers) {
         this.peers = new ModelPeer[size + 1];
         this.tell = new Observers(observers);
@@ -51,32 +52,32 @@ public final class Model {
         tell.attach(this);
     }
 
-    /** Those who watch, to be told what changes nothing here. */
+    /** Returns the observers, for reporting events that do not change the model. */
     public Observer tell() {
         return tell;
     }
 
-    /** The number of voters. */
+    /** Returns the number of voters. */
     public int size() {
         return peers.length - 1;
     }
 
-    /** Peer {@code id}. */
+    /** Returns the peer with this id. */
     public ModelPeer peer(int id) {
         return peers[id];
     }
 
-    /** All peers, in the order of their ids. */
+    /** Returns all peers, ordered by id. */
     public List<ModelPeer> peers() {
         return Arrays.asList(peers).subList(1, peers.length);
     }
 
-    /** The last committed batch. */
+    /** Returns the last committed batch. */
     public ModelBatch committed() {
         return committed.get(committed.size() - 1);
     }
 
-    /** The committed batches, from the empty history on. */
+    /** Returns the committed batches, starting with the root. */
     public List<ModelBatch> committedHistory() {
         return Collections.unmodifiableList(committed);
     }
@@ -86,17 +87,17 @@ public final class Model {
         return batch.depth() < committed.size() && committed.get(batch.depth()) == batch;
     }
 
-    /** The batch that ends with {@code zxid}; null if none was ever made. */
+    /** Returns the batch that ends at {@code zxid}, or null if none was created. */
     public @Nullable ModelBatch endingWith(Zxid zxid) {
         return byLast.get(new NumberKey(zxid.value()));
     }
 
-    /** The epoch, null if its record was never made. */
+    /** Returns the epoch, or null if its epoch record was never created. */
     public @Nullable ModelEpoch epoch(long epoch) {
         return epochs.get(epoch);
     }
 
-    /** Whether {@code peer} may lose its directory, so that together with those who have not recovered from that a quorum is left. */
+    /** Whether a quorum of intact directories would remain if {@code peer} lost its directory. */
     public boolean mayForget(ModelPeer peer) {
         long others =
                 peers().stream().filter(one -> one != peer && one.impaired()).count();
@@ -104,44 +105,48 @@ public final class Model {
     }
 
     /**
-     * Whether that directory may count for who holds {@code history}: by the newest configuration that is sealed or committed, and by each later one. Any does while there
-     * is no seal.
+     * Whether the sender's directory is a voting member for a peer that holds {@code history}. It must be registered in
+     * the newest sealed or committed configuration and in all later ones. Before the first seal, every directory is.
      */
     public boolean counts(Sender sender, ModelBatch history) {
         PeerId peer = PeerId.of(sender.peer().id());
         return !history.sealed() || deciding(history).stream().allMatch(one -> one.binds(peer, sender.storage()));
     }
 
-    /** What living processes have been shown. */
+    /** Returns what running processes have observed about other directories. */
     public Sightings sightings() {
         return sightings;
     }
 
     /**
-     * Something rests on a directory that was rolled back, and of those who decided about it nobody could know: from here on nothing is promised, and the run must end.
+     * Records that a quorum included a rolled-back directory that none of its members could detect. The guarantees no
+     * longer apply, and the run must end.
      */
     public void beyond(String why) {
         beyond = beyond == null ? why : beyond;
     }
 
-    /** Why nothing is promised any more; null as long as all is. */
+    /** Returns why the guarantees no longer apply, or null while they do. */
     public @Nullable String beyond() {
         return beyond;
     }
 
-    /** Whether a seal was ever made. */
+    /** Whether any seal was created. */
     public boolean anySeal() {
         return anySeal;
     }
 
-    /** How many of {@code size} voters are a quorum for {@code batch}: all while no seal stands in its history (rule B3). */
+    /**
+     * Returns the quorum size for {@code batch}. Until its history contains a seal, all voters are needed (rule B3).
+     */
     public static int quorum(ModelBatch batch, int size) {
         return batch.sealed() ? size / 2 + 1 : size;
     }
 
     /**
-     * The configurations that decide whether {@code batch} is committed, newest first: the newest that a seal in its history names or that is committed, and
-     * each later one up to it. Fewer than a leader may ask, who may know less and whose log may go on: so what a leader takes for committed is.
+     * Returns the configurations whose quorums must hold {@code batch}, newest first, back to the newest one that is
+     * sealed or committed. A leader may require more of them, because it may know less and have a longer log. Whatever
+     * a leader considers committed is therefore committed in the model.
      */
     List<Configuration> deciding(ModelBatch batch) {
         List<Configuration> deciding = new ArrayList<>();
@@ -160,7 +165,7 @@ public final class Model {
 
     // ---- The log
 
-    /** {@code peer} asks its disk for an operation. */
+    /** Records that {@code peer} submitted a storage operation. */
     public void asked(ModelPeer peer, long number, StoreOp op) {
         ModelBatch batch = null;
         if (op instanceof StoreOp.Append append) {
@@ -177,7 +182,7 @@ public final class Model {
             tell.promise(peer, save.promise());
             peer.promised = save.promise();
         } else if (op instanceof StoreOp.Condemn && !peer.rolledBack) {
-            throw Violation.of("B9", "%s condemns its directory, which was never rolled back", peer);
+            throw Violation.of("B9", "%s marks its directory as rolled back, but it was not", peer);
         } else if (op instanceof StoreOp.PublishSnapshot publish) {
             known(peer, publish.snapshot(), "publish a snapshot at");
             tell.snapshot(peer, publish.snapshot());
@@ -201,14 +206,14 @@ public final class Model {
             byFirst.put(new NumberKey(bytes.first().value()), batch);
             ModelBatch same = byLast.put(new NumberKey(bytes.last().value()), batch);
             if (same != null) {
-                throw Violation.of("S2", "%s appends %s, but %s was made", peer, bytes, same);
+                throw Violation.of("S2", "%s appends %s, but %s already ends at that zxid", peer, bytes, same);
             }
             if (batch.isEpochRecord()) {
                 epochs.put(batch.epoch(), new ModelEpoch(batch));
             } else {
                 ModelEpoch epoch = epochs.get(batch.epoch());
                 if (epoch == null || epoch.tip() != tip || epoch.leader() != peer.id()) {
-                    throw Violation.of("S2", "%s makes %s, which does not continue its own epoch", peer, batch);
+                    throw Violation.of("S2", "%s creates %s, which does not continue its own epoch", peer, batch);
                 }
                 epoch.add(batch);
             }
@@ -235,12 +240,12 @@ public final class Model {
     private ModelBatch known(ModelPeer peer, Zxid zxid, String what) {
         ModelBatch batch = byLast.get(new NumberKey(zxid.value()));
         if (batch == null) {
-            throw Violation.of("S1", "%s is to %s %s, where no batch ends", peer, what, zxid);
+            throw Violation.of("S1", "%s tries to %s %s, but no batch ends there", peer, what, zxid);
         }
         return batch;
     }
 
-    /** The disk of {@code peer} has completed a sync that covers all operations up to {@code number}. */
+    /** Records that all operations of {@code peer} up to {@code number} are durable. */
     public void durable(ModelPeer peer, long number) {
         while (!peer.pending.isEmpty() && peer.pending.peek().number() <= number) {
             ModelPeer.Pending done = peer.pending.remove();
@@ -291,7 +296,7 @@ public final class Model {
         if (joint != committed()) {
             throw Violation.of(
                     "S20",
-                    "a quorum holds %s in epoch %d, whose history parts from the committed one, which ends at %s",
+                    "a quorum holds %s in epoch %d, but it diverges from the committed history ending at %s",
                     batch,
                     epoch,
                     committed());
@@ -307,7 +312,8 @@ public final class Model {
     // ---- Processes
 
     /**
-     * What this opening of the directory of {@code peer}, or of a copy, has found is what may be found there, and nothing follows from it.
+     * Checks that recovery of the directory of {@code peer}, or of a copy, found a legal state. Does not change the
+     * model.
      *
      * @param content the readable log
      */
@@ -315,7 +321,12 @@ public final class Model {
         ModelBatch tip = known(peer, found.range().last(), "recover a log that ends at");
         if (RecoveryCheck.isBegunAnew(peer, found)) {
             if (tip != root || !found.promise().equals(Promise.NONE)) {
-                throw Violation.of("Recovery", "%s begins anew with %s %s", peer, tip.last(), found.promise());
+                throw Violation.of(
+                        "Recovery",
+                        "%s starts a new directory that is not empty: %s %s",
+                        peer,
+                        tip.last(),
+                        found.promise());
             }
         } else {
             RecoveryCheck.outcomeOfPending(peer, tip, found.promise());
@@ -324,7 +335,7 @@ public final class Model {
         RecoveryCheck.configurations(peer, found, tip);
     }
 
-    /** As {@link #mayRecover}, as a question. */
+    /** Like {@link #mayRecover}, but returns false instead of throwing. */
     public boolean isLeftByCrash(ModelPeer peer, Recovered found, List<Batch> content) {
         try {
             mayRecover(peer, found, content);
@@ -334,7 +345,7 @@ public final class Model {
         }
     }
 
-    /** A process of {@code peer} has opened its directory and found this; {@code content} is the readable log. */
+    /** Records that a process of {@code peer} has recovered its directory. {@code content} is the readable log. */
     public void recovered(ModelPeer peer, Recovered found, List<Batch> content) {
         mayRecover(peer, found, content);
         if (RecoveryCheck.isBegunAnew(peer, found)) {
@@ -359,7 +370,7 @@ public final class Model {
         tell.recovered(peer);
     }
 
-    /** A process of {@code peer} is gone. */
+    /** Records that the process of {@code peer} has ended. */
     public void crashed(ModelPeer peer) {
         peer.alive = false;
         peer.role = Role.LOOKING;
@@ -367,7 +378,7 @@ public final class Model {
         tell.crashed(peer);
     }
 
-    /** The directory of {@code peer} has been emptied. */
+    /** Records that the directory of {@code peer} was wiped. */
     public void wiped(ModelPeer peer) {
         peer.storage = null;
         peer.impaired = true;
@@ -383,24 +394,27 @@ public final class Model {
         tell.durable(peer);
     }
 
-    /** Bytes of the directory of {@code peer} have rotted: it may be set aside, and then {@code peer} begins with an empty one. */
+    /**
+     * Records that the directory of {@code peer} is corrupt. The peer may quarantine it and start with an empty one.
+     */
     public void rotted(ModelPeer peer) {
         peer.rotten = true;
     }
 
-    /** The directory of {@code peer} has been read from end to end, and all of it is as it was written. */
+    /** Records that the directory of {@code peer} was fully read and found intact. */
     public void sound(ModelPeer peer) {
         peer.rotten = false;
     }
 
     /**
-     * The directory of {@code peer}, which has no process now, has become an earlier image of itself. From here on it counts for nothing.
+     * Records that the directory of a stopped peer was replaced by an older copy. The model no longer counts it in any
+     * quorum.
      *
-     * @param last where the log of the image ends
-     * @param promise the promise in it
+     * @param last the end of the copy's log
+     * @param promise the copy's accepted epoch
      */
     public void rolledBack(ModelPeer peer, Zxid last, Promise promise) {
-        ModelBatch tip = known(peer, last, "be rolled back to");
+        ModelBatch tip = known(peer, last, "roll back to");
         peer.rolledBack = true;
         peer.condemned = false;
         commitsMayBeMissing = true;
@@ -414,31 +428,31 @@ public final class Model {
         tell.durable(peer);
     }
 
-    /** A link of {@code by} is up; the process at its other end has found that in its directory. */
+    /** Records that {@code by} connected to a process, and the state that this process recovered. */
     public void meets(ModelPeer by, Sender theirs, Opening found) {
         sightings.meets(by, theirs, found);
     }
 
-    /** The process of {@code to} is about to take in a message of {@code from}. */
+    /** Records that {@code to} is about to process a message. */
     public void delivered(ModelPeer to, Sender from, Message message) {
         tell.delivered(to, from, message);
         sightings.delivered(to, from, message);
     }
 
-    /** It has not: the message did not fit. */
+    /** Records that the message just delivered was dropped. */
     public void dropped(Message message) {
         sightings.dropped(message);
     }
 
     /**
-     * The directory of {@code peer}, which has no process now, is again what it was before it was lost.
+     * Records that the lost directory of a stopped peer was restored.
      *
-     * @param last where its log ends
-     * @param promise the promise in it
+     * @param last the end of its log
+     * @param promise its accepted epoch
      */
     public void putBack(ModelPeer peer, Zxid last, Promise promise) {
         wiped(peer);
-        ModelBatch tip = known(peer, last, "have a log again that ends at");
+        ModelBatch tip = known(peer, last, "restore a log that ends at");
         peer.durable.become(tip);
         peer.asked.become(tip);
         peer.promised = promise;
@@ -446,42 +460,39 @@ public final class Model {
         tell.durable(peer);
     }
 
-    /** More directories are about to be lost than a cluster bears: what is committed may be in none that is left, while somebody still knows of it. */
+    /** Records an imminent loss of quorum. A peer may then know of a commit that no remaining directory holds. */
     public void lossesBeyondTheBudget() {
         commitsMayBeMissing = true;
     }
 
-    // ---- What peers do
+    // ---- Peer actions
 
-    /** The role changed. */
+    /** Records a role change. */
     public void role(ModelPeer peer, Role from, Role to, Reason reason) {
         if (reason == Reason.COMMIT_MISSING && !commitsMayBeMissing) {
-            throw Violation.of(
-                    "S7",
-                    "%s misses what is committed, and no directory was rolled back, nor more of them lost than a cluster bears",
-                    peer);
+            throw Violation.of("S7", "%s reports a missing commit without a rollback or a loss of quorum", peer);
         }
         peer.role = to;
         tell.role(peer, from, to);
     }
 
-    /** A core hands over a batch to be applied. */
+    /** Records that a peer passed a batch to its apply thread. */
     public void handedOver(ModelPeer peer, Batch bytes) {
         ModelBatch batch = known(peer, bytes.last(), "apply");
         if (batch.parent() == null || !batch.holds(bytes)) {
-            throw Violation.of("S1", "%s is to apply %s with other bytes than it was made with", peer, bytes);
+            throw Violation.of("S1", "%s applies %s with bytes that differ from the original", peer, bytes);
         }
         tell.handedOver(peer, batch);
     }
 
-    /** An application has applied a batch. */
+    /** Records that a state machine applied a batch. */
     public void applied(ModelPeer peer, Batch bytes, long digest) {
         ModelBatch batch = known(peer, bytes.last(), "apply");
         tell.applied(peer, batch, digest);
         peer.applied = batch;
     }
 
-    /** An application has been restored from a snapshot. */
+    /** Records that a state machine was restored from a snapshot. */
     public void restored(ModelPeer peer, Zxid zxid, long digest) {
         ModelBatch batch = known(peer, zxid, "restore");
         tell.restored(peer, batch, digest);

@@ -9,8 +9,8 @@ import io.zab.message.RecordKind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch that was ever made, with the whole history that it was made behind: a node of the tree of all histories. There is one object per batch, so
- * two logs hold the same batch behind the same history exactly if they hold the same object.
+ * A batch and the history before it: one node in the tree of all histories. Each batch has exactly one object, so two
+ * logs agree up to a batch exactly when they contain the same object.
  */
 public final class ModelBatch {
     private final @Nullable ModelBatch parent;
@@ -52,12 +52,12 @@ public final class ModelBatch {
         return new ModelBatch(parent, batch, leader);
     }
 
-    /** The batch that it stands behind; null for the root. */
+    /** Returns the preceding batch, or null for the root. */
     public @Nullable ModelBatch parent() {
         return parent;
     }
 
-    /** The batch; the root has none. */
+    /** Returns the batch. Must not be called on the root. */
     public Batch batch() {
         if (batch == null) {
             throw new IllegalStateException("the empty history has no batch");
@@ -65,68 +65,70 @@ public final class ModelBatch {
         return batch;
     }
 
-    /** Whether these are its bytes; at once if it is the same object, as it mostly is. */
+    /** Whether {@code bytes} equals this batch. Checks identity first, which is the common case. */
     @SuppressWarnings("ReferenceEquality")
     public boolean holds(Batch bytes) {
         return batch != null && (batch == bytes || batch.equals(bytes));
     }
 
-    /** How many batches stand before it. */
+    /** Returns the number of batches before this one. */
     public int depth() {
         return depth;
     }
 
-    /** Its last zxid. */
+    /** Returns the last zxid. */
     public Zxid last() {
         return last;
     }
 
-    /** Its epoch. */
+    /** Returns the epoch. */
     public long epoch() {
         return last.epoch();
     }
 
-    /** Who made it. */
+    /** Returns the id of the leader that created the batch. */
     public int leader() {
         return leader;
     }
 
-    /** Whether it is an epoch record. */
+    /** Whether this is an epoch record. */
     public boolean isEpochRecord() {
         return batch != null && batch.first().counter() == 0;
     }
 
-    /** Whether a seal stands in the history up to it (rule B3). */
+    /** Whether the history up to this batch contains a seal (rule B3). */
     public boolean sealed() {
         return sealed;
     }
 
-    /** Whether it holds a seal itself. */
+    /** Whether this batch contains a seal. */
     public boolean seals() {
         return seals;
     }
 
-    /** Whether it holds a record that began with a client: birth, void or transaction. */
+    /** Whether this batch contains a client record: a registration record, a no-op or a transaction. */
     public boolean ofClients() {
         return ofClients;
     }
 
-    /** The newest configuration in the history up to it. */
+    /** Returns the newest configuration in the history up to this batch, or null. */
     public @Nullable Configuration configuration() {
         return configured == null ? null : configured.ownConfiguration;
     }
 
-    /** The batch with the newest configuration in the history up to it, null if there is none. */
+    /** Returns the batch that contains that configuration, or null. */
     public @Nullable ModelBatch configured() {
         return configured;
     }
 
-    /** Which configuration the newest seal in the history up to it names; 0:0 if there is no seal. */
+    /**
+     * Returns the zxid of the newest sealed configuration in the history up to this batch, or 0:0 if there is no seal.
+     */
     public Zxid sealedConfiguration() {
         return sealedConfiguration;
     }
 
-    /** The batch with that configuration, null if there is no seal. */
+    /** Returns the batch that contains the newest sealed configuration, or null. */
     public @Nullable ModelBatch sealedConfigured() {
         ModelBatch at = configured;
         while (at != null && !at.last.equals(sealedConfiguration)) {
@@ -136,8 +138,9 @@ public final class ModelBatch {
     }
 
     /**
-     * Whether that directory counts for all who hold the history up to it, whatever they know of commits: every configuration binds it, from the one on that the newest
-     * seal names. Any directory does while there is no seal.
+     * Whether the sender's directory is a voting member for every peer with this history, whatever commits that peer
+     * knows of. It must be registered in the newest sealed configuration and all later ones. Before the first seal,
+     * every directory is.
      */
     public boolean countsForAll(Sender sender) {
         for (ModelBatch at = sealed ? configured : null;
@@ -155,12 +158,12 @@ public final class ModelBatch {
         return true;
     }
 
-    /** Whether this is a configuration that changes a formed cluster. */
+    /** Whether this is a configuration change after bootstrap. */
     public boolean rebinds() {
         return ownConfiguration != null && !isEpochRecord();
     }
 
-    /** The epoch that first committed it; 0 if it is not committed. */
+    /** Returns the epoch that first committed this batch, or 0 if it is not committed. */
     public int committedIn() {
         return committedIn;
     }
@@ -169,7 +172,7 @@ public final class ModelBatch {
         committedIn = (int) epoch;
     }
 
-    /** Whether {@code other} is in the history that ends with this one. */
+    /** Whether {@code other} is in the history that ends with this batch. */
     public boolean hasBefore(ModelBatch other) {
         ModelBatch at = this;
         while (at != null && at.depth > other.depth) {

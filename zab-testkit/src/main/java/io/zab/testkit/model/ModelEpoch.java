@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** One epoch of one leader: its batches, and how far each directory has held them while its peer had promised this very epoch. */
+/** One epoch: its leader, its batches, and how many of them each directory stored while this was its accepted epoch. */
 public final class ModelEpoch {
     private final long epoch;
     private final int leader;
     private final List<ModelBatch> batches = new ArrayList<>();
-    /** How many of its batches each directory has held. One that was emptied since may have been counted before. */
+    /**
+     * The number of batches that each directory has stored. Wiped directories stay, because their acks may have been
+     * counted.
+     */
     private final Map<StorageId, Integer> held = new LinkedHashMap<>();
 
     private int committed;
@@ -25,32 +28,32 @@ public final class ModelEpoch {
         batches.add(epochRecord);
     }
 
-    /** Its number. */
+    /** Returns the epoch number. */
     public long epoch() {
         return epoch;
     }
 
-    /** Who leads it. */
+    /** Returns the leader's id. */
     public int leader() {
         return leader;
     }
 
-    /** The epoch record. */
+    /** Returns the epoch record. */
     public ModelBatch first() {
         return batches.get(0);
     }
 
-    /** The end of what its leader has made. */
+    /** Returns the last batch that the leader created. */
     public ModelBatch tip() {
         return batches.get(batches.size() - 1);
     }
 
-    /** How many of its batches are committed; the epoch is established once the first is. */
+    /** Returns the number of committed batches. The epoch is established once the first is committed. */
     public int committed() {
         return committed;
     }
 
-    /** Whether this directory has held the epoch record durably while its peer had promised this epoch. */
+    /** Whether this directory stored the epoch record durably while this was its accepted epoch. */
     public boolean heldBy(StorageId storage) {
         return held.getOrDefault(storage, 0) > 0;
     }
@@ -63,7 +66,9 @@ public final class ModelEpoch {
         held.merge(storage, tip.depth() - first().depth() + 1, Math::max);
     }
 
-    /** The next batch that a quorum of each configuration that decides about it holds, or null; it is then counted as committed. */
+    /**
+     * Commits and returns the next batch if a quorum of each deciding configuration holds it; otherwise returns null.
+     */
     @Nullable
     ModelBatch nextCommitted(Model model) {
         if (committed == batches.size()) {
@@ -81,7 +86,7 @@ public final class ModelEpoch {
         return next;
     }
 
-    /** How many voters of a configuration hold the next batch with a directory that all of {@code deciding} bind (rule B5). */
+    /** Counts the voters that hold the next batch in a directory registered in all of {@code deciding} (rule B5). */
     private int holders(Configuration configuration, List<Configuration> deciding) {
         int holders = 0;
         for (Map.Entry<PeerId, StorageId> voter : configuration.voters().entrySet()) {

@@ -4,7 +4,7 @@ import io.zab.Zxid;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One log as a path from the root: what a disk holds, or what a peer has asked its disk to hold. */
+/** A log, represented as a path from the root of the batch tree. */
 public final class ModelLog {
     private final List<ModelBatch> path = new ArrayList<>();
 
@@ -12,17 +12,17 @@ public final class ModelLog {
         path.add(root);
     }
 
-    /** The end. */
+    /** Returns the last batch. */
     public ModelBatch tip() {
         return path.get(path.size() - 1);
     }
 
-    /** The zxid of the end. */
+    /** Returns the last zxid. */
     public Zxid last() {
         return tip().last();
     }
 
-    /** Whether it holds this batch behind the very same history. */
+    /** Whether the log contains this batch, and therefore the same history before it. */
     public boolean contains(ModelBatch batch) {
         return batch.depth() < path.size() && path.get(batch.depth()) == batch;
     }
@@ -35,7 +35,7 @@ public final class ModelLog {
         return path.remove(path.size() - 1);
     }
 
-    /** Becomes the history that ends with {@code tip}. */
+    /** Replaces the log with the history that ends at {@code tip}. */
     void become(ModelBatch tip) {
         while (path.size() > tip.depth() + 1) {
             path.remove(path.size() - 1);

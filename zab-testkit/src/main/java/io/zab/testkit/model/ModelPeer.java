@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** One voter as the model knows it: by its disk, its promises, and what its application was given. */
+/** The model's view of one voter: its log, its accepted epoch and its applied state. */
 public final class ModelPeer {
     record Pending(long number, StoreOp op, @Nullable ModelBatch batch) {}
 
@@ -40,70 +40,73 @@ public final class ModelPeer {
         this.applied = root;
     }
 
-    /** Its id. */
+    /** Returns the peer id. */
     public int id() {
         return id;
     }
 
-    /** What it has asked its disk to hold. */
+    /** Returns the log including operations that are not yet durable. */
     public ModelLog asked() {
         return asked;
     }
 
-    /** What its disk is certain to hold, whatever happens. */
+    /** Returns the log that survives any crash. */
     public ModelLog durable() {
         return durable;
     }
 
-    /** The last promise that it asked its disk to keep. */
+    /** Returns the latest accepted epoch, which may not be durable yet. */
     public Promise promised() {
         return promised;
     }
 
-    /** The last promise that its disk is certain to keep. */
+    /** Returns the latest durable accepted epoch. */
     public Promise durablePromise() {
         return durablePromise;
     }
 
-    /** The identity of its directory; null while it has none. */
+    /** Returns the storage id of the directory, or null if there is none. */
     public @Nullable StorageId storage() {
         return storage;
     }
 
-    /** The last batch that its application was given, or the end of the snapshot that it was restored from. */
+    /** Returns the last batch applied, directly or through a snapshot. */
     public ModelBatch applied() {
         return applied;
     }
 
-    /** Its role, as it announced it. */
+    /** Returns the role that the peer last reported. */
     public Role role() {
         return role;
     }
 
-    /** Whether a process of it runs. */
+    /** Whether the peer has a running process. */
     public boolean alive() {
         return alive;
     }
 
-    /** Whether this directory counts by the newest configuration of {@code history}. */
+    /** Whether the directory is registered in the newest configuration of {@code history}. */
     public boolean countsIn(ModelBatch history) {
         Configuration newest = history.configuration();
         return storage != null && newest != null && newest.binds(PeerId.of(id), storage);
     }
 
-    /** Whether bytes of its directory may have rotted, which its next start, or a read, will notice or find to be of no account. */
+    /** Whether the directory may be corrupt. The next start or read detects that, unless it is harmless. */
     public boolean rotten() {
         return rotten;
     }
 
-    /** Whether its directory is an earlier image of itself, which has not been set aside yet. What it promised and acknowledged since it does not know. */
+    /**
+     * Whether the directory is rolled back and not yet quarantined. It lacks later accepted epochs and acknowledged
+     * records.
+     */
     public boolean rolledBack() {
         return rolledBack;
     }
 
     /**
-     * Whether it has lost its directory or what that held, or is about to, and its disk is not yet certain to hold the seal of a configuration that binds the new one. Of such peers a cluster
-     * bears as many as it bears dead ones.
+     * Whether the directory is corrupt, rolled back, or lost and not yet replaced. A replacement counts once it durably
+     * holds a sealed configuration that registers it. The cluster tolerates as many impaired peers as failed ones.
      */
     public boolean impaired() {
         return impaired || rotten || rolledBack;
@@ -118,12 +121,12 @@ public final class ModelPeer {
         }
     }
 
-    /** Whether its disk is certain to hold everything that it was asked to. */
+    /** Whether the log and the accepted epoch are fully durable. */
     public boolean settled() {
         return asked.tip() == durable.tip() && promised.equals(durablePromise);
     }
 
-    /** Whether its disk is certain to hold everything up to {@code zxid}, which is {@code batch}'s last. */
+    /** Whether the history up to {@code batch} is durable. */
     public boolean holds(ModelBatch batch) {
         return durable.contains(batch);
     }
@@ -134,7 +137,7 @@ public final class ModelPeer {
                 + ", durable promise " + durablePromise + ", applied " + applied.last() + ", " + role + ")";
     }
 
-    /** The last zxid that its application was given. */
+    /** Returns the last applied zxid. */
     public Zxid appliedZxid() {
         return applied.last();
     }

@@ -4,14 +4,14 @@ import io.zab.Zxid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A read of the load.
+ * A simulated read.
  *
- * @param number as a request's: the {@code place}-th read of one process of one peer
- * @param client who reads; a client goes from peer to peer
- * @param atLeast content with any state from there on; null if it must see everything acknowledged before it began
+ * @param number identifies the peer, the process and the position among its reads, like a request number
+ * @param client the client, which moves between peers
+ * @param atLeast the oldest acceptable state, or null for a linearizable read
  */
 public record ModelRead(long number, int client, @Nullable Zxid atLeast) {
-    /** Whether it must see everything acknowledged before it began. */
+    /** Whether the read must see every write acknowledged before it began. */
     public boolean linearizable() {
         return atLeast == null;
     }

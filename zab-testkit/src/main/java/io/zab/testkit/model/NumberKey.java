@@ -1,10 +1,8 @@
 package io.zab.testkit.model;
 
 /**
- * A zxid, or the number of a request or a read, as the key of a hash map. {@link Long#hashCode} folds one half of a number onto the other, and both halves of
- * these are small: hundreds of them would share a dozen buckets.
- *
- * @param value the number
+ * A hash map key for a zxid or a request number. Both 32-bit halves of these are small, so {@link Long#hashCode} would
+ * put hundreds of them into a dozen buckets.
  */
 public record NumberKey(long value) {
     @Override

@@ -12,113 +12,135 @@ import io.zab.message.SnapshotHeader;
 import io.zab.protocol.PeerStatus;
 import org.jspecify.annotations.Nullable;
 
-/** Told each thing that happens, after the model has noted it unless the method says otherwise. Whoever objects throws {@link Violation}. */
+/**
+ * Receives the events of a run, normally after the model has recorded them. Throws {@link Violation} to fail the run.
+ */
 public interface Observer {
-    /** Before anything else: what it watches. */
+    /** Called first, with the model to observe. */
     default void attach(Model model) {}
 
-    /** {@code leader} made a batch: it stands in no log yet but its own. */
+    /** {@code leader} created a batch, which is in no other log yet. */
     default void broadcast(ModelPeer leader, ModelBatch batch) {}
 
-    /** {@code peer} asked its disk to append. */
+    /** {@code peer} submitted an append. */
     default void append(ModelPeer peer, ModelBatch batch) {}
 
-    /** {@code peer} asked its disk to remove this batch, for the leader of {@code epoch}; {@code snapshot} if a snapshot replaces its log by {@code becomes}. */
+    /**
+     * {@code peer} is removing a batch for the leader of {@code epoch}, so that its log ends at {@code becomes}.
+     * {@code snapshot} is true if a snapshot replaces the log.
+     */
     default void remove(ModelPeer peer, ModelBatch removed, long epoch, ModelBatch becomes, boolean snapshot) {}
 
-    /** {@code peer} asks its disk to keep a promise, and has not before. */
+    /** {@code peer} is accepting an epoch. Called before the model records it. */
     default void promise(ModelPeer peer, Promise promise) {}
 
-    /** {@code leader} is about to make the record of its own epoch; told before the model notes it. */
+    /** {@code leader} is about to create its epoch record. Called before the model records it. */
     default void opensEpoch(ModelPeer leader, long epoch) {}
 
-    /** A disk is certain to hold more, or something else, than before. */
+    /** The durable state of {@code peer} changed. */
     default void durable(ModelPeer peer) {}
 
-    /** A quorum's disks hold this batch: it is committed, by {@code epoch}. */
+    /** A quorum holds this batch durably, which commits it in {@code epoch}. */
     default void committed(ModelBatch batch, long epoch) {}
 
-    /** {@code peer} published a snapshot of its own. */
+    /** {@code peer} published its own snapshot. */
     default void snapshot(ModelPeer peer, Zxid zxid) {}
 
-    /** A message leaves. */
+    /** {@code from} sends a message. */
     default void send(ModelPeer from, PeerId to, Message message) {}
 
-    /** A message of the current link is about to be taken in by the process of {@code to}. */
+    /** {@code to} is about to process a message from a current link. */
     default void delivered(ModelPeer to, Sender from, Message message) {}
 
-    /** The process of {@code peer} has a new link to {@code other} now, or has none any more: what came over an earlier one is forgotten. */
+    /**
+     * The link from {@code peer} to {@code other} came up or went down. The peer forgets what it received over earlier
+     * links.
+     */
     default void linked(ModelPeer peer, PeerId other, boolean up) {}
 
-    /** Why the role of {@code peer} is {@code to} now; {@code leader} is whom it follows, or has followed until now. */
+    /**
+     * {@code peer} changed its role for {@code reason}. {@code leader} is the leader that it now follows, or followed
+     * until now.
+     */
     default void turned(ModelPeer peer, Role to, Reason reason, @Nullable PeerId leader) {}
 
-    /** The role changed. */
+    /** {@code peer} changed its role. */
     default void role(ModelPeer peer, Role from, Role to) {}
 
-    /** {@code peer} says that a quorum acknowledged the epoch record of its epoch. */
+    /** {@code peer} reports that a quorum acknowledged its epoch record. */
     default void established(ModelPeer peer, long epoch) {}
 
-    /** {@code leader} is established, and stays so at the end of a round; past so many records it is to begin another epoch. */
+    /**
+     * {@code leader} is still established at the end of a round. It must start a new epoch after
+     * {@code epochRecordsMax} records.
+     */
     default void leads(ModelPeer leader, Hearing hearing, long epochRecordsMax) {}
 
-    /** {@code peer}'s core hands a batch over to be applied. */
+    /** {@code peer} passed a batch to its apply thread. */
     default void handedOver(ModelPeer peer, ModelBatch batch) {}
 
-    /** {@code peer}'s application has applied a batch and stands at this digest. */
+    /** The state machine of {@code peer} applied a batch and now has this digest. */
     default void applied(ModelPeer peer, ModelBatch batch, long digest) {}
 
-    /** {@code peer}'s application has been restored from a snapshot at the end of {@code at}. */
+    /** The state machine of {@code peer} was restored from a snapshot that ends with {@code at}. */
     default void restored(ModelPeer peer, ModelBatch at, long digest) {}
 
-    /** A transaction had its effect on the state machine of {@code peer}. */
+    /** A transaction took effect on the state machine of {@code peer}. */
     default void effect(ModelPeer peer, Transaction transaction) {}
 
-    /** {@code peer} has begun to write a snapshot of its application with this header. */
+    /** {@code peer} started writing a snapshot with this header. */
     default void snapshotTaken(ModelPeer peer, SnapshotHeader header) {}
 
-    /** The application of {@code peer} submitted a request. */
+    /** A client submitted a request at {@code peer}. */
     default void submitted(ModelPeer peer, long request) {}
 
-    /** A request was completed by its own apply. */
+    /** A request completed because {@code peer} applied it. */
     default void completed(ModelPeer peer, long request, Zxid zxid) {}
 
-    /** A request was settled without it: certainly not applied. */
+    /** A request failed and was certainly not applied. */
     default void notApplied(ModelPeer peer, long request) {}
 
-    /** A request was settled without it: perhaps applied. */
+    /** A request failed with an unknown outcome. */
     default void unknown(ModelPeer peer, long request) {}
 
-    /** A request was settled without it: applied, by a snapshot. */
+    /** A request was applied as part of a snapshot, so its result is unavailable. */
     default void resultLost(ModelPeer peer, long request) {}
 
-    /** The application of {@code peer} reads. */
+    /** A client submitted a read at {@code peer}. */
     default void readAsked(ModelPeer peer, ModelRead read) {}
 
-    /** The core of {@code peer} says how far its application has to be for a linearizable read. */
+    /** {@code peer} determined the zxid that a linearizable read must wait for. */
     default void readPointed(ModelPeer peer, ModelRead read, Zxid point) {}
 
-    /** A read ran, and saw the state as of {@code seen}. */
+    /** A read ran against the state at {@code seen}. */
     default void readDone(ModelPeer peer, ModelRead read, Zxid seen) {}
 
-    /** A message was given to {@code peer} over a link, or of a session, that is not the current one; {@code reacted} if anything but dropping it followed. */
+    /**
+     * {@code peer} received a message from an outdated link or session. {@code reacted} is true if it did anything but
+     * drop it.
+     */
     default void staleMessage(ModelPeer peer, Message message, boolean reacted) {}
 
-    /** A process of {@code peer} has opened its directory. */
+    /** A process of {@code peer} recovered its directory. */
     default void recovered(ModelPeer peer) {}
 
-    /** A process of {@code peer} is gone. */
+    /** The process of {@code peer} ended. */
     default void crashed(ModelPeer peer) {}
 
-    /** The directory of {@code peer} has become an earlier image of itself. */
+    /** The directory of {@code peer} was replaced by an older copy. */
     default void rolledBack(ModelPeer peer) {}
 
-    /** So much, in bytes mostly, waits in a queue of {@code peer}, which the windows and credits of the protocol are to keep below {@code bound}. */
+    /**
+     * A queue of {@code peer} has size {@code much}, usually in bytes. Flow control must keep it within {@code bound}.
+     */
     default void queued(ModelPeer peer, String queue, long much, long bound) {}
 
-    /** Now and then: what {@code peer} says of itself. */
+    /** Called periodically with the status that {@code peer} reports. */
     default void status(ModelPeer peer, PeerStatus status) {}
 
-    /** {@code peer} is about to append these bytes; told before the model notes it. {@code made} is the batch that begins at the same zxid, null if there is none yet. */
+    /**
+     * {@code peer} is about to append a batch. Called before the model records it. {@code made} is the existing batch
+     * that starts at the same zxid, or null.
+     */
     default void appending(ModelPeer peer, Batch bytes, @Nullable ModelBatch made) {}
 }

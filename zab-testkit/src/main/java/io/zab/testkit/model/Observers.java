@@ -18,26 +18,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Several observers as one: each is told everything, in their order. Most of them do nothing about most of what they could be told: of what happens in every step only those are told
- * that do anything about it.
+ * Forwards events to several observers in order. For speed, frequent events go only to observers that override the
+ * method.
  */
 final class Observers implements Observer {
-    /** Which of its methods a class of observers does anything in. */
-    private static final ClassValue<Set<String>> HEARD = new ClassValue<>() {
+    /** The names of the methods that each observer class overrides. */
+    private static final ClassValue<Set<String>> OVERRIDDEN = new ClassValue<>() {
         @Override
         protected Set<String> computeValue(Class<?> type) {
-            Set<String> heard = new LinkedHashSet<>();
+            Set<String> names = new LinkedHashSet<>();
             for (Method method : type.getMethods()) {
                 if (method.getDeclaringClass() != Observer.class) {
-                    heard.add(method.getName());
+                    names.add(method.getName());
                 }
             }
-            return heard;
+            return names;
         }
     };
 
     private final Observer[] observers;
-    // Those who do something about what happens in every step.
+    // The subscribers of the frequent events.
     private final Observer[] broadcast;
     private final Observer[] appending;
     private final Observer[] append;
@@ -59,30 +59,30 @@ final class Observers implements Observer {
 
     Observers(List<? extends Observer> observers) {
         this.observers = observers.toArray(new Observer[0]);
-        this.broadcast = whoCaresFor("broadcast");
-        this.appending = whoCaresFor("appending");
-        this.append = whoCaresFor("append");
-        this.durable = whoCaresFor("durable");
-        this.send = whoCaresFor("send");
-        this.delivered = whoCaresFor("delivered");
-        this.leads = whoCaresFor("leads");
-        this.handedOver = whoCaresFor("handedOver");
-        this.applied = whoCaresFor("applied");
-        this.effect = whoCaresFor("effect");
-        this.submitted = whoCaresFor("submitted");
-        this.completed = whoCaresFor("completed");
-        this.readAsked = whoCaresFor("readAsked");
-        this.readPointed = whoCaresFor("readPointed");
-        this.readDone = whoCaresFor("readDone");
-        this.queued = whoCaresFor("queued");
-        this.committed = whoCaresFor("committed");
-        this.status = whoCaresFor("status");
+        this.broadcast = subscribersOf("broadcast");
+        this.appending = subscribersOf("appending");
+        this.append = subscribersOf("append");
+        this.durable = subscribersOf("durable");
+        this.send = subscribersOf("send");
+        this.delivered = subscribersOf("delivered");
+        this.leads = subscribersOf("leads");
+        this.handedOver = subscribersOf("handedOver");
+        this.applied = subscribersOf("applied");
+        this.effect = subscribersOf("effect");
+        this.submitted = subscribersOf("submitted");
+        this.completed = subscribersOf("completed");
+        this.readAsked = subscribersOf("readAsked");
+        this.readPointed = subscribersOf("readPointed");
+        this.readDone = subscribersOf("readDone");
+        this.queued = subscribersOf("queued");
+        this.committed = subscribersOf("committed");
+        this.status = subscribersOf("status");
     }
 
-    private Observer[] whoCaresFor(String what) {
+    private Observer[] subscribersOf(String what) {
         List<Observer> found = new ArrayList<>();
         for (Observer observer : observers) {
-            if (HEARD.get(observer.getClass()).contains(what)) {
+            if (OVERRIDDEN.get(observer.getClass()).contains(what)) {
                 found.add(observer);
             }
         }

@@ -12,24 +12,27 @@ import io.zab.message.StoreOp;
 import java.util.List;
 import java.util.Objects;
 
-/** What an opened directory may hold, given the operations that it was asked for and the syncs that completed. */
+/** Checks a recovered directory against the operations submitted to it and the syncs that completed. */
 final class RecoveryCheck {
     private RecoveryCheck() {}
 
-    /** Whether another directory has been begun in place of the one that was there; as must be, or must not, or may. */
+    /**
+     * Returns whether the directory was replaced by a new one. Throws if a replacement is forbidden, or is required but
+     * missing.
+     */
     static boolean isBegunAnew(ModelPeer peer, Recovered found) {
         StorageId before = peer.storage;
         boolean anew = before != null && !before.equals(found.storage());
         if (before != null && anew && !((peer.rotten || peer.rolledBack) && found.replacesDamaged())) {
-            throw Violation.of("Recovery", "%s had storage id %s and has now %s", peer, before, found.storage());
+            throw Violation.of("Recovery", "%s changed its storage id from %s to %s", peer, before, found.storage());
         }
         if (peer.condemned && !anew) {
-            throw Violation.of("Recovery", "%s opens a directory that it has condemned", peer);
+            throw Violation.of("Recovery", "%s reopened a directory that it marked as rolled back", peer);
         }
         return anew;
     }
 
-    /** What a directory holds is what it held after some operation, and at least what was durable. */
+    /** Checks that the recovered state is the durable state plus some prefix of the pending operations. */
     static void outcomeOfPending(ModelPeer peer, ModelBatch tip, Promise promise) {
         ModelBatch at = peer.durable.tip();
         Promise promised = peer.durablePromise;
@@ -49,10 +52,10 @@ final class RecoveryCheck {
                 return;
             }
         }
-        throw Violation.of("Recovery", "%s recovers %s %s; its disk may hold: %s", peer, tip.last(), promise, legal);
+        throw Violation.of("Recovery", "%s recovers %s %s; the legal states are: %s", peer, tip.last(), promise, legal);
     }
 
-    /** The newest configuration, and the newest that is sealed, are those of the history. */
+    /** Checks that the newest configuration and the newest sealed one match the history. */
     static void configurations(ModelPeer peer, Recovered found, ModelBatch tip) {
         Configuration newest = null;
         Zxid sealed = Zxid.NONE;

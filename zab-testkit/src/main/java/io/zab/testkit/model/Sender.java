@@ -3,10 +3,10 @@ package io.zab.testkit.model;
 import io.zab.message.StorageId;
 
 /**
- * Whose word a message is.
+ * The origin of a message.
  *
- * @param peer who sent it
- * @param storage the directory that its process had opened
- * @param rolledBack whether that was an earlier image of itself by then
+ * @param peer the sending peer
+ * @param storage the directory that its process opened
+ * @param rolledBack whether that directory had been rolled back
  */
 public record Sender(ModelPeer peer, StorageId storage, boolean rolledBack) {}

@@ -13,19 +13,21 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What each living process has been shown by each directory: the highest promise, and the highest acknowledgement of an epoch's own records. It dies with the process.
- * Taken from messages alone, so that it owes nothing to what the protocol itself remembers.
+ * Tracks what each running process has observed of each directory: the highest accepted epoch, and the highest record
+ * acknowledged within its own epoch. The observations end with the process. They come from messages only, independently
+ * of the protocol's own tracking.
  *
- * <p>A directory never shows less later, unless it has become an earlier image of itself: promises rise; and while a promise stands the log, once it holds that
- * epoch's record, only grows. Between epochs ends of logs are not compared, since a later leader may order a cut.
+ * <p>A directory reports less than before only after a rollback: accepted epochs only rise, and within one accepted
+ * epoch a log that holds the epoch record only grows. Log ends are not compared across epochs, because a later leader
+ * may truncate.
  */
 public final class Sightings {
     /**
-     * The most that a directory has shown.
+     * The highest state observed for a directory.
      *
-     * @param promise the highest epoch that it has said to have promised
-     * @param acknowledged the highest record that it has acknowledged to the leader of that record's epoch
-     * @param foundOut whether a later process has found less in it: from then on that is known, whatever it shows
+     * @param promise the highest accepted epoch it reported
+     * @param acknowledged the highest record it acknowledged to the leader of that record's epoch
+     * @param foundOut whether a later process recovered less from it; the rollback then stays known whatever it reports
      */
     public record Seen(long promise, Zxid acknowledged, boolean foundOut) {
         private static final Seen NOTHING = new Seen(0, Zxid.NONE, false);
@@ -38,7 +40,7 @@ public final class Sightings {
             return zxid.isAfter(acknowledged) ? new Seen(Math.max(promise, zxid.epoch()), zxid, foundOut) : this;
         }
 
-        /** As much of it as was certainly before that directory promised {@code epoch}. */
+        /** Returns the part of this observation that certainly predates the directory's acceptance of {@code epoch}. */
         public Seen before(long epoch) {
             long earlier = promise < epoch ? promise : acknowledged.epoch();
             return acknowledged.epoch() < epoch
@@ -46,7 +48,7 @@ public final class Sightings {
                     : new Seen(promise < epoch ? promise : 0, Zxid.NONE, foundOut);
         }
 
-        /** Whether a directory with this promise, whose log ends there, has forgotten some of it. */
+        /** Whether a directory with this accepted epoch and last zxid has lost some of the observed state. */
         public boolean isMoreThan(Promise promised, Zxid last) {
             return foundOut
                     || promised.epoch() < promise
@@ -58,19 +60,19 @@ public final class Sightings {
 
     private final Map<Integer, Map<StorageId, Seen>> seen = new LinkedHashMap<>();
 
-    /** Of each directory the process that a living one was linked with last. */
+    /** For each running process, the boot id that it last saw for each directory. */
     private final Map<Integer, Map<StorageId, BootId>> met = new LinkedHashMap<>();
 
     private @Nullable Message latest;
     private @Nullable Change change;
 
-    /** What the process of {@code by} has seen of this directory. */
+    /** Returns what the process of {@code by} has observed of this directory. */
     public Seen of(ModelPeer by, StorageId storage) {
         Map<StorageId, Seen> directories = seen.get(by.id());
         return directories == null ? Seen.NOTHING : directories.getOrDefault(storage, Seen.NOTHING);
     }
 
-    /** All that the process of {@code by} has seen so far. */
+    /** Returns a copy of everything that the process of {@code by} has observed. */
     public Map<StorageId, Seen> of(ModelPeer by) {
         Map<StorageId, Seen> directories = seen.get(by.id());
         return directories == null ? new TreeMap<>() : new TreeMap<>(directories);
@@ -81,7 +83,7 @@ public final class Sightings {
         met.remove(dead.id());
     }
 
-    /** A link to this process is up, which found that in its directory. */
+    /** Records a new link, and the state that the remote process recovered. */
     void meets(ModelPeer by, Sender theirs, Opening found) {
         BootId last = met.computeIfAbsent(by.id(), key -> new LinkedHashMap<>()).put(theirs.storage(), found.boot());
         Seen before = of(by, theirs.storage());
@@ -118,8 +120,8 @@ public final class Sightings {
         seen.computeIfAbsent(by.id(), key -> new LinkedHashMap<>()).put(storage, what);
     }
 
-    /** What did not fit has shown nothing. */
-    @SuppressWarnings("ReferenceEquality") // this very message, not one that says the same
+    /** Undoes the observation from a message that was dropped. */
+    @SuppressWarnings("ReferenceEquality") // must be this very message, not an equal one
     void dropped(Message message) {
         if (change != null && latest == message) {
             put(change.by, change.storage, change.before);

@@ -2,24 +2,24 @@ package io.zab.testkit.model;
 
 import java.util.Locale;
 
-/** A promise of the protocol is broken; the message names it and has the values. */
+/** Thrown when an invariant is violated. The message names the invariant and the values involved. */
 public final class Violation extends AssertionError {
     private static final long serialVersionUID = 1;
 
     private final String broken;
 
-    /** {@code rule} as the protocol's predicates are numbered, or a word. */
+    /** Creates a violation. {@code rule} is a rule id of the protocol specification, or a keyword. */
     public Violation(String predicate, String rule, String what) {
         super(predicate + " (" + rule + "): " + what);
         this.broken = predicate + " (" + rule + ")";
     }
 
-    /** What is broken, without the values. */
+    /** Returns the invariant's name and rule, without the values. */
     public String rule() {
         return broken;
     }
 
-    /** Something that only the model itself can see. */
+    /** Creates a violation that the model or the simulator detected directly. */
     public static Violation of(String rule, String format, Object... values) {
         return new Violation("Model", rule, String.format(Locale.ROOT, format, values));
     }

@@ -1,15 +1,11 @@
 /**
- * What is true of a cluster, known from outside: which batches were ever made, what each disk is certain to keep, what is promised, and what is
- * therefore committed. It never asks a peer what it believes.
+ * Internal: the global state of a simulated cluster, derived without asking any peer. Not intended for applications.
  *
- * <pre>
- *   operations given to the log, completed syncs ──▶ Model ──▶ tree of ModelBatch, one ModelPeer per voter, one ModelEpoch per leader
- *                                                      │
- *                                                      └──▶ Observer (the predicates)
- * </pre>
+ * <p>{@link io.zab.testkit.model.Model} tracks every batch created, the durable log and accepted epoch of each disk,
+ * and therefore what is committed. It reports each event to the invariants through {@code Observer}.
  *
- * Start at {@link io.zab.testkit.model.Model}. Histories are paths in one tree of batches, so "do these two logs agree up to here" is one
- * comparison of references, and every event costs a constant amount of work. One thread.
+ * <p>Histories are paths in one tree of batches, so comparing two log prefixes is one reference comparison and each
+ * event costs constant time. The classes are not thread-safe.
  */
 @NullMarked
 package io.zab.testkit.model;

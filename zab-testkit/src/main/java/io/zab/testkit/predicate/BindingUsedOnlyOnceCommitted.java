@@ -7,7 +7,10 @@ import io.zab.protocol.PeerStatus;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 
-/** B5, B7: a configuration is sealed only once it is committed, and no directory says that it counts that no committed one binds. */
+/**
+ * B5, B7: a configuration is sealed only after it is committed, and a peer reports being a voting member only if a
+ * committed configuration registers its directory.
+ */
 final class BindingUsedOnlyOnceCommitted extends Predicate {
     BindingUsedOnlyOnceCommitted() {
         super("B5, B7");
@@ -19,7 +22,7 @@ final class BindingUsedOnlyOnceCommitted extends Predicate {
             ModelBatch sealed = batch.sealedConfigured();
             check(
                     sealed != null && model().isCommitted(sealed),
-                    "%s makes the seal %s of %s; committed is %s",
+                    "%s creates seal %s for uncommitted configuration %s; the last commit is %s",
                     leader,
                     batch,
                     batch.sealedConfiguration(),
@@ -41,6 +44,6 @@ final class BindingUsedOnlyOnceCommitted extends Predicate {
             ModelBatch parent = at.parent();
             at = parent == null ? null : parent.configured();
         }
-        check(false, "%s says that it counts with %s, which no committed configuration binds", peer, storage);
+        check(false, "%s claims to be a voter, but no committed configuration has directory %s", peer, storage);
     }
 }

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * S24, S25, S26: every request has at most one effect, those of one process in the order of submission without leaving one out that had not failed, and
- * what the client was told is true.
+ * S24 to S26: each request takes effect at most once, and the outcome reported to the client is true. The requests of
+ * one process take effect in submission order, skipping only those that failed.
  *
- * <p>A request is a number that the load puts first into its payload: peer, process and place ({@link #request}).
+ * <p>A request is identified by the number at the start of its payload; see {@link #request}.
  */
 final class ClientPromises extends Predicate {
-    private enum Told {
+    private enum Reported {
         NOTHING,
         APPLIED,
         NOT_APPLIED,
@@ -24,11 +24,11 @@ final class ClientPromises extends Predicate {
     }
 
     private static final class One {
-        private Told told = Told.NOTHING;
+        private Reported reported = Reported.NOTHING;
         private long effect;
     }
 
-    /** What one process submitted, in order. */
+    /** The requests of one process, in submission order. */
     private static final class Stream {
         private final List<One> requests = new ArrayList<>();
         private int next;
@@ -41,7 +41,7 @@ final class ClientPromises extends Predicate {
         super("S24-S26");
     }
 
-    /** The number of a request. */
+    /** Packs a peer id, a process incarnation and a position into a request number. */
     static long request(int peer, int process, int place) {
         return (long) peer << 56 | (long) process << 32 | place;
     }
@@ -54,7 +54,7 @@ final class ClientPromises extends Predicate {
         return stream(request).requests.get((int) request);
     }
 
-    /** A request in words, for who complains: in most runs nobody does. */
+    /** Formats a request number lazily, for violation messages. */
     private record Named(long request) {
         @Override
         public String toString() {
@@ -80,25 +80,25 @@ final class ClientPromises extends Predicate {
         One one = stream.requests.get(place);
         check(
                 one.effect == 0,
-                "%s has its effect at %s and before at %s",
+                "%s takes effect at %s, but already did at %s",
                 new Named(request),
                 record.zxid(),
                 new Zxid(one.effect));
         check(
-                one.told != Told.NOT_APPLIED,
-                "%s has its effect at %s, but was told not to be applied",
+                one.reported != Reported.NOT_APPLIED,
+                "%s takes effect at %s, but was reported as not applied",
                 new Named(request),
                 record.zxid());
-        check(place >= stream.next, "%s has its effect at %s, after a later one", new Named(request), record.zxid());
+        check(place >= stream.next, "%s takes effect at %s, after a later request", new Named(request), record.zxid());
         for (; stream.next < place; stream.next++) {
             One skipped = stream.requests.get(stream.next);
             check(
-                    skipped.told == Told.NOT_APPLIED || skipped.told == Told.UNKNOWN,
-                    "%s has its effect at %s without the earlier %d, which was told %s",
+                    skipped.reported == Reported.NOT_APPLIED || skipped.reported == Reported.UNKNOWN,
+                    "%s takes effect at %s, skipping request %d with outcome %s",
                     new Named(request),
                     record.zxid(),
                     stream.next,
-                    skipped.told);
+                    skipped.reported);
         }
         stream.next = place + 1;
         one.effect = record.zxid().value();
@@ -106,10 +106,10 @@ final class ClientPromises extends Predicate {
 
     @Override
     public void completed(ModelPeer peer, long request, Zxid zxid) {
-        tell(request, Told.APPLIED);
+        report(request, Reported.APPLIED);
         check(
                 one(request).effect == zxid.value(),
-                "%s is told to be applied at %s, but has its effect at %s",
+                "%s is reported as applied at %s, but took effect at %s",
                 new Named(request),
                 zxid,
                 new Zxid(one(request).effect));
@@ -117,28 +117,36 @@ final class ClientPromises extends Predicate {
 
     @Override
     public void notApplied(ModelPeer peer, long request) {
-        tell(request, Told.NOT_APPLIED);
+        report(request, Reported.NOT_APPLIED);
         check(
                 one(request).effect == 0,
-                "%s is told not to be applied, but was at %s",
+                "%s is reported as not applied, but took effect at %s",
                 new Named(request),
                 new Zxid(one(request).effect));
     }
 
     @Override
     public void unknown(ModelPeer peer, long request) {
-        tell(request, Told.UNKNOWN);
+        report(request, Reported.UNKNOWN);
     }
 
     @Override
     public void resultLost(ModelPeer peer, long request) {
-        tell(request, Told.RESULT_LOST);
-        check(one(request).effect != 0, "%s is told to be applied by a snapshot, but was not", new Named(request));
+        report(request, Reported.RESULT_LOST);
+        check(
+                one(request).effect != 0,
+                "%s is reported as applied by a snapshot, but never took effect",
+                new Named(request));
     }
 
-    private void tell(long request, Told told) {
+    private void report(long request, Reported reported) {
         One one = one(request);
-        check(one.told == Told.NOTHING, "%s is told %s after %s", new Named(request), told, one.told);
-        one.told = told;
+        check(
+                one.reported == Reported.NOTHING,
+                "%s gets outcome %s after outcome %s",
+                new Named(request),
+                reported,
+                one.reported);
+        one.reported = reported;
     }
 }

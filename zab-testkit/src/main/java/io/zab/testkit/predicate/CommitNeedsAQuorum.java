@@ -7,7 +7,7 @@ import io.zab.protocol.PeerStatus;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S19, S22: nobody says that something is committed, or hands it to the application, before a quorum's disks hold it. */
+/** S19, S22: no peer reports a record as committed, or applies it, before a quorum holds it durably. */
 final class CommitNeedsAQuorum extends Predicate {
     CommitNeedsAQuorum() {
         super("S19, S22");
@@ -34,7 +34,12 @@ final class CommitNeedsAQuorum extends Predicate {
 
     @Override
     public void handedOver(ModelPeer peer, ModelBatch batch) {
-        check(model().isCommitted(batch), "%s hands over %s, committed is %s", peer, batch, model().committed());
+        check(
+                model().isCommitted(batch),
+                "%s queues uncommitted %s for apply; the last commit is %s",
+                peer,
+                batch,
+                model().committed());
     }
 
     @Override
@@ -42,7 +47,7 @@ final class CommitNeedsAQuorum extends Predicate {
         claim(peer, status.committed(), status);
         check(
                 !status.applied().isAfter(status.committed()),
-                "%s has applied %s but knows %s to be committed",
+                "%s has applied %s, past its commit point %s",
                 peer,
                 status.applied(),
                 status.committed());
@@ -55,7 +60,7 @@ final class CommitNeedsAQuorum extends Predicate {
         ModelBatch batch = model().endingWith(zxid);
         check(
                 batch != null && model().isCommitted(batch),
-                "%s claims %s in %s; committed is %s",
+                "%s reports %s as committed in %s; the last commit is %s",
                 from,
                 zxid,
                 where,

@@ -3,7 +3,7 @@ package io.zab.testkit.predicate;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S12, S13: what an epoch up to e committed is not removed for the leader of e. */
+/** S12, S13: no peer removes a record committed in epoch e or earlier on behalf of the leader of e. */
 final class CommittedNeverRemoved extends Predicate {
     CommittedNeverRemoved() {
         super("S12, S13");

@@ -4,7 +4,9 @@ import io.zab.testkit.model.Model;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S20: every quorum has a member whose disk holds all that is committed; a directory that was rolled back is in none. */
+/**
+ * S20: every quorum has a member that durably holds all committed records. Rolled-back directories are in no quorum.
+ */
 final class CommittedSurvives extends Predicate {
     CommittedSurvives() {
         super("S20");
@@ -35,7 +37,7 @@ final class CommittedSurvives extends Predicate {
         }
         check(
                 without < Model.quorum(last, model().size()),
-                "%d voters that count do not hold %s: %s",
+                "a quorum of %d voting members lacks the committed %s: %s",
                 without,
                 last,
                 model().peers());

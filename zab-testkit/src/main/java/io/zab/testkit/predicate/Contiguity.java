@@ -15,7 +15,7 @@ final class Contiguity extends Predicate {
     public void appending(ModelPeer peer, Batch bytes, @Nullable ModelBatch made) {
         check(
                 bytes.previous().equals(peer.asked().tip().last()),
-                "%s appends %s, made behind %s",
+                "%s appends %s, which must follow %s",
                 peer,
                 bytes,
                 bytes.previous());

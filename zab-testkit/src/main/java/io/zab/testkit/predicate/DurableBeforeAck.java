@@ -6,7 +6,10 @@ import io.zab.message.Message;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S17: an acknowledgement, a history in ACKEPOCH, and the credentials of a vote name only what the sender's disk is certain to hold. */
+/**
+ * S17: acks, {@code AckEpoch} and {@code Pull} histories, and votes refer only to records that are durable at the
+ * sender.
+ */
 final class DurableBeforeAck extends Predicate {
     DurableBeforeAck() {
         super("S17");
@@ -32,7 +35,7 @@ final class DurableBeforeAck extends Predicate {
         ModelBatch batch = model().endingWith(zxid);
         check(
                 batch != null && from.holds(batch),
-                "%s sends %s; its disk would survive a crash through %s",
+                "%s sends %s, but its log is durable only up to %s",
                 from,
                 message,
                 from.durable().last());

@@ -14,8 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The epoch that a leader chooses is above every promise that those who count have shown it in the sessions that it has, or they refuse it. A session ends with the link, with a
- * refusal, and when the other one says that it looks for a leader.
+ * A leader chooses an epoch above every accepted epoch that voting members reported in their current sessions;
+ * otherwise they would refuse it. A session ends with its link, with a rejection, or when the follower reports that it
+ * is looking.
  */
 final class EpochAboveAllShown extends Predicate {
     private record Shown(Sender by, Promise promise) {}
@@ -72,7 +73,7 @@ final class EpochAboveAllShown extends Predicate {
                     .forEach((other, one) -> check(
                             promise.epoch() > one.promise.epoch()
                                     || !peer.asked().tip().countsForAll(one.by),
-                            "%s chooses epoch %d, and peer %s has shown that it promised %d",
+                            "%s chooses epoch %d, but peer %s reported accepted epoch %d",
                             peer,
                             promise.epoch(),
                             other,

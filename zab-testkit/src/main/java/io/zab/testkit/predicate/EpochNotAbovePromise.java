@@ -3,7 +3,7 @@ package io.zab.testkit.predicate;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S11: no record of an epoch above the promise enters a log. */
+/** S11: a peer appends no record from an epoch above its accepted epoch. */
 final class EpochNotAbovePromise extends Predicate {
     EpochNotAbovePromise() {
         super("S11");
@@ -11,6 +11,10 @@ final class EpochNotAbovePromise extends Predicate {
 
     @Override
     public void append(ModelPeer peer, ModelBatch batch) {
-        check(batch.epoch() <= peer.promised().epoch(), "%s appends %s", peer, batch);
+        check(
+                batch.epoch() <= peer.promised().epoch(),
+                "%s appends %s, which is above its accepted epoch",
+                peer,
+                batch);
     }
 }

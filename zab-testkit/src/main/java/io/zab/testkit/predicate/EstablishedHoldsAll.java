@@ -3,7 +3,9 @@ package io.zab.testkit.predicate;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S21: an established leader holds everything that earlier epochs committed; also if it never proposes anything more than its epoch record. */
+/**
+ * S21: an established leader holds all records committed in earlier epochs, even if it proposes only its epoch record.
+ */
 final class EstablishedHoldsAll extends Predicate {
     EstablishedHoldsAll() {
         super("S21");

@@ -10,11 +10,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** S2: who leads an epoch that is full takes nothing more from clients, and begins another one once all is applied; the counter of an epoch never comes near its end. */
+/**
+ * S2: the leader of a full epoch accepts no more client records, and starts a new epoch once all are applied. The zxid
+ * counter therefore never overflows.
+ */
 final class FullEpochsEnd extends Predicate {
-    /** Of each leader of a full epoch where its log ended when it was seen to be full. */
+    /** For each leader of a full epoch, the end of its log in the previous round. */
     private final Map<Integer, ModelBatch> full = new TreeMap<>();
-    /** And where, once all of it was applied. */
+    /** For each such leader, the end of its log once it was fully applied. */
     private final Map<Integer, ModelBatch> done = new TreeMap<>();
 
     FullEpochsEnd() {
@@ -41,7 +44,7 @@ final class FullEpochsEnd extends Predicate {
             for (ModelBatch at = tip; at != null && at.depth() > before.depth(); at = at.parent()) {
                 check(
                         !at.ofClients(),
-                        "%s takes %s, and its epoch was full in an earlier round: it may have %d records",
+                        "%s accepts %s although its epoch already exceeds the limit of %d records",
                         leader,
                         at,
                         epochRecordsMax);
@@ -50,7 +53,7 @@ final class FullEpochsEnd extends Predicate {
         if (leader.applied() == tip) {
             check(
                     done.put(leader.id(), tip) != tip,
-                    "%s leads on, and all of its full epoch was applied in an earlier round",
+                    "%s keeps leading although its epoch is full and fully applied",
                     leader);
         }
     }

@@ -5,7 +5,7 @@ import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 import org.jspecify.annotations.Nullable;
 
-/** S1: what is appended has the bytes that its leader made it with. */
+/** S1: an appended batch has exactly the bytes that its leader created. */
 final class Integrity extends Predicate {
     Integrity() {
         super("S1");
@@ -13,6 +13,6 @@ final class Integrity extends Predicate {
 
     @Override
     public void appending(ModelPeer peer, Batch bytes, @Nullable ModelBatch made) {
-        check(made == null || made.holds(bytes), "%s appends %s with other bytes than it was made with", peer, bytes);
+        check(made == null || made.holds(bytes), "%s appends %s with bytes that differ from the original", peer, bytes);
     }
 }

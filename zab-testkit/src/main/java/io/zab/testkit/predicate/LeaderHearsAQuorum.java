@@ -3,7 +3,10 @@ package io.zab.testkit.predicate;
 import io.zab.testkit.model.Hearing;
 import io.zab.testkit.model.ModelPeer;
 
-/** An established leader has heard of a majority within the leader timeout: one that nobody follows any more makes way, and its clients do not wait for ever. */
+/**
+ * An established leader has heard from a majority within the leader timeout. Otherwise it must step down, so that its
+ * clients do not wait forever.
+ */
 final class LeaderHearsAQuorum extends Predicate {
     LeaderHearsAQuorum() {
         super("lead");
@@ -14,7 +17,7 @@ final class LeaderHearsAQuorum extends Predicate {
         int lately = hearing.lately();
         check(
                 2 * lately > model().size(),
-                "%s leads on, and has heard of %d peers lately, itself among them",
+                "%s keeps leading, but recently heard from only %d peers, including itself",
                 leader,
                 lately);
     }

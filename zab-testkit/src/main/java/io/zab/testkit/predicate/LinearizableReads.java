@@ -13,18 +13,20 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * S27: a linearizable read sees everything that anybody was told of before it began: each acknowledged request, and all that an earlier read saw, wherever. Already
- * the point that the protocol gives it must be so far: that the application was further by chance is no excuse. And no point is given by a leader that a quorum had
- * left for a later epoch before the read began, even if nothing has been acknowledged since.
+ * S27: a linearizable read sees every request acknowledged, and every state read, at any peer before it began.
+ *
+ * <p>The read index itself must satisfy this, even if the state machine happens to be further ahead. It must also not
+ * come from a leader whose quorum had accepted a later epoch before the read began, even if nothing was acknowledged
+ * since.
  */
 final class LinearizableReads extends Predicate {
-    /** The last thing that any client has been told of, or has seen. */
+    /** The highest zxid that any client has had acknowledged or has read. */
     private Zxid known = Zxid.NONE;
 
     /**
-     * What held when a read began.
+     * The state when a read began.
      *
-     * @param epoch the last that a quorum's disks had promised
+     * @param epoch the highest epoch that a quorum had durably accepted
      */
     private record Began(Zxid known, long epoch) {}
 
@@ -73,11 +75,11 @@ final class LinearizableReads extends Predicate {
 
     @Override
     public void readPointed(ModelPeer peer, ModelRead read, Zxid point) {
-        sees(peer, read, "is to see", point);
+        sees(peer, read, "gets read index", point);
         long epoch = of(read).epoch;
         check(
                 point.epoch() >= epoch,
-                "%s is to see %s at %s; a quorum had promised epoch %d before",
+                "%s gets read index %s at %s, but a quorum had already accepted epoch %d",
                 read,
                 point,
                 peer,
@@ -94,7 +96,14 @@ final class LinearizableReads extends Predicate {
 
     private void sees(ModelPeer peer, ModelRead read, String how, Zxid zxid) {
         Zxid before = of(read).known;
-        check(!zxid.isBefore(before), "%s %s %s at %s; %s was known before", read, how, zxid, peer, before);
+        check(
+                !zxid.isBefore(before),
+                "%s %s %s at %s, but a client had already seen %s",
+                read,
+                how,
+                zxid,
+                peer,
+                before);
     }
 
     private Began of(ModelRead read) {

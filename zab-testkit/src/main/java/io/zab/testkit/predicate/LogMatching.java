@@ -15,7 +15,7 @@ final class LogMatching extends Predicate {
     public void appending(ModelPeer peer, Batch bytes, @Nullable ModelBatch made) {
         check(
                 made == null || made.parent() == peer.asked().tip(),
-                "%s appends %s behind another history than it was made behind",
+                "%s appends %s after a different history from its leader's",
                 peer,
                 bytes);
     }

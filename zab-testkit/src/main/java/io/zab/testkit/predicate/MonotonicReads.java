@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * S28: reads never go back. Those of one process never do; those of a client that goes from peer to peer do not if it names what it has seen last, its own
- * requests among that.
+ * S28: reads at one process never go back in time. Nor do the reads of a client that moves between peers, provided that
+ * it passes the last zxid it has seen, including those of its own requests.
  */
 final class MonotonicReads extends Predicate {
     private final Map<Long, Zxid> ofProcess = new LinkedHashMap<>();
@@ -20,7 +20,7 @@ final class MonotonicReads extends Predicate {
         super("S28");
     }
 
-    /** Which client makes this request. */
+    /** Returns the client that submits this request. */
     static int client(long request) {
         return (int) request % Predicates.CLIENTS;
     }
@@ -34,7 +34,7 @@ final class MonotonicReads extends Predicate {
     public void readAsked(ModelPeer peer, ModelRead read) {
         Zxid seen = ofClient.getOrDefault(read.client(), Zxid.NONE);
         Zxid atLeast = read.atLeast();
-        // A client that asks for less than it has seen has asked for it.
+        // A client that passes an older zxid accepts an older state.
         seenBefore.put(new NumberKey(read.number()), atLeast == null ? seen : Zxid.min(seen, atLeast));
     }
 
@@ -43,7 +43,7 @@ final class MonotonicReads extends Predicate {
         Zxid before = seenBefore.getOrDefault(new NumberKey(read.number()), Zxid.NONE);
         check(!seen.isBefore(before), "%s sees %s; its client had seen %s", read, seen, before);
         Zxid inProcess = ofProcess.getOrDefault(read.number() >>> 32, Zxid.NONE);
-        check(!seen.isBefore(inProcess), "%s sees %s at %s; one before saw %s there", read, seen, peer, inProcess);
+        check(!seen.isBefore(inProcess), "%s sees %s at %s; an earlier read there saw %s", read, seen, peer, inProcess);
         ofProcess.put(read.number() >>> 32, seen);
         ofClient.merge(read.client(), seen, Zxid::max);
     }

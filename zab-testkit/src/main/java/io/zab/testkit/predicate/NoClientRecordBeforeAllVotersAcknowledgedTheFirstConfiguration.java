@@ -7,7 +7,10 @@ import io.zab.testkit.model.ModelEpoch;
 import io.zab.testkit.model.ModelPeer;
 import org.jspecify.annotations.Nullable;
 
-/** B2 to B4: a seal is made only once the disks of all voters hold the configuration, no client record is made before it, and only one formation is ever sealed. */
+/**
+ * B2 to B4: the first seal is created only after all voters durably hold the configuration. No client record precedes
+ * it, and only one cluster identity is ever sealed.
+ */
 final class NoClientRecordBeforeAllVotersAcknowledgedTheFirstConfiguration extends Predicate {
     private @Nullable FormationId sealed;
 
@@ -17,14 +20,14 @@ final class NoClientRecordBeforeAllVotersAcknowledgedTheFirstConfiguration exten
 
     @Override
     public void broadcast(ModelPeer leader, ModelBatch batch) {
-        check(!batch.ofClients() || batch.sealed(), "%s makes %s before the seal", leader, batch);
+        check(!batch.ofClients() || batch.sealed(), "%s creates %s before the seal", leader, batch);
         ModelBatch parent = batch.parent();
         if (!batch.seals() || parent == null || parent.sealed()) {
             return;
         }
         ModelEpoch epoch = model().epoch(batch.epoch());
         Configuration configuration = batch.configuration();
-        check(epoch != null && configuration != null, "%s makes the seal %s without a configuration", leader, batch);
+        check(epoch != null && configuration != null, "%s creates seal %s without a configuration", leader, batch);
         if (epoch == null || configuration == null) {
             return;
         }
@@ -32,11 +35,11 @@ final class NoClientRecordBeforeAllVotersAcknowledgedTheFirstConfiguration exten
                 .voters()
                 .forEach((peer, storage) -> check(
                         epoch.heldBy(storage),
-                        "%s makes the seal %s, whose configuration the directory of peer %s never held",
+                        "%s creates seal %s, but peer %s never stored its configuration",
                         leader,
                         batch,
                         peer));
-        check(sealed == null || sealed.equals(configuration.formation()), "%s seals a second formation", leader);
+        check(sealed == null || sealed.equals(configuration.formation()), "%s seals a second cluster identity", leader);
         sealed = configuration.formation();
     }
 }

@@ -3,7 +3,10 @@ package io.zab.testkit.predicate;
 import io.zab.testkit.model.ModelEpoch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S8, S19: an epoch has one established leader, and it says so only once a quorum's disks hold its epoch record. */
+/**
+ * S8, S19: an epoch has at most one established leader, which is established only after a quorum durably holds its
+ * epoch record.
+ */
 final class OneLeaderPerEpoch extends Predicate {
     OneLeaderPerEpoch() {
         super("S8");

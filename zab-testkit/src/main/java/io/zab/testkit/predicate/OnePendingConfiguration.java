@@ -4,7 +4,7 @@ import io.zab.message.Configuration;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S29, B7: a configuration follows only on a sealed one, and binds one other directory, nothing else. */
+/** S29, B7: a new configuration follows a sealed one, and changes nothing but the directory of one voter. */
 final class OnePendingConfiguration extends Predicate {
     OnePendingConfiguration() {
         super("S29");
@@ -19,7 +19,7 @@ final class OnePendingConfiguration extends Predicate {
         ModelBatch newest = parent.configured();
         check(
                 newest != null && newest.last().equals(parent.sealedConfiguration()),
-                "%s makes the configuration %s, but only %s is sealed",
+                "%s creates configuration %s, but only %s is sealed",
                 leader,
                 batch,
                 parent.sealedConfiguration());
@@ -36,7 +36,7 @@ final class OnePendingConfiguration extends Predicate {
                         && before.voters().keySet().equals(after.voters().keySet())
                         && before.formation().equals(after.formation())
                         && before.payloadBytesMax() == after.payloadBytesMax(),
-                "%s replaces %s by %s",
+                "%s replaces %s with %s, but may change exactly one directory",
                 leader,
                 before,
                 after);

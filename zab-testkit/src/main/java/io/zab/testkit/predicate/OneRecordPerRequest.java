@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A2, A4, A5, A7: in every history the requests of one process stand once each, in order and without a hole. A gate too early would let one be sent twice,
- * a forgotten request leave a hole behind which all others wait for ever.
+ * A2, A4, A5, A7: in every history, the requests of one process appear once each, in order and without gaps. A resend
+ * barrier that is too early would cause a duplicate. A lost request would leave a gap that blocks all later ones.
  */
 final class OneRecordPerRequest extends Predicate {
     private record Process(int peer, long incarnation) {}
 
-    /** Where the requests of a process stand, in the order in which the batches were made, whatever history these are part of. */
+    /** The position of a request. Positions are listed in creation order across all histories. */
     private record Place(ModelBatch batch, long sequence) {}
 
     private final Map<Process, List<Place>> places = new LinkedHashMap<>();
@@ -47,7 +47,7 @@ final class OneRecordPerRequest extends Predicate {
         }
         check(
                 record.sequence() == last + 1,
-                "%s makes %s, but the last of that process in this history is %d",
+                "%s creates %s, but that process's last sequence number in this history is %d",
                 leader,
                 record,
                 last);

@@ -6,7 +6,7 @@ import io.zab.message.Promise;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S2: a batch is made by the leader of its epoch, which has promised that epoch to itself. */
+/** S2: a batch is created only by the leader of its epoch, which has accepted that epoch for itself. */
 final class OnlyTheLeaderProposes extends Predicate {
     OnlyTheLeaderProposes() {
         super("S2");
@@ -17,7 +17,7 @@ final class OnlyTheLeaderProposes extends Predicate {
         check(
                 leader.role() == Role.LEADING
                         && leader.promised().equals(new Promise(batch.epoch(), PeerId.of(leader.id()))),
-                "%s makes %s",
+                "%s creates %s without leading its epoch",
                 leader,
                 batch);
     }

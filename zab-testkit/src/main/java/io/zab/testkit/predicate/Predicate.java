@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** One promise. The class name says it; the rule is its number in {@code docs/internals/simulator.md}. */
+/** A cluster invariant. Violations carry the class name and a rule id from {@code docs/internals/simulator.md}. */
 public abstract class Predicate implements Observer {
     private final String rule;
     private @Nullable Model model;
@@ -22,7 +22,7 @@ public abstract class Predicate implements Observer {
     }
 
     final Model model() {
-        return Objects.requireNonNull(model, "attached to no model");
+        return Objects.requireNonNull(model, "not attached to a model");
     }
 
     final void check(boolean holds, String format, Object... values) {
@@ -31,7 +31,10 @@ public abstract class Predicate implements Observer {
         }
     }
 
-    /** For a check in every step: {@link #check} boxes its values even if all is well. */
+    /**
+     * Creates a violation. Use this on hot paths, because {@link #check} boxes its arguments even when the check
+     * passes.
+     */
     final Violation broken(String format, Object... values) {
         return new Violation(getClass().getSimpleName(), rule, String.format(Locale.ROOT, format, values));
     }

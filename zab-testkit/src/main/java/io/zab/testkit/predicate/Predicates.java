@@ -2,17 +2,20 @@ package io.zab.testkit.predicate;
 
 import java.util.List;
 
-/** All promises that the simulator checks after every step. */
+/** Creates the cluster invariants that the simulator checks. */
 public final class Predicates {
-    /** How many clients there are; they go from peer to peer. */
+    /** The number of simulated clients. Each moves between peers. */
     public static final int CLIENTS = 4;
 
     private Predicates() {}
 
-    /** New ones, for one run. Besides, the model itself objects to what it cannot represent (a batch that nobody made, S2, S20, recovery). */
+    /**
+     * Returns new instances of all invariants for one run. The model itself also rejects states that it cannot
+     * represent, such as unknown batches, violations of S2 and S20, and illegal recoveries.
+     */
     public static List<Predicate> all() {
         return List.of(
-                // First: it tells that a run has gone beyond what is promised before another one calls that broken.
+                // Must be first, to end a run after an undetectable rollback before another invariant fails.
                 new RolledBackDoesNotCount(),
                 new Contiguity(),
                 new Integrity(),
@@ -53,26 +56,29 @@ public final class Predicates {
                 new QueuesStayBounded());
     }
 
-    /** Those that have something to say where no directory ever becomes an earlier image of itself. */
+    /** Returns the invariants for runs without rollbacks. */
     public static List<Predicate> withoutRollBacks() {
         return all().stream()
                 .filter(predicate -> !(predicate instanceof RolledBackDoesNotCount))
                 .toList();
     }
 
-    /** Those that hold whatever is lost: all but that a quorum still has what was committed. */
+    /** Returns the invariants that hold even after a loss of quorum: all except {@link CommittedSurvives}. */
     public static List<Predicate> whateverIsLost() {
         return all().stream()
                 .filter(predicate -> !(predicate instanceof CommittedSurvives))
                 .toList();
     }
 
-    /** The number of a request, as its payload has it: the {@code place}-th of the {@code process}-th process of {@code peer}. */
+    /**
+     * Returns the number that identifies the {@code place}-th request of the {@code process}-th process of
+     * {@code peer}.
+     */
     public static long request(int peer, int process, int place) {
         return ClientPromises.request(peer, process, place);
     }
 
-    /** Which client makes this request. */
+    /** Returns the client that submits this request. */
     public static int client(long request) {
         return MonotonicReads.client(request);
     }

@@ -6,7 +6,7 @@ import io.zab.testkit.model.ModelEpoch;
 import io.zab.testkit.model.ModelPeer;
 import org.jspecify.annotations.Nullable;
 
-/** S7: whoever proposes in epoch e holds every record that an earlier epoch committed. */
+/** S7: a leader that proposes in epoch e holds every record committed in an earlier epoch. */
 final class PrimaryIntegrity extends Predicate {
     PrimaryIntegrity() {
         super("S7");
@@ -16,11 +16,11 @@ final class PrimaryIntegrity extends Predicate {
     public void broadcast(ModelPeer leader, ModelBatch batch) {
         ModelBatch earlier = committedBefore(model(), batch.epoch());
         if (earlier != null) {
-            check(leader.asked().contains(earlier), "%s makes %s without the committed %s", leader, batch, earlier);
+            check(leader.asked().contains(earlier), "%s creates %s without the committed %s", leader, batch, earlier);
         }
     }
 
-    /** The last batch that an earlier epoch than this committed; null if there is none. */
+    /** Returns the last batch committed in an epoch before {@code number}, or null. */
     static @Nullable ModelBatch committedBefore(Model model, long number) {
         ModelBatch earlier = model.committed();
         while (earlier.epoch() >= number) {

@@ -6,7 +6,7 @@ import io.zab.message.Message;
 import io.zab.message.Promise;
 import io.zab.testkit.model.ModelPeer;
 
-/** S18: a promise is on disk before it is told, and who has promised another epoch answers no heartbeat. */
+/** S18: an accepted epoch is durable before it is reported, and a peer sends acks only in its accepted epoch. */
 final class PromiseDurableFirst extends Predicate {
     PromiseDurableFirst() {
         super("S18");
@@ -17,25 +17,30 @@ final class PromiseDurableFirst extends Predicate {
         if (message instanceof Message.NewEpoch offer) {
             check(
                     from.durablePromise().equals(new Promise(offer.epoch(), PeerId.of(from.id()))),
-                    "%s sends %s to peer %s",
+                    "%s sends %s to peer %s without a matching accepted epoch",
                     from,
                     message,
                     to);
         } else if (message instanceof Message.AckEpoch ack) {
             check(
                     from.durablePromise().equals(new Promise(ack.epoch(), to)),
-                    "%s sends %s to peer %s",
+                    "%s sends %s to peer %s without a matching accepted epoch",
                     from,
                     message,
                     to);
         } else if (message instanceof Message.HeartbeatAck ack) {
-            check(from.promised().equals(new Promise(ack.epoch(), to)), "%s sends %s to peer %s", from, message, to);
+            check(
+                    from.promised().equals(new Promise(ack.epoch(), to)),
+                    "%s sends %s to peer %s without a matching accepted epoch",
+                    from,
+                    message,
+                    to);
         } else if (message instanceof Message.Ack ack) {
-            // A prospective leader that adopts acknowledges to the one whose history it takes.
+            // A prospective leader that fetches a history sends acks to the follower that provides it.
             PeerId leader = from.role() == Role.LEADING ? PeerId.of(from.id()) : to;
             check(
                     from.promised().equals(new Promise(ack.epoch(), leader)),
-                    "%s sends %s to peer %s",
+                    "%s sends %s to peer %s without a matching accepted epoch",
                     from,
                     message,
                     to);

@@ -2,7 +2,10 @@ package io.zab.testkit.predicate;
 
 import io.zab.testkit.model.ModelPeer;
 
-/** Flow: whatever is slow, a disk, a link, a peer, an application, what waits for it stays within the windows and credits of the protocol. */
+/**
+ * Flow control: the backlog for a slow disk, link, peer or state machine stays within the protocol's windows and
+ * credits.
+ */
 final class QueuesStayBounded extends Predicate {
     QueuesStayBounded() {
         super("flow");
@@ -11,7 +14,7 @@ final class QueuesStayBounded extends Predicate {
     @Override
     public void queued(ModelPeer peer, String queue, long much, long bound) {
         if (much > bound) {
-            throw broken("%s: %d wait in %s, and the bound is %d", peer, much, queue, bound);
+            throw broken("%s has a backlog of %d in %s, but the limit is %d", peer, much, queue, bound);
         }
     }
 }

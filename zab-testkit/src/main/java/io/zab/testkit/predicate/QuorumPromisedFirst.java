@@ -13,9 +13,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** S9: before an epoch record exists a quorum's disks hold the promise of that epoch to that leader; all voters' while the cluster is forming (B3). */
+/**
+ * S9: an epoch record is created only after a quorum has durably accepted that epoch and leader. During bootstrap, all
+ * voters must have done so (B3).
+ */
 final class QuorumPromisedFirst extends Predicate {
-    /** Which directory of which peer has promised; it may have been emptied since, which takes nothing back. */
+    /**
+     * For each accepted epoch, the directories that stored it, by peer. Wiping a directory does not revoke its
+     * acceptance.
+     */
     private final Map<Promise, TreeMap<Integer, Set<StorageId>>> holders = new LinkedHashMap<>();
 
     QuorumPromisedFirst() {
@@ -57,7 +63,7 @@ final class QuorumPromisedFirst extends Predicate {
                 .count();
         check(
                 count >= Model.quorum(history, model().size()),
-                "%s makes %s with %d durable promises of voters that count",
+                "%s creates %s, but only %d voting members have durably accepted the epoch",
                 leader,
                 batch,
                 count);

@@ -16,12 +16,15 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** B5, S27: before a leader answers a follower's question, or its own, a quorum of those who count has answered heartbeats that were sent after that had come. */
+/**
+ * B5, S27: a leader returns a read index only after a quorum of voting members has acknowledged a heartbeat sent after
+ * the read arrived.
+ */
 final class ReadsAreConfirmed extends Predicate {
-    /** One leadership. */
+    /** The state of one term as leader. */
     private static final class Leadership {
         private long beats;
-        /** The last heartbeat before each question. */
+        /** For each follower's read, the last heartbeat sent before it arrived. */
         private final Map<PeerId, Map<Long, Long>> asked = new LinkedHashMap<>();
 
         /** The same for the leader's own reads. */
@@ -62,7 +65,7 @@ final class ReadsAreConfirmed extends Predicate {
         Leadership leads = leaderships.get(peer.id());
         if (leads != null) {
             Long before = leads.askedByItself.remove(read.number());
-            // In a story the model is not told what arrives.
+            // Scenarios do not report deliveries to the model.
             if (before != null && !leads.answered.isEmpty()) {
                 checkConfirmed(peer, leads, before, read);
             }
@@ -111,7 +114,7 @@ final class ReadsAreConfirmed extends Predicate {
         int confirmed = 1 + others.cardinality();
         check(
                 confirmed >= Model.quorum(tip, model().size()),
-                "%s answers %s, confirmed by %d of those who count",
+                "%s answers %s, confirmed by only %d voting members",
                 leader,
                 reply,
                 confirmed);

@@ -3,7 +3,7 @@ package io.zab.testkit.predicate;
 import io.zab.Role;
 import io.zab.testkit.model.ModelPeer;
 
-/** G6: a new role begins only when everything that the last one gave to the log is on disk. */
+/** G6: a peer starts to lead or follow only after all log operations of its previous role are durable. */
 final class RoleWaitsForTheLog extends Predicate {
     RoleWaitsForTheLog() {
         super("G6");
@@ -13,7 +13,7 @@ final class RoleWaitsForTheLog extends Predicate {
     public void role(ModelPeer peer, Role from, Role to) {
         check(
                 to != Role.FOLLOWING && to != Role.LEADING || peer.settled(),
-                "%s becomes %s while its log still writes",
+                "%s becomes %s with log writes still pending",
                 peer,
                 to);
     }

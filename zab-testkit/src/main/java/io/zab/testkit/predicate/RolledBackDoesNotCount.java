@@ -20,22 +20,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * B9: a directory that was rolled back moves nothing with a leader that could know of it: by what its own process has been shown of that directory, or by what those had
- * been shown who promised it their epoch and count. Nor does a leader begin without what its process was told is committed, whoever has forgotten it. The model leaves such a directory out of every quorum. A leader that could not know may be misled by it;
- * then nothing is promised any more, and the run is over.
+ * B9: a leader does not count a rolled-back directory if it could detect the rollback. It can do so from its own
+ * observations, or from those of the voting members that accepted its epoch. A leader also does not start an epoch
+ * without a record that was reported to it as committed.
+ *
+ * <p>The model excludes rolled-back directories from every quorum. If a leader counts one that it could not detect, the
+ * guarantees no longer apply and the run ends.
  */
 final class RolledBackDoesNotCount extends Predicate {
-    /** What a directory says of itself when it comes to a leader. */
+    /** The state that a directory reports when it connects to a leader. */
     private record Shown(Promise promise, Zxid last) {}
 
     private record Way(int from, int to) {}
 
     /**
-     * Who has promised a leader its epoch, and counts.
+     * The voting members that accepted a leader's epoch, by category.
      *
-     * @param replaced sound ones whose peer has come with another directory since
-     * @param misleading those that were rolled back, and the leader could not know it
-     * @param couldBeKnown those of whom it could
+     * @param replaced intact directories whose peer has since reconnected with another directory
+     * @param misleading rolled-back directories that the leader could not detect
+     * @param couldBeKnown rolled-back directories that it could detect
      */
     private record Promises(int quorum, int sound, int replaced, int misleading, int couldBeKnown) {
         int counted() {
@@ -43,19 +46,22 @@ final class RolledBackDoesNotCount extends Predicate {
         }
     }
 
-    /** What a leader has been told since it leads. */
+    /** What a leader has received during its term. */
     private static final class Leadership {
         final Map<Integer, Long> sessions = new LinkedHashMap<>();
         final TreeMap<Integer, Sender> promisers = new TreeMap<>();
         final TreeMap<Integer, Map<StorageId, Seen>> words = new TreeMap<>();
-        /** Of those that were rolled back. */
+        /** The reported state of each rolled-back peer. */
         final Map<Integer, Shown> shown = new LinkedHashMap<>();
-        /** What they showed when they had not promised this epoch yet: after that they can show the promise, and no more what they had forgotten. */
+        /** What they reported before accepting this epoch. Afterwards the new accepted epoch hides the rollback. */
         final Map<StorageId, Shown> first = new LinkedHashMap<>();
-        /** Those of which the leader's own process had seen more when they came. */
+        /** The directories of which the leader's own process had observed a newer state. */
         final Set<StorageId> known = new LinkedHashSet<>();
 
-        /** Those who have promised, and come with another directory since: the leader may have done without that promise. */
+        /**
+         * Peers that accepted the epoch and then reconnected with another directory. The leader may have discounted
+         * them.
+         */
         final Set<Integer> replaced = new LinkedHashSet<>();
 
         boolean established;
@@ -64,7 +70,7 @@ final class RolledBackDoesNotCount extends Predicate {
     private final Map<Integer, Leadership> leaderships = new LinkedHashMap<>();
     private final Map<Way, Shown> shown = new LinkedHashMap<>();
     private final Map<Way, Map<StorageId, Seen>> words = new LinkedHashMap<>();
-    /** Of each living process the last batch of which it was told, by whoever promised it an epoch, that it is committed. */
+    /** For each running process, the last commit that it received in an {@code AckEpoch}. */
     private final Map<Integer, ModelBatch> committed = new LinkedHashMap<>();
 
     RolledBackDoesNotCount() {
@@ -96,7 +102,7 @@ final class RolledBackDoesNotCount extends Predicate {
         } else if (message instanceof Message.AckEpoch) {
             words.put(new Way(from.id(), to.value()), model().sightings().of(from));
         } else if (message instanceof Message.Pull) {
-            adopts(from, "asks for a better history");
+            adopts(from, "fetches a more recent history");
         } else if (message instanceof Message.Records records) {
             claims(from, records.commit());
         } else if (message instanceof Message.Heartbeat heartbeat) {
@@ -130,20 +136,20 @@ final class RolledBackDoesNotCount extends Predicate {
         } else if (current
                 && message instanceof Message.Ack ack
                 && ack.durable().epoch() == ack.epoch()) {
-            counted(to, leadership, from, "what it holds");
+            counted(to, leadership, from, "its stored records");
         } else if (current && leadership.established && message instanceof Message.HeartbeatAck) {
-            counted(to, leadership, from, "its answer to a heartbeat, by which reads are confirmed");
+            counted(to, leadership, from, "a heartbeat ack, which confirms reads");
         }
     }
 
-    /** A leader acknowledges its own records, too, once its disk holds them. */
+    /** A leader also counts its own durable records. */
     @Override
     public void durable(ModelPeer peer) {
         Leadership leadership = leaderships.get(peer.id());
         StorageId own = peer.storage();
         Promise promise = new Promise(peer.durable().tip().epoch(), PeerId.of(peer.id()));
         if (leadership != null && own != null && peer.durablePromise().equals(promise)) {
-            counted(peer, leadership, sender(peer, own), "what it holds");
+            counted(peer, leadership, sender(peer, own), "its stored records");
         }
     }
 
@@ -153,8 +159,7 @@ final class RolledBackDoesNotCount extends Predicate {
 
     private void counted(ModelPeer leader, Leadership leadership, Sender by, String what) {
         if (by.rolledBack() && !couldKnow(leader, leadership, by)) {
-            model().beyond(leader + " counts " + by.peer() + ", which was rolled back, for " + what
-                    + ", and could not know it");
+            model().beyond(leader + " counts " + by.peer() + ", which was undetectably rolled back, for " + what);
         }
     }
 
@@ -176,7 +181,7 @@ final class RolledBackDoesNotCount extends Predicate {
         }
     }
 
-    /** Whether this leader could know that the directory of {@code one} was rolled back. */
+    /** Whether this leader could detect that the directory of {@code one} was rolled back. */
     private boolean couldKnow(ModelPeer leader, Leadership leadership, Sender one) {
         Shown says = leadership.shown.get(one.peer().id());
         Shown first = leadership.first.get(one.storage());
@@ -191,7 +196,7 @@ final class RolledBackDoesNotCount extends Predicate {
                                 .map(other -> word(leadership, other).get(one.storage()))
                                 .anyMatch(seen -> seen != null
                                         && (one.peer() == leader
-                                                ? seen.foundOut() // Its offer has shown a promise that it gave since.
+                                                ? seen.foundOut() // Its NewEpoch showed a newer accepted epoch.
                                                 : seen.isMoreThan(says.promise, says.last)
                                                         || first != null
                                                                 && seen.before(leader.promised()
@@ -222,7 +227,7 @@ final class RolledBackDoesNotCount extends Predicate {
         if (known != null) {
             check(
                     leader.asked().contains(known),
-                    "%s opens epoch %d without %s, of which its process was told that it is committed",
+                    "%s opens epoch %d without %s, which was reported to it as committed",
                     leader,
                     epoch,
                     known);
@@ -230,7 +235,7 @@ final class RolledBackDoesNotCount extends Predicate {
         Promises promises = promises(leader, leadership, sender(leader, own));
         check(
                 promises.counted() >= promises.quorum || promises.counted() + promises.couldBeKnown < promises.quorum,
-                "%s opens epoch %d with %d promises, and %d of directories that it could know were rolled back",
+                "%s opens epoch %d with %d valid acceptances and %d from detectably rolled-back directories",
                 leader,
                 epoch,
                 promises.counted(),
@@ -238,7 +243,7 @@ final class RolledBackDoesNotCount extends Predicate {
         beyondIfMisled(leader, promises, "opens epoch " + epoch);
     }
 
-    /** To adopt a history a prospective leader cuts its own: on the same promises as it opens its epoch. */
+    /** A prospective leader truncates its log to adopt a history. That needs the same quorum as starting the epoch. */
     @Override
     public void remove(ModelPeer peer, ModelBatch removed, long epoch, ModelBatch becomes, boolean snapshot) {
         adopts(peer, "removes " + removed);
@@ -254,8 +259,7 @@ final class RolledBackDoesNotCount extends Predicate {
 
     private void beyondIfMisled(ModelPeer leader, Promises promises, String does) {
         if (promises.sound < promises.quorum && promises.misleading > 0) {
-            model().beyond(leader + " " + does
-                    + " with a promise that a directory gave that was rolled back, and could not know it");
+            model().beyond(leader + " " + does + " by counting an undetectably rolled-back directory");
         }
     }
 
@@ -290,7 +294,7 @@ final class RolledBackDoesNotCount extends Predicate {
         ModelEpoch epoch = model().epoch(number);
         check(
                 !misled(peer) || epoch == null || epoch.committed() > 0,
-                "%s is established in epoch %d by a directory that it could know was rolled back",
+                "%s is established in epoch %d by counting a detectably rolled-back directory",
                 peer,
                 number);
     }
@@ -300,13 +304,13 @@ final class RolledBackDoesNotCount extends Predicate {
             ModelBatch batch = model().endingWith(zxid);
             check(
                     batch == null || model().isCommitted(batch),
-                    "%s takes %s for committed by a directory that it could know was rolled back",
+                    "%s commits %s by counting a detectably rolled-back directory",
                     from,
                     zxid);
         }
     }
 
-    /** Whether somebody has come to this leader of whom it could know. */
+    /** Whether a detectably rolled-back peer has connected to this leader. */
     private boolean misled(ModelPeer peer) {
         @Nullable Leadership leadership = leaderships.get(peer.id());
         if (leadership == null || leadership.shown.isEmpty()) {

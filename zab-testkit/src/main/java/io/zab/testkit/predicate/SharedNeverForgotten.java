@@ -4,7 +4,7 @@ import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelEpoch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S14: nothing is removed for a leader that holds it too; else it would be missing until it comes back. */
+/** S14: a follower never removes a record that its leader also holds. It would be missing until it is sent again. */
 final class SharedNeverForgotten extends Predicate {
     SharedNeverForgotten() {
         super("S14");

@@ -4,7 +4,7 @@ import io.zab.Role;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S30: who has no role writes nothing to its log. */
+/** S30: a looking or stopped peer does not change its log. */
 final class SingleOwner extends Predicate {
     SingleOwner() {
         super("S30");
@@ -12,11 +12,11 @@ final class SingleOwner extends Predicate {
 
     @Override
     public void append(ModelPeer peer, ModelBatch batch) {
-        check(peer.alive() && peer.role() != Role.LOOKING, "%s appends %s", peer, batch);
+        check(peer.alive() && peer.role() != Role.LOOKING, "%s appends %s without leading or following", peer, batch);
     }
 
     @Override
     public void remove(ModelPeer peer, ModelBatch removed, long epoch, ModelBatch becomes, boolean snapshot) {
-        check(peer.alive() && peer.role() != Role.LOOKING, "%s removes %s", peer, removed);
+        check(peer.alive() && peer.role() != Role.LOOKING, "%s removes %s without leading or following", peer, removed);
     }
 }

@@ -4,7 +4,10 @@ import io.zab.Zxid;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S22: a snapshot is published only of what is committed and durable here, and never before the seal (B4). */
+/**
+ * S22: a published snapshot covers only records that are committed and locally durable, and never precedes the seal
+ * (B4).
+ */
 final class SnapshotWithinDurable extends Predicate {
     SnapshotWithinDurable() {
         super("S22");
@@ -15,7 +18,7 @@ final class SnapshotWithinDurable extends Predicate {
         ModelBatch batch = model().endingWith(zxid);
         check(
                 batch != null && model().isCommitted(batch) && peer.durable().contains(batch) && batch.sealed(),
-                "%s publishes a snapshot at %s",
+                "%s publishes a snapshot at %s, which is not committed, durable and sealed",
                 peer,
                 zxid);
     }

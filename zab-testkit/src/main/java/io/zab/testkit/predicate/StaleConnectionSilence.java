@@ -3,7 +3,7 @@ package io.zab.testkit.predicate;
 import io.zab.message.Message;
 import io.zab.testkit.model.ModelPeer;
 
-/** S31: a message of an earlier link or session is dropped, and nothing else follows from it. */
+/** S31: a message from an earlier link or session is dropped without any other effect. */
 final class StaleConnectionSilence extends Predicate {
     StaleConnectionSilence() {
         super("S31");
@@ -11,6 +11,6 @@ final class StaleConnectionSilence extends Predicate {
 
     @Override
     public void staleMessage(ModelPeer peer, Message message, boolean reacted) {
-        check(!reacted, "%s does not merely drop %s of an earlier link or session", peer, message);
+        check(!reacted, "%s reacts to %s from an earlier link or session", peer, message);
     }
 }

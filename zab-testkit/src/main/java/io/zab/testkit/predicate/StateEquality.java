@@ -8,7 +8,7 @@ import io.zab.testkit.model.NumberKey;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** S23: at equal zxid all applications, however they came there, have equal state and an equal table of peers. */
+/** S23: at the same zxid, all peers have the same application state and the same peer table, however they got there. */
 final class StateEquality extends Predicate {
     private final Map<NumberKey, Long> digests = new LinkedHashMap<>();
 
@@ -41,6 +41,6 @@ final class StateEquality extends Predicate {
 
     private void compare(ModelPeer peer, ModelBatch batch, long digest) {
         Long before = digests.putIfAbsent(new NumberKey(batch.last().value()), digest);
-        check(before == null || before == digest, "%s has another state at %s than others had", peer, batch);
+        check(before == null || before == digest, "%s has a different state at %s from other peers", peer, batch);
     }
 }

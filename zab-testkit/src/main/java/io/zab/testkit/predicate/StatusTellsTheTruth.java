@@ -3,7 +3,7 @@ package io.zab.testkit.predicate;
 import io.zab.protocol.PeerStatus;
 import io.zab.testkit.model.ModelPeer;
 
-/** What a peer says of its log, its disk and its promise is what the model knows of them. */
+/** The last zxid, durable zxid and accepted epoch in a peer's status agree with the model. */
 final class StatusTellsTheTruth extends Predicate {
     StatusTellsTheTruth() {
         super("status");
@@ -11,11 +11,15 @@ final class StatusTellsTheTruth extends Predicate {
 
     @Override
     public void status(ModelPeer peer, PeerStatus status) {
-        check(status.last().equals(peer.asked().last()), "%s says that its log ends at %s", peer, status.last());
-        check(!status.durable().isAfter(peer.durable().last()), "%s says that %s is durable", peer, status.durable());
+        check(status.last().equals(peer.asked().last()), "%s wrongly reports last zxid %s", peer, status.last());
+        check(
+                !status.durable().isAfter(peer.durable().last()),
+                "%s wrongly reports %s as durable",
+                peer,
+                status.durable());
         check(
                 status.promisedEpoch() <= peer.promised().epoch(),
-                "%s says that it promised %d",
+                "%s wrongly reports accepted epoch %d",
                 peer,
                 status.promisedEpoch());
     }

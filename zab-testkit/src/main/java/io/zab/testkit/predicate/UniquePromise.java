@@ -6,7 +6,7 @@ import io.zab.testkit.model.ModelPeer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** S9, S10: a directory never promises one epoch to two leaders, nor goes back. */
+/** S9, S10: a directory never accepts one epoch for two leaders, and its accepted epoch never decreases. */
 final class UniquePromise extends Predicate {
     private final Map<StorageId, Map<Long, Integer>> promises = new LinkedHashMap<>();
 
@@ -16,7 +16,7 @@ final class UniquePromise extends Predicate {
 
     @Override
     public void promise(ModelPeer peer, Promise promise) {
-        check(promise.epoch() >= peer.promised().epoch(), "%s promises %s", peer, promise);
+        check(promise.epoch() >= peer.promised().epoch(), "%s accepts the older epoch %s", peer, promise);
     }
 
     @Override
@@ -33,11 +33,11 @@ final class UniquePromise extends Predicate {
     public void rolledBack(ModelPeer peer) {
         StorageId storage = peer.storage();
         if (storage != null) {
-            promises.remove(storage); // It cannot know what it has promised; nobody may rely on it any more (B9).
+            promises.remove(storage); // It has lost its accepted epochs, and no quorum may count it (B9).
         }
     }
 
-    /** Only a promise that is on disk can have been told to anyone. */
+    /** Only a durable accepted epoch can have been reported. */
     private void remember(ModelPeer peer) {
         Promise promise = peer.durablePromise();
         StorageId storage = peer.storage();
@@ -47,6 +47,11 @@ final class UniquePromise extends Predicate {
         int leader = promise.leader().value();
         Integer before =
                 promises.computeIfAbsent(storage, key -> new LinkedHashMap<>()).putIfAbsent(promise.epoch(), leader);
-        check(before == null || before == leader, "%s promised %d before to peer %s", peer, promise.epoch(), before);
+        check(
+                before == null || before == leader,
+                "%s already accepted epoch %d for peer %s",
+                peer,
+                promise.epoch(),
+                before);
     }
 }

@@ -15,17 +15,25 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * No vote is one that can only cost time: by what it has been told over the links that it has, whoever stands is in two-way touch with a majority (Q-guard); whoever votes for another one is so with
- * that one, which says that it may be voted for (R-guard), and which has no older history than itself if it stands, too; and whoever follows a leader has its word that it leads, and is heard by it.
- * Judged is what is new in a notification. A vote for the successor that a leader has named is none of an election.
+ * No peer casts a vote that can only waste time. Each rule is checked against what the peer received on its current
+ * links:
+ *
+ * <ul>
+ *   <li>A candidate is connected both ways to a majority (Q-guard).
+ *   <li>A peer votes only for a candidate that it is connected to both ways (R-guard). If it is a candidate itself, the
+ *       other's history must not be older.
+ *   <li>A peer follows only a leader that reported that it leads, and that hears the peer.
+ * </ul>
+ *
+ * <p>Only changes in a notification are checked. A vote for the target of a leadership transfer is exempt.
  */
 final class VotesAreOfUse extends Predicate {
-    /** What has come over one link. */
+    /** What a peer has received on one link. */
     private static final class Touch {
         private @Nullable SortedSet<PeerId> theyHear;
         private Message.@Nullable Notify latest;
 
-        /** As long as the other side has said nothing, the handshake has just been two-way. */
+        /** Until the other side reports otherwise, the handshake proves that the link works both ways. */
         boolean isTwoWay(PeerId self) {
             return theyHear == null || theyHear.contains(self);
         }
@@ -90,7 +98,7 @@ final class VotesAreOfUse extends Predicate {
                     leader);
             check(touch.isTwoWay(PeerId.of(peer.id())), "%s follows peer %s, which does not hear it", peer, leader);
         } else if (reason == Reason.HANDED_OVER) {
-            touch.latest = null; // It said that it leads, which is over.
+            touch.latest = null; // Its claim to lead is outdated.
         }
     }
 
@@ -101,7 +109,7 @@ final class VotesAreOfUse extends Predicate {
         } else if (message instanceof Message.Notify now && now.state() == PeerState.LOOKING) {
             Message.Notify before = said.put(from.id(), now);
             if (now.candidate() && (before == null || !before.candidate())) {
-                checkStands(from, now);
+                checkCandidate(from, now);
             }
             PeerId vote = now.vote();
             if (vote != null && (before == null || !vote.equals(before.vote()))) {
@@ -110,14 +118,18 @@ final class VotesAreOfUse extends Predicate {
         }
     }
 
-    private void checkStands(ModelPeer from, Message.Notify now) {
+    private void checkCandidate(ModelPeer from, Message.Notify now) {
         PeerId self = PeerId.of(from.id());
         int touched = 1;
         for (PeerId other : now.heard()) {
             Touch touch = touches.get(new Pair(from.id(), other));
             touched += touch == null || touch.isTwoWay(self) ? 1 : 0;
         }
-        check(2 * touched > model().size(), "%s stands, in two-way touch with %d", from, touched);
+        check(
+                2 * touched > model().size(),
+                "%s is a candidate, but is connected both ways to only %d peers",
+                from,
+                touched);
     }
 
     private void checkVote(ModelPeer from, Message.Notify now, PeerId vote) {
@@ -127,7 +139,7 @@ final class VotesAreOfUse extends Predicate {
             return;
         }
         Message.Notify theirs = touch.latest;
-        check(theirs != null && theirs.candidate(), "%s votes for peer %s, which does not stand", from, vote);
+        check(theirs != null && theirs.candidate(), "%s votes for peer %s, which is not a candidate", from, vote);
         check(touch.isTwoWay(PeerId.of(from.id())), "%s votes for peer %s, which does not hear it", from, vote);
         check(
                 theirs == null

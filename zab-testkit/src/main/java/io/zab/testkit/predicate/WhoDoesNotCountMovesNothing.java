@@ -9,8 +9,8 @@ import io.zab.testkit.model.ModelEpoch;
 import io.zab.testkit.model.ModelPeer;
 
 /**
- * B5, B6: who makes a record is bound by the configuration of the history that it makes it behind, and a leader is established by directories that are: a learner's
- * disk, whatever it holds, is not among them.
+ * B5, B6: only a voting member creates records, and only voting members count towards establishing a leader. A learner
+ * never does, whatever its log holds.
  */
 final class WhoDoesNotCountMovesNothing extends Predicate {
     WhoDoesNotCountMovesNothing() {
@@ -19,7 +19,7 @@ final class WhoDoesNotCountMovesNothing extends Predicate {
 
     @Override
     public void broadcast(ModelPeer leader, ModelBatch batch) {
-        check(leader.countsIn(batch), "%s makes %s, whose history does not bind its directory", leader, batch);
+        check(leader.countsIn(batch), "%s creates %s, but is not a voting member in that history", leader, batch);
     }
 
     @Override
@@ -33,14 +33,14 @@ final class WhoDoesNotCountMovesNothing extends Predicate {
                 configuration.voters().values().stream().filter(epoch::heldBy).count();
         check(
                 holders >= Model.quorum(epoch.first(), model().size()),
-                "%s is established in epoch %d, whose record %d bound directories have held",
+                "%s is established in epoch %d, whose record only %d voting members stored",
                 peer,
                 number,
                 holders);
         StorageId storage = peer.storage();
         check(
                 storage != null && configuration.binds(PeerId.of(peer.id()), storage),
-                "%s is established in epoch %d with a directory that is not bound",
+                "%s is established in epoch %d without being a voting member",
                 peer,
                 number);
     }

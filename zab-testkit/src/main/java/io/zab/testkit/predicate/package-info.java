@@ -1,11 +1,8 @@
 /**
- * The promises of the protocol, each a small class that watches the {@linkplain io.zab.testkit.model.Model model} and objects when one is broken.
+ * Internal: the cluster invariants that the simulator checks. Not intended for applications.
  *
- * <pre>
- *   Model ── event ──▶ Predicate ── broken ──▶ Violation (name, rule, values)
- * </pre>
- *
- * Start at {@link io.zab.testkit.predicate.Predicates}, the list of all. One thread.
+ * <p>Each invariant is a small class that observes the {@linkplain io.zab.testkit.model.Model model} and throws a
+ * {@code Violation}. {@link io.zab.testkit.predicate.Predicates} lists all of them. The classes are not thread-safe.
  */
 @NullMarked
 package io.zab.testkit.predicate;

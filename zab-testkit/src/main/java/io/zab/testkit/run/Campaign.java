@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** The same plan for many seeds, on several threads. */
+/** Runs one plan for a range of seeds on several threads. */
 public final class Campaign {
     private static final ThreadMXBean CPU = ManagementFactory.getThreadMXBean();
 
@@ -31,26 +31,26 @@ public final class Campaign {
     private boolean untilFailure;
     private volatile boolean stopped;
 
-    /** Who is told of every run; by the threads of the runs, one call at a time. */
+    /** Receives the result of each run. Called on the worker threads, one call at a time. */
     public interface Watcher {
         /**
-         * A run is over.
+         * Called when a run ends.
          *
-         * @param failure null if nothing was wrong
+         * @param failure null if the run passed
          */
         void ended(Plan plan, Simulation world, @Nullable Failure failure);
     }
 
     /**
-     * How far it is.
+     * The totals of a campaign so far.
      *
-     * @param runs that have ended
-     * @param steps of them all
-     * @param virtualSeconds that passed in them
-     * @param failures how many of them failed
-     * @param seconds since it began
-     * @param cpuSeconds of processor time in the runs; without those of the compiler and of the garbage collector
-     * @param setUpSeconds of these before the first step
+     * @param runs the number of finished runs
+     * @param steps their total number of events
+     * @param virtualSeconds their total simulated time
+     * @param failures the number of failed runs
+     * @param seconds the wall-clock time since the campaign was created
+     * @param cpuSeconds the CPU time of the runs, excluding the JIT compiler and the garbage collector
+     * @param setUpSeconds the part of that CPU time spent before each run's first step
      */
     public record Progress(
             long runs,
@@ -60,11 +60,14 @@ public final class Campaign {
             double seconds,
             double cpuSeconds,
             double setUpSeconds) {
-        /** How fast it was: by a clock for who waits, and by processor time for who shares the machine. */
+        /**
+         * Formats the throughput per wall-clock second and per CPU second. The latter is comparable on a shared
+         * machine.
+         */
         public String speed() {
             return String.format(
                     Locale.ROOT,
-                    "%.1f seeds a second; in a second of processor time %.1f seeds, %.0f steps, %.0f s of virtual time; set-up %.2f ms a seed",
+                    "%.1f seeds/s; per CPU second: %.1f seeds, %.0f steps, %.0f virtual s; setup %.2f ms per seed",
                     runs / seconds,
                     runs / cpuSeconds,
                     steps / cpuSeconds,
@@ -74,11 +77,11 @@ public final class Campaign {
     }
 
     /**
-     * Not yet begun.
+     * Creates a campaign without starting it.
      *
-     * @param plan of the first seed
-     * @param last the last seed
-     * @param atMost no run but the first begins later; null for no such end
+     * @param plan the plan of the first seed
+     * @param last the last seed, inclusive
+     * @param atMost the time after which no run starts, except the first; null for no limit
      */
     public Campaign(Worlds worlds, Plan plan, long last, @Nullable Duration atMost, Watcher watcher) {
         this.worlds = worlds;
@@ -89,22 +92,22 @@ public final class Campaign {
         this.next = new AtomicLong(plan.seed());
     }
 
-    /** Not all runs are as long as the plan says. */
+    /** Lets each seed choose its number of steps from this range, overriding the plan. */
     public Campaign lengths(Lengths drawn) {
         lengths = drawn;
         return this;
     }
 
-    /** Ends with the first failure. */
+    /** Makes the campaign stop at the first failure. */
     public Campaign untilFailure() {
         untilFailure = true;
         return this;
     }
 
     /**
-     * Runs all of it and waits for its end; what a run throws that is no failure of it is thrown here.
+     * Runs the campaign to its end. Rethrows any exception that is not the failure of a run.
      *
-     * @throws InterruptedException if this thread is; no run begins any more, the one under way is carried out
+     * @throws InterruptedException if the calling thread is interrupted; its current run finishes first
      */
     public Progress run(int threads) throws InterruptedException {
         List<Worker> workers = new ArrayList<>();
@@ -184,7 +187,7 @@ public final class Campaign {
         }
     }
 
-    /** Any thread. */
+    /** Returns the totals so far. Thread-safe. */
     public Progress progress() {
         return new Progress(
                 runs.get(),
@@ -196,7 +199,7 @@ public final class Campaign {
                 setUpNanos.get() / 1e9);
     }
 
-    /** No run begins any more. Any thread. */
+    /** Prevents further runs from starting. Thread-safe. */
     public void stop() {
         stopped = true;
     }

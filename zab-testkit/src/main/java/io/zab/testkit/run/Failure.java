@@ -10,33 +10,34 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A run in which a promise was broken.
+ * A run that violated an invariant.
  *
- * @param plan what was run
- * @param rule what was broken, and for something thrown where: two failures of one rule are taken for the same
- * @param thrown the whole truth
- * @param events until it happened
- * @param peers how many there were
- * @param decisions what had gone wrong before
- * @param lines of its full story
+ * @param plan the plan of the run
+ * @param rule the violated rule, plus the origin of any underlying exception; failures with equal rules count as the
+ *     same failure
+ * @param thrown the violation or exception
+ * @param events the number of events up to the failure
+ * @param peers the cluster size
+ * @param decisions the faults injected before the failure
+ * @param lines the length of the full trace
  */
 public record Failure(
         Plan plan, String rule, Throwable thrown, long events, int peers, List<Decision> decisions, long lines) {
-    /** So many events can be told of, unless more are asked for. */
+    /** The default number of recent events kept for reports. */
     static final int KEPT = 1024;
 
-    /** Carries out a plan; null if nothing is wrong. */
+    /** Runs a plan. Returns null if it passes. */
     public static @Nullable Failure of(Worlds worlds, Plan plan) {
         return of(worlds.make(plan, null, KEPT), plan);
     }
 
-    /** Carries out a plan in the world made for it; null if nothing is wrong. */
+    /** Runs a plan in a simulation created for it. Returns null if it passes. */
     public static @Nullable Failure of(Simulation world, Plan plan) {
         try {
             world.run(plan.until());
             return null;
         } catch (AssertionError | RuntimeException | StackOverflowError e) {
-            // A Violation, or an assertion of the application's own.
+            // A Violation, or an assertion in application code.
             return new Failure(plan, rule(e), e, world.steps(), world.peers(), world.decisions(), world.lines());
         }
     }
@@ -50,7 +51,10 @@ public record Failure(
         return deepest instanceof Violation ? rule : rule + " " + place(deepest);
     }
 
-    /** The library's own checks are thrown by one method; whoever called it says which it was. */
+    /**
+     * Returns the throwing method. All of the library's internal checks throw from {@code Invariant}, so use its
+     * caller.
+     */
     private static String place(Throwable thrown) {
         for (StackTraceElement frame : thrown.getStackTrace()) {
             if (!frame.getClassName().startsWith("java.")
@@ -61,7 +65,10 @@ public record Failure(
         return thrown.getClass().getSimpleName();
     }
 
-    /** The plan that ends just behind where it happened, since it may be the end of the run that found it; and says no more than it must. */
+    /**
+     * Returns a minimal plan that reproduces the failure. It stops one event later, so that end-of-run checks still
+     * run.
+     */
     public Plan exactly() {
         boolean usual = events < plan.steps() && events <= Plan.STEPS;
         Plan exact = plan.length(usual ? Plan.STEPS : plan.steps(), events + 1);
@@ -72,12 +79,15 @@ public record Failure(
                         left.only(decisions.stream().map(Decision::id).collect(Collectors.toCollection(TreeSet::new))));
     }
 
-    /** What was broken, with all values. */
+    /** Returns the violation message. */
     public String message() {
         return thrown instanceof Violation ? String.valueOf(thrown.getMessage()) : thrown.toString();
     }
 
-    /** The options, and at most {@code lines} lines of what led to it: the last ones, and of the earlier ones those that matter most. */
+    /**
+     * Replays the run and returns its options and at most {@code lines} trace lines: the last ones and the most
+     * important earlier ones.
+     */
     public String story(Worlds worlds, int lines) {
         Simulation world = worlds.make(exactly(), null, 1 << 18);
         of(world, exactly());

@@ -3,25 +3,25 @@ package io.zab.testkit.run;
 import java.util.SplittableRandom;
 
 /**
- * How long the runs of a campaign are under faults: each as its seed decides, as often between 300 and 600 steps as between 3,000 and 6,000. Most mistakes
- * show early or depend on the mixture of faults, and short runs see more mixtures in the same time; those that take long are not left out.
+ * A range from which each seed picks its number of steps log-uniformly. Most bugs appear early or depend on the mix of
+ * faults, and short runs cover more mixes in the same time. Long runs still occur.
  *
- * @param from steps of the shortest
- * @param to steps of the longest
+ * @param from the minimum number of steps
+ * @param to the maximum number of steps
  */
 public record Lengths(int from, int to) {
-    /** {@code 300..8000}, or one number for all. */
+    /** Parses a range such as {@code 300..8000}, or a single number. */
     public static Lengths parse(String words) {
         int dots = words.indexOf("..");
         int from = Integer.parseInt(dots < 0 ? words : words.substring(0, dots));
         int to = dots < 0 ? from : Integer.parseInt(words.substring(dots + 2));
         if (from < 0 || to < from) {
-            throw new IllegalArgumentException("from 0 steps on, and not downwards: " + words);
+            throw new IllegalArgumentException("steps must be N or FROM..TO with 0 <= FROM <= TO, but was " + words);
         }
         return new Lengths(from, to);
     }
 
-    /** As long as its seed decides. */
+    /** Returns the plan with the number of steps that its seed picks. */
     public Plan of(Plan plan) {
         double share = new SplittableRandom(plan.seed()).nextDouble();
         long steps = Math.round(Math.exp(Math.log(from + 1.0) * (1 - share) + Math.log(to + 1.0) * share) - 1);

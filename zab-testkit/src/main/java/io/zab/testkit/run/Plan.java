@@ -11,43 +11,45 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * One run, as far as it can be said in a line: the seed, and what is not left to it.
+ * The seed and options that identify one run. {@link #words} formats them as a command line.
  *
- * @param peers how many; 0 if the seed decides
- * @param steps events under faults, before all is healed
- * @param until the event at which the run is cut off, {@link Long#MAX_VALUE} for never
- * @param reduction what is left out
+ * @param peers the cluster size, or 0 to let the seed choose
+ * @param steps the number of events with faults enabled
+ * @param until the event at which the run stops, or {@link Long#MAX_VALUE} for no limit
+ * @param reduction the parts of the run to omit
  */
 public record Plan(long seed, int peers, int steps, long until, Reduction reduction) {
-    /** Steps of a run under faults, unless said otherwise. */
+    /** The default number of events with faults enabled. */
     public static final int STEPS = 4000;
 
-    /** The whole run of a seed. */
+    /** Returns the default plan for a seed. */
     public static Plan of(long seed) {
         return new Plan(seed, 0, STEPS, Long.MAX_VALUE, Reduction.NONE);
     }
 
-    /** The run of another seed, all else equal. */
+    /** Returns a copy with another seed. */
     public Plan seed(long other) {
         return new Plan(other, peers, steps, until, reduction);
     }
 
-    /** With so many peers. */
+    /** Returns a copy with this cluster size. */
     public Plan peers(int number) {
         return new Plan(seed, number, steps, until, reduction);
     }
 
-    /** So long under faults, and no longer than {@code last} in all. */
+    /**
+     * Returns a copy that runs {@code underFaults} events with faults enabled and at most {@code last} events in total.
+     */
     public Plan length(int underFaults, long last) {
         return new Plan(seed, peers, underFaults, last, reduction);
     }
 
-    /** With this left out. */
+    /** Returns a copy with this reduction. */
     public Plan reduced(Reduction what) {
         return new Plan(seed, peers, steps, until, what);
     }
 
-    /** A plan from its {@link #words}, with or without their dashes. */
+    /** Parses the output of {@link #words}. The leading dashes are optional. */
     public static Plan parse(String words) {
         Plan plan = of(0);
         for (String word : words.strip().split("\\s+")) {
@@ -62,9 +64,9 @@ public record Plan(long seed, int peers, int steps, long until, Reduction reduct
     }
 
     /**
-     * With one word more.
+     * Returns a copy with one option set.
      *
-     * @throws IllegalArgumentException if there is no such word, or its value is none
+     * @throws IllegalArgumentException if the option is unknown or its value is invalid
      */
     public Plan with(String name, String value) {
         try {
@@ -86,7 +88,7 @@ public record Plan(long seed, int peers, int steps, long until, Reduction reduct
             case "requests" -> reduced(reduction.load(Integer.parseInt(value), reduction.readsMax()));
             case "reads" -> reduced(reduction.load(reduction.requestsMax(), Integer.parseInt(value)));
             case "timing" -> reduced(reduction.timing(Long.parseLong(value)));
-            default -> throw new IllegalArgumentException("there is no option " + name);
+            default -> throw new IllegalArgumentException("unknown option " + name);
         };
     }
 
@@ -104,13 +106,13 @@ public record Plan(long seed, int peers, int steps, long until, Reduction reduct
                 kinds.add(Fault.valueOf(kind));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
-                        "there is no fault " + kind + "; there are " + EnumSet.allOf(Fault.class), e);
+                        "unknown fault " + kind + "; the faults are " + EnumSet.allOf(Fault.class), e);
             }
         }
         return kinds;
     }
 
-    /** The line that says it: {@code --seed=17 --peers=3 --faults=t3,p2.1.4 ...}. */
+    /** Formats the plan as options, such as {@code --seed=17 --peers=3 --faults=t3,p2.1.4}. */
     public String words() {
         List<String> words = new ArrayList<>();
         words.add("--seed=" + seed);

@@ -11,18 +11,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a smaller run that fails in the same way: fewer peers, fewer requests, whole kinds of faults left out, then single ones, less of a tail; and in
- * the end the latencies with which it is told soonest.
+ * Searches for a smaller run that fails in the same way. It tries fewer peers, fewer requests, omitting kinds of fault,
+ * omitting single faults, and a shorter fault phase. Finally it picks the latencies that give the shortest trace.
  *
- * <p>Whatever is left out changes the order of what follows, so a run that fails may cease to for no good reason: each is tried with a few other latencies
- * before it is given up. One thread.
+ * <p>Any omission reorders later events, so the failure may disappear by chance. Each candidate is therefore retried
+ * with a few other latencies. Not thread-safe.
  */
 public final class Shrinker {
     private static final int LATENCIES = 5;
     private static final int ROUNDS = 3;
     private static final int[] LOADS = {0, 1, 2, 3, 5, 8, 13, 21, 34, 55, 89};
 
-    /** Longer than anybody waits; nanoseconds do not go much further. */
+    /** Caps the time limit so that it fits in a {@code long} of nanoseconds. */
     private static final Duration LONGEST = Duration.ofDays(36_500);
 
     private final Worlds worlds;
@@ -37,7 +37,9 @@ public final class Shrinker {
         this.best = failure;
     }
 
-    /** The smallest that is found in this time; of none at all, the failure itself. */
+    /**
+     * Returns the smallest failing run found within {@code atMost}. With a zero limit, returns the original failure.
+     */
     public static Shrunk shrink(Worlds worlds, Failure failure, Duration atMost) {
         if (atMost.isZero()) {
             return new Shrunk(failure, failure, 0, 0);
@@ -74,14 +76,14 @@ public final class Shrinker {
                 + Math.min(left.readsMax(), 1000);
     }
 
-    /** While it is fast, nothing else counts; the last tenth of the time is for latencies. */
+    /** Whether 90% of the time is used. The rest is reserved for trying other latencies. */
     private boolean late() {
         return System.nanoTime() - began > nanosMax - nanosMax / 10;
     }
 
-    // ---- trying
+    // ---- Trying a candidate
 
-    /** Whether the plan, or that with some other latencies, fails in the same way; then it is the best. */
+    /** Makes the plan the best so far if it fails in the same way, with its own or a few other latencies. */
     private boolean adopt(Plan plan) {
         long timing = best.plan().reduction().timing();
         if (adoptExactly(plan)) {
@@ -119,7 +121,7 @@ public final class Shrinker {
                         failure.lines());
     }
 
-    /** What breaks under faults is not waited for until all has been healed. */
+    /** Skips the liveness phase if the failure occurs during the fault phase. */
     private Plan bounded(Plan plan) {
         boolean underFaults = best.events() < best.plan().steps();
         return underFaults ? plan.length(plan.steps(), Math.min(plan.steps(), 2 * best.events() + 500)) : plan;
@@ -129,12 +131,12 @@ public final class Shrinker {
         return best.plan().reduction();
     }
 
-    // ---- what is tried
+    // ---- Candidates
 
     private void fewerPeers() {
         for (int peers = 1; peers < best.peers() && !late(); peers++) {
             Plan fewer = best.plan().peers(peers);
-            // What is aimed at whom depends on how many there are, so that other faults may be needed.
+            // Fault targets depend on the cluster size, so also retry with all faults enabled.
             if (adopt(fewer)
                     || left().only() != null
                             && adopt(fewer.reduced(new Reduction(
@@ -192,7 +194,7 @@ public final class Shrinker {
         }
     }
 
-    /** Halves, quarters and so on are left out, as long as it goes on to fail. */
+    /** Delta debugging: omits halves, quarters and so on while the run still fails. */
     private void singleFaults() {
         int parts = 2;
         List<String> ids = new ArrayList<>(happened());
@@ -218,7 +220,7 @@ public final class Shrinker {
         }
     }
 
-    /** A failure under faults ends the run; one that shows when all is healed is healed as early as may be. */
+    /** Shortens the fault phase if the failure occurs after healing. */
     private void shortenFaults() {
         if (best.events() < best.plan().steps()) {
             return;

@@ -4,18 +4,18 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /**
- * A failure and the smallest run that was found to fail in the same way.
+ * A failure and the smallest run found that fails in the same way.
  *
- * @param from as it was found
- * @param to the smallest
- * @param runs how many were tried
- * @param seconds how long that took
+ * @param from the original failure
+ * @param to the smallest failure
+ * @param runs the number of runs tried
+ * @param seconds the time spent
  */
 public record Shrunk(Failure from, Failure to, int runs, double seconds) {
-    /** So many lines are read at one sitting. */
+    /** The maximum number of trace lines in a report. */
     public static final int LINES = 60;
 
-    /** In a line: how much smaller. */
+    /** Returns one line that compares the sizes of the two runs. */
     public String figures() {
         return String.format(Locale.ROOT, "%s -> %s; %d runs, %.1f s", figures(from), figures(to), runs, seconds);
     }
@@ -26,9 +26,9 @@ public record Shrunk(Failure from, Failure to, int runs, double seconds) {
     }
 
     /**
-     * Options, timeline, what was broken, how to repeat it.
+     * Returns the report: options, trace, violation and replay commands.
      *
-     * @param replay how a plan is repeated
+     * @param replay formats the command that replays a plan
      */
     public String told(Worlds worlds, Function<Plan, String> replay) {
         return to.story(worlds, LINES) + to.message() + " at event " + to.events() + "\nshrunk: " + figures()

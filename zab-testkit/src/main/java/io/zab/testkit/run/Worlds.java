@@ -7,32 +7,32 @@ import io.zab.testkit.sim.Workload;
 import java.io.PrintStream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes what a plan is carried out in. Called by several threads at once. */
+/** Creates the simulation for a plan. Must be thread-safe. */
 @FunctionalInterface
 public interface Worlds {
-    /** zab's own: registers, and every fault. */
+    /** The default: the register workload with all faults. */
     Worlds OWN = (plan, trace, kept) -> new Simulation(
             new Options(plan.seed(), plan.peers(), plan.steps(), plan.reduction(), Setup.DRAWN),
             Workload.REGISTERS,
             trace,
             kept);
 
-    /** zab's own, and every seed has the timeouts of a node that was given none. */
+    /** Like {@link #OWN}, but every seed uses the production timeouts. */
     Worlds DEFAULT_TIMEOUTS = (plan, trace, kept) -> new Simulation(
             new Options(plan.seed(), plan.peers(), plan.steps(), plan.reduction(), Setup.DEFAULT_TIMEOUTS),
             Workload.REGISTERS,
             trace,
             kept);
 
-    /** zab's own, and in the end of each run more is lost than a cluster bears. */
+    /** Like {@link #OWN}, but each run ends with a loss of quorum. */
     Worlds BEYOND_BUDGET = (plan, trace, kept) -> Simulation.beyondBudget(
             new Options(plan.seed(), plan.peers(), plan.steps(), plan.reduction(), Setup.DRAWN), trace, kept);
 
     /**
-     * A run that has not begun.
+     * Creates a simulation without starting it.
      *
-     * @param trace where every event goes, null for none
-     * @param kept how many events can be told of afterwards
+     * @param trace receives every event; may be null
+     * @param kept the number of recent events to keep for reports
      */
     Simulation make(Plan plan, @Nullable PrintStream trace, int kept);
 }

@@ -1,14 +1,9 @@
 /**
- * Runs of the simulator, said in a line, repeated, many at a time, and reduced to what is worth reading.
+ * Internal: runs many simulations and shrinks their failures. Not intended for applications.
  *
- * <pre>
- *   Campaign (many seeds, threads) ──▶ Failure ──▶ Shrinker ──▶ Shrunk: options, at most 60 lines, the line that repeats it
- *                        │                │           │
- *                        └────────────────┴───────────┴──▶ Worlds: makes the simulation of a Plan (zab's own, or that of an application)
- * </pre>
- *
- * Start at {@link io.zab.testkit.run.Plan}. Used by what starts simulations: {@link io.zab.testkit.Simulate} and the example program. A run is one thread's; only a
- * campaign has several of them.
+ * <p>A {@link io.zab.testkit.run.Plan} identifies one run, and {@code Worlds} creates its simulation. A
+ * {@code Campaign} runs a plan for many seeds on several threads; each run stays on one thread. {@code Shrinker}
+ * reduces a {@code Failure} to a {@code Shrunk} report with a short trace and a replay command.
  */
 @NullMarked
 package io.zab.testkit.run;

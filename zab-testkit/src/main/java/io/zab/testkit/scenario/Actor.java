@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** One peer across its processes. */
+/** The state of one peer that outlives its processes. */
 final class Actor {
     final int id;
     final SimDisk disk;
@@ -20,30 +20,30 @@ final class Actor {
     SimProcess process;
 
     int lives;
-    /** What somebody has copied of its directory. */
+    /** A backup of the directory, or null. */
     @Nullable
     SimDisk copy;
 
-    /** Whether its next crash takes its power, too. */
+    /** Whether the next crash also loses unsynced data. */
     boolean losingUnsynced;
-    /** Whether its process stands still: what comes to it waits. */
+    /** Whether the process is paused, so that its inputs wait. */
     boolean paused;
-    /** What its threads would do at once. */
+    /** Thread work that runs without a command. */
     final Deque<Runnable> atOnce = new ArrayDeque<>();
-    /** The next steps of its log thread. */
+    /** The pending steps of the log thread. */
     final Deque<Runnable> logWork = new ArrayDeque<>();
 
-    /** Its disk stands still: neither writes nor reads come to their end. */
+    /** Whether the disk is stalled, so that no write or read completes. */
     boolean stalled;
 
     final Deque<Runnable> ticks = new ArrayDeque<>();
-    /** Its link to each other peer. */
+    /** The link number for each connected peer. */
     final TreeMap<Integer, Long> links = new TreeMap<>();
-    /** Under way to it, from each other peer. */
+    /** The messages in flight from each peer. */
     final TreeMap<Integer, Deque<Message>> incoming = new TreeMap<>();
-    /** From whom nothing arrives. */
+    /** The peers whose messages are blocked. */
     final TreeSet<Integer> deafTo = new TreeSet<>();
-    /** To whom no link is made. */
+    /** The peers to which no link is established. */
     final TreeSet<Integer> cutFrom = new TreeSet<>();
 
     Actor(int id) {
@@ -58,7 +58,7 @@ final class Actor {
         return process;
     }
 
-    /** Bytes of the files whose names begin so have rotted: one of each, but one of each copy in {@code meta}. */
+    /** Flips one bit in each file whose name has this prefix. In {@code meta}, flips one bit in each copy. */
     void rot(String where) throws IOException {
         for (String file : disk.files()) {
             if (file.startsWith(where)) {
@@ -72,9 +72,7 @@ final class Actor {
         }
     }
 
-    /**
-     * What one said of itself while it looked must not make this one look again: a story's leader is followed at once.
-     */
+    /** Drops pending notifications from a peer, so that its earlier looking state does not undo a forced follow. */
     void forgetNotificationsFrom(int other) {
         Deque<Message> messages = incoming.get(other);
         if (messages != null) {

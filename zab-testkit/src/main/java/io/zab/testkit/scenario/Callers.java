@@ -8,7 +8,7 @@ import io.zab.testkit.sim.SimProcess;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/** What the applications of a story's peers ask for. */
+/** The scenario commands that act as clients. */
 final class Callers {
     private final World world;
 

@@ -17,9 +17,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What was observed, line by line, in the words of a story. */
+/** Collects the output lines of a scenario. */
 final class Chronicle {
-    private static final EnumSet<Mark> TOLD = EnumSet.of(
+    private static final EnumSet<Mark> PRINTED = EnumSet.of(
             Mark.RESENT,
             Mark.READ_ASKED_AGAIN,
             Mark.READ_NOT_CONFIRMED,
@@ -33,15 +33,15 @@ final class Chronicle {
             Mark.SUCCESSOR_MISSED);
 
     private final List<String> lines = new ArrayList<>();
-    /** The texts of the requests, by their numbers. */
+    /** The text of each request, by request number. */
     final TreeMap<Long, String> texts = new TreeMap<>();
-    /** Those of the reads. */
+    /** The text of each read, by read number. */
     final TreeMap<Long, String> readTexts = new TreeMap<>();
 
-    /** The branches that have been taken. */
+    /** The coverage marks hit. */
     final Set<Enum<?>> marks = new LinkedHashSet<>();
 
-    /** Whether only answers and steps are noted. */
+    /** Whether messages, storage operations and role changes are omitted. */
     boolean quiet;
 
     void add(String line) {
@@ -107,7 +107,7 @@ final class Chronicle {
 
     void mark(int peer, Enum<?> mark) {
         marks.add(mark);
-        if (mark instanceof Mark one && TOLD.contains(one)) {
+        if (mark instanceof Mark one && PRINTED.contains(one)) {
             add(peer + ": (" + mark.toString().toLowerCase(Locale.ROOT).replace('_', ' ') + ")");
         }
     }

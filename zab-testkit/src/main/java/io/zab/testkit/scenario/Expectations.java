@@ -7,8 +7,8 @@ import io.zab.testkit.model.ModelPeer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a story insists on. What it merely shows can be written anew when the code changes; this cannot: a line that does not hold fails the story, whatever
- * else was observed.
+ * Checks {@code expect} commands. Recorded output can be regenerated when the code changes, but a failed expectation
+ * always fails the scenario.
  */
 final class Expectations {
     private final World world;
@@ -50,13 +50,13 @@ final class Expectations {
         };
     }
 
-    /** Its disk is certain to hold it. */
+    /** Whether the record is durable at the peer. */
     private boolean holds(Actor actor, Zxid zxid) {
         ModelBatch batch = world.model().endingWith(zxid);
         return batch != null && world.model().peer(actor.id).durable().contains(batch);
     }
 
-    /** It was not even asked to hold it, or has been asked to cut it. */
+    /** Whether the record is absent from the peer's log, counting pending appends and truncations. */
     private boolean lacks(Actor actor, Zxid zxid) {
         ModelBatch batch = world.model().endingWith(zxid);
         return batch == null || !world.model().peer(actor.id).asked().contains(batch);
@@ -67,7 +67,10 @@ final class Expectations {
         return batch != null && world.model().isCommitted(batch);
     }
 
-    /** All that run hold the same, know it to be committed, and have applied it; the predicates compare their states. */
+    /**
+     * Whether all running peers have stored, committed and applied the whole committed history. The invariants compare
+     * their states.
+     */
     private boolean allAgree() {
         Zxid committed = world.model().committed().last();
         for (Actor actor : world.actors.values()) {

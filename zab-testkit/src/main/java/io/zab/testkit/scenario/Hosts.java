@@ -18,7 +18,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.UUID;
 
-/** The machines of a story: processes that begin and end, and what becomes of their disks. */
+/** The scenario commands for processes and disks. */
 final class Hosts {
     private final World world;
     private final SplittableRandom random = new SplittableRandom(1);
@@ -66,7 +66,7 @@ final class Hosts {
                 records);
     }
 
-    /** Starts it, and links it with all that are not cut off from it. */
+    /** Starts the peer and connects it to all peers that are not cut off from it. */
     void restart(Actor actor) throws IOException {
         requireDown(actor);
         try {
@@ -110,7 +110,7 @@ final class Hosts {
                 Duration.ofMillis(300));
     }
 
-    /** Now, or at its n-th change of the disk from now. */
+    /** Crashes the peer now, or at its n-th disk operation from now. */
     void crash(Actor actor, Words words) {
         boolean power = words.has("losing=unsynced");
         long at = words.option("atOperation", 0);
@@ -130,7 +130,7 @@ final class Hosts {
         world.model().wiped(process.model());
     }
 
-    /** Somebody removes the files of a folder of a peer that is down: the directory has forgotten what it held. */
+    /** Deletes the files in one folder of a stopped peer. The model treats the directory as wiped. */
     void remove(Actor actor, Words words) throws IOException {
         String folder = words.at(0);
         for (String name : actor.disk.list(folder)) {
@@ -140,18 +140,18 @@ final class Hosts {
         world.model().wiped(world.model().peer(actor.id));
     }
 
-    /** Somebody copies the directory of a peer that is down. */
+    /** Takes a backup of a stopped peer's directory. */
     void copy(Actor actor) {
         requireDown(actor);
         actor.copy = copyOf(actor.disk);
     }
 
-    /** Somebody puts the copy back: the directory is what it was. */
+    /** Restores the backup. */
     void putBack(Actor actor) throws IOException {
         requireDown(actor);
         SimDisk copy = actor.copy;
         if (copy == null) {
-            throw new IllegalArgumentException("nobody has copied the directory of peer " + actor.id);
+            throw new IllegalArgumentException("there is no copy of the directory of peer " + actor.id);
         }
         PeerId peer = PeerId.of(actor.id);
         try (Store store = SimDirectories.PRODUCTION.open(copyOf(copy), peer, segmentBytes, new SplittableRandom(0))) {
@@ -167,11 +167,11 @@ final class Hosts {
 
     private static void requireDown(Actor actor) {
         if (actor.process != null) {
-            throw new IllegalArgumentException("peer " + actor.id + " runs");
+            throw new IllegalArgumentException("peer " + actor.id + " is running");
         }
     }
 
-    /** Bytes of files whose names begin so have rotted; a process that runs ends with that. */
+    /** Ends the process and corrupts the files whose names have this prefix. */
     void damage(Actor actor, String where) throws IOException {
         if (actor.process != null) {
             down(actor, false);
@@ -180,7 +180,7 @@ final class Hosts {
         actor.rot(where);
     }
 
-    /** Its process ends, and perhaps its machine; what was under way to it and from it is lost. */
+    /** Ends the process, optionally with a power loss. Messages in flight to and from it are lost. */
     void down(Actor actor, boolean power) {
         SimProcess process = actor.process;
         if (process == null) {

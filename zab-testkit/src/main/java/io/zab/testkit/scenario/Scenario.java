@@ -6,10 +6,11 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A story as it stands in a file: comments, commands, a line of four dashes, and what was observed, up to an empty line; then the next.
+ * A scenario file. Each part has comments and commands, a line of four dashes, and the recorded output up to a blank
+ * line.
  *
  * <pre>
- *   # why this story is told
+ *   # what this scenario tests
  *   cluster 3
  *   elect 1
  *   ----
@@ -17,14 +18,14 @@ import java.util.Set;
  * </pre>
  */
 public final class Scenario {
-    /** A piece: what stands before the dashes as it is, and what is expected behind them. */
+    /** One part: the lines before the dashes, and the output expected after them. */
     private record Part(List<String> commands, List<String> expected) {}
 
     private final List<Part> parts = new ArrayList<>();
 
     private Set<Enum<?>> marks = Collections.emptySet();
 
-    /** Reads a story. */
+    /** Parses a scenario. */
     public Scenario(String text) {
         List<String> commands = new ArrayList<>();
         List<String> expected = null;
@@ -44,11 +45,14 @@ public final class Scenario {
         if (expected != null) {
             parts.add(new Part(commands, expected));
         } else if (commands.stream().anyMatch(line -> !line.isBlank() && !line.startsWith("#"))) {
-            throw new IllegalArgumentException("The last commands have no line of dashes behind them: " + commands);
+            throw new IllegalArgumentException(
+                    "The last commands are not followed by a line of four dashes: " + commands);
         }
     }
 
-    /** Plays it on a new stage: the same text, with what was observed in place of what was expected. */
+    /**
+     * Runs the scenario on a new cluster and returns its text with the actual output in place of the expected output.
+     */
     public String play() {
         Stage stage = new Stage();
         marks = stage.marks();
@@ -67,13 +71,13 @@ public final class Scenario {
             }
         } catch (RuntimeException e) {
             stage.takeObserved().forEach(line -> text.append(line).append('\n'));
-            e.addSuppressed(new IllegalStateException("The story so far:\n" + text));
+            e.addSuppressed(new IllegalStateException("The scenario so far:\n" + text));
             throw e;
         }
         return text.toString().stripTrailing() + "\n";
     }
 
-    /** Which branches it took when it was last played. */
+    /** Returns the coverage marks hit by the last {@link #play}. */
     public Set<Enum<?>> marks() {
         return Collections.unmodifiableSet(marks);
     }

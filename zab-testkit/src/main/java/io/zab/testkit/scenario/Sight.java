@@ -6,7 +6,7 @@ import io.zab.testkit.sim.SimProcess;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a story shows of its peers. */
+/** Formats the state of the peers for scenario output. */
 final class Sight {
     private final World world;
 
@@ -14,7 +14,7 @@ final class Sight {
         this.world = world;
     }
 
-    /** Everybody's role, and how far the history is committed: a line. */
+    /** Prints one line with each peer's role and the commit point. */
     void summary() {
         List<String> all = new ArrayList<>();
         for (Actor actor : world.actors.values()) {

@@ -8,7 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The commands of a story. Rounds and the apply threads run at once; messages, disks and time only when a command says so. */
+/**
+ * Executes scenario commands. Protocol rounds and applies run immediately. Messages, disks and time advance only on
+ * command.
+ */
 final class Stage {
     private static final long TICK = 10_000_000;
 
@@ -23,7 +26,7 @@ final class Stage {
         return world.chronicle.take();
     }
 
-    /** The branches that have been taken so far. */
+    /** Returns the coverage marks hit so far. */
     Set<Enum<?>> marks() {
         return world.chronicle.marks;
     }
@@ -33,12 +36,12 @@ final class Stage {
         try {
             run(words.at(0), words.rest());
         } catch (IndexOutOfBoundsException e) {
-            throw new IllegalArgumentException("\"" + line + "\" lacks a word", e);
+            throw new IllegalArgumentException("\"" + line + "\" is missing an argument", e);
         } catch (IOException e) {
             throw new UncheckedIOException(line, e);
         }
         world.runAtOnce();
-        takeDownWhoHasEnded();
+        takeDownEnded();
     }
 
     private void run(String verb, Words words) throws IOException {
@@ -98,7 +101,7 @@ final class Stage {
         actor.live().input(core -> core.peer().declareFollower(leader));
     }
 
-    /** Makes peers of the story leader and followers, whatever they would have voted, and lets all of it come to rest. */
+    /** Forces a leader and its followers, regardless of votes, and runs until the cluster is idle. */
     private void elect(Words words) {
         Actor leader = actor(words);
         TreeSet<Integer> followers = new TreeSet<>();
@@ -120,10 +123,10 @@ final class Stage {
     private void settle() {
         do {
             world.settle();
-        } while (takeDownWhoHasEnded());
+        } while (takeDownEnded());
     }
 
-    private boolean takeDownWhoHasEnded() {
+    private boolean takeDownEnded() {
         Map<Integer, Boolean> gone = world.takeGone();
         gone.forEach((id, power) -> hosts.down(world.actor(id), power));
         return !gone.isEmpty();
@@ -142,7 +145,7 @@ final class Stage {
                 settle();
             } else {
                 world.runAtOnce();
-                takeDownWhoHasEnded();
+                takeDownEnded();
             }
         }
     }

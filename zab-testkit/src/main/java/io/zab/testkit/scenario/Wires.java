@@ -7,7 +7,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What arrives, and which links are there. */
+/** The scenario commands for messages and links. */
 final class Wires {
     private final World world;
 
@@ -16,7 +16,8 @@ final class Wires {
     }
 
     /**
-     * All that is under way from one to another; or so many messages; or up to the first that has a name; or up to the records that end with a zxid.
+     * Delivers the messages in flight from one peer to another: all, a given number, or through the first with a given
+     * name or last zxid.
      */
     void deliver(Words words) {
         Actor to = world.actor(words.number(2));
@@ -33,11 +34,11 @@ final class Wires {
             }
         }
         if (through != null || left > 0 && left < 1_000_000) {
-            throw new IllegalStateException("nothing like that is under way: " + words);
+            throw new IllegalStateException("no matching message is in flight: " + words);
         }
     }
 
-    /** Delivers to and fro between two, and syncs their disks, until the first message that has that name has arrived. */
+    /** Delivers messages in both directions and syncs both disks, until a message with the given name has arrived. */
     void exchange(Words words) {
         Actor a = world.actor(words.number(0));
         Actor b = world.actor(words.number(1));
@@ -75,7 +76,7 @@ final class Wires {
         return records || (Say.message(message) + " ").startsWith(through + " ");
     }
 
-    /** What may overtake does: it arrives before all that was sent earlier and keeps its order. */
+    /** Delivers the urgent messages, in order, ahead of all others. */
     void overtake(Words words) {
         Actor to = world.actor(words.number(2));
         int from = words.number(0);

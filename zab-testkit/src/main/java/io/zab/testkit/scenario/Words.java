@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A line of a story, word by word; what stands in quotes is one. */
+/** The words of a scenario command. Quoted text is one word. */
 final class Words {
     private final List<String> all;
 
@@ -31,7 +31,7 @@ final class Words {
         return new Words(words);
     }
 
-    /** All but the first. */
+    /** Returns all words but the first. */
     Words rest() {
         return new Words(all.subList(1, all.size()));
     }
@@ -56,7 +56,7 @@ final class Words {
         return all;
     }
 
-    /** A number; a duration is one of milliseconds. */
+    /** Parses a number. A duration is in milliseconds. */
     int number(int at) {
         return number(all.get(at));
     }
@@ -69,7 +69,7 @@ final class Words {
         return all.get(at).replace("\"", "");
     }
 
-    /** What stands behind {@code name=}, null if that is nowhere. */
+    /** Returns the value of {@code name=}, or null. */
     @Nullable
     String option(String name) {
         for (String word : all) {
@@ -80,7 +80,7 @@ final class Words {
         return null;
     }
 
-    /** What stands behind {@code name=}, or {@code absent}. */
+    /** Returns the value of {@code name=} as a number, or {@code absent}. */
     long option(String name, long absent) {
         String value = option(name);
         return value == null ? absent : number(value);

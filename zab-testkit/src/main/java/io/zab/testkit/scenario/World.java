@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What surrounds the actors of a story: their links, what is under way, the time; and a note of all that can be observed. */
+/** The environment of a scenario: links, messages in flight, time and recorded output. */
 final class World implements Environment {
-    /** Of delivering and syncing; by far more than any story needs to come to rest. */
+    /** A limit on delivery and sync rounds, far above what any scenario needs to become idle. */
     private static final int ROUNDS_MAX = 1000;
 
     final TreeMap<Integer, Actor> actors = new TreeMap<>();
     final Chronicle chronicle = new Chronicle();
     int snapshotEvery = Integer.MAX_VALUE;
-    /** Who has ended and is to be taken down, and whether its power goes, too. */
+    /** The peers whose processes have ended but are not yet taken down, and whether each loses power. */
     private TreeMap<Integer, Boolean> gone = new TreeMap<>();
 
     private @Nullable Model model;
@@ -43,7 +43,7 @@ final class World implements Environment {
         return actor;
     }
 
-    // ---- links
+    // ---- Links
 
     void linkAll() {
         for (Actor a : actors.values()) {
@@ -97,7 +97,7 @@ final class World implements Environment {
         return taken;
     }
 
-    // ---- what happens on command
+    // ---- Commands
 
     void deliver(Actor to, int from, Message message) {
         SimProcess process = to.process;
@@ -117,7 +117,7 @@ final class World implements Environment {
         }
     }
 
-    /** Carries out and syncs all that its log thread has. */
+    /** Executes and syncs all work of the peer's log thread. */
     void sync(Actor actor) {
         do {
             write(actor);
@@ -131,7 +131,7 @@ final class World implements Environment {
         boolean moved = true;
         for (int rounds = 0; moved; rounds++) {
             if (rounds > ROUNDS_MAX) {
-                throw new IllegalStateException("expected: it comes to rest; but there is no end of messages");
+                throw new IllegalStateException("expected: the cluster becomes idle; but messages never stop");
             }
             moved = runAtOnce();
             for (Actor actor : actors.values()) {
@@ -188,7 +188,7 @@ final class World implements Environment {
         };
         switch (work) {
             case TICK -> actor.ticks.add(guarded);
-            case PROVE -> {} // It changes nothing but what a damage comes to.
+            case PROVE -> {} // Only affects how corruption is detected.
             case LOG_READ, LOG_WRITE, LOG_SYNC -> actor.logWork.add(guarded);
             default -> actor.atOnce.add(guarded);
         }
@@ -225,8 +225,8 @@ final class World implements Environment {
         end(process, "stops, its storage failed (" + why + ")", false);
     }
 
-    private void end(SimProcess process, String told, boolean power) {
-        chronicle.add(process.id() + ": " + told);
+    private void end(SimProcess process, String line, boolean power) {
+        chronicle.add(process.id() + ": " + line);
         process.die();
         gone.put(process.id(), power);
     }
@@ -234,7 +234,7 @@ final class World implements Environment {
     @Override
     public Model model() {
         if (model == null) {
-            throw new IllegalArgumentException("a story begins with: cluster N");
+            throw new IllegalArgumentException("a scenario must begin with: cluster N");
         }
         return model;
     }

@@ -1,16 +1,12 @@
 /**
- * Stories in text: commands, a line, what was observed. The same peers, appliers, storage and predicates as in the simulator, but nothing happens
- * by itself: a message arrives when it is delivered, a disk syncs when it is told to.
+ * Internal: runs text scenarios, which list commands and their expected output. Not intended for applications.
  *
- * <pre>
- *   *.txt ──▶ Scenario (commands and expected lines) ──▶ Stage (whose command is it?) ──▶ observed lines
- *                                                          │                                ▲
- *       Hosts (machines)  Wires (messages, links)  Callers (applications)  Sight (what is shown)  Expectations (what must hold)
- *                                                          │                                │
- *                                                        World (links, time, what is under way) ──▶ Chronicle (what is told)
- * </pre>
+ * <p>Scenarios use the same peers, storage and invariants as the simulator, but messages arrive and disks sync only on
+ * command. {@code docs/internals/scenarios.md} lists the commands.
  *
- * Start at {@link io.zab.testkit.scenario.Scenario}; the commands are in {@code docs/internals/scenarios.md}. One thread.
+ * <p>{@link io.zab.testkit.scenario.Scenario} parses a file. {@code Stage} dispatches each command to {@code Hosts},
+ * {@code Wires}, {@code Callers}, {@code Sight} or {@code Expectations}. These act on the {@code World}, and
+ * {@code Chronicle} collects the output. The classes are not thread-safe.
  */
 @NullMarked
 package io.zab.testkit.scenario;

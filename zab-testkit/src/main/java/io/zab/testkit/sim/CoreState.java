@@ -132,7 +132,9 @@ final class CoreState {
         PeerStatus status = process.status();
         return String.format(
                 Locale.ROOT,
-                "peer %d%s: %s%s leader %s epoch %d, ready %s (%s), counts %s, last %s durable %s committed %s applied %s promised %d, outstanding %d, reads %d, busy %s, linked with %s",
+                "peer %d%s: %s%s leader %s epoch %d, ready %s (%s), counts %s,"
+                        + " last %s durable %s committed %s applied %s promised %d,"
+                        + " outstanding %d, reads %d, busy %s, linked with %s",
                 id,
                 simulation.machines().isPaused(id) ? " (paused)" : "",
                 status.role(),

@@ -17,13 +17,13 @@ class DriveTest {
     private static final Promise PROMISE = new Promise(7, PeerId.of(1));
 
     @Test
-    void aDriveThatLiesLosesWhatWasSyncedAndAnotherDoesNot() throws IOException {
+    void onlyADriveThatIgnoresSyncsLosesSyncedData() throws IOException {
         assertThat(promisesAfterCrashes(drive -> {})).containsOnly(PROMISE.epoch());
         assertThat(promisesAfterCrashes(Drive::lie)).contains(0L, PROMISE.epoch());
     }
 
     @Test
-    void aDirectoryThatIsMovedFileByFileHoldsWhatItHeld() throws IOException {
+    void movingFileByFileKeepsTheContents() throws IOException {
         Drive drive = crashedAfterAPromise(1, any -> {});
         drive.moveFileByFile();
         assertThat(drive.look().recovered().promise()).isEqualTo(PROMISE);

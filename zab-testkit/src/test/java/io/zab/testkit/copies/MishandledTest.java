@@ -21,7 +21,7 @@ class MishandledTest {
 
     @Test
     @Tag("long")
-    void whateverIsDoneToTheDirectoriesHistoriesNeverMixAndEachProcessDoesItsDuties() {
+    void historiesNeverMixAndPeerInvariantsHoldUnderOperatorErrors() {
         List<String> broken = LongStream.rangeClosed(1, TestSize.of(100, SEEDS))
                 .parallel()
                 .mapToObj(seed -> {
@@ -34,30 +34,30 @@ class MishandledTest {
         assertThat(broken).isEmpty();
     }
 
-    /** In one of many hundred seeds; the search ends with the first. */
+    /** This occurs in one of several hundred seeds. The search stops at the first. */
     @Test
     @Tag("long")
-    void itComesToThatACopySupersedesAProcessOfTheSamePeer() {
+    void cloneSupersedesItsOriginalInSomeSeed() {
         assumeTrue(TestSize.isFull(), "searches hundreds of seeds; runs only at full size");
-        assertThat(LongStream.rangeClosed(1, 5_000).anyMatch(seed -> story(seed).contains("STOPPED SUPERSEDED")))
+        assertThat(LongStream.rangeClosed(1, 5_000).anyMatch(seed -> trace(seed).contains("STOPPED SUPERSEDED")))
                 .isTrue();
     }
 
     @ParameterizedTest
     @EnumSource
     @Tag("long")
-    void eachDeedIsDoneInSomeOfTheseSeeds(Mishandled.Deed deed) {
+    void eachOperatorErrorOccursInSomeSeed(Mishandled.Deed deed) {
         assertThat(LongStream.rangeClosed(1, SEEDS)
-                        .anyMatch(seed -> story(seed).lines().anyMatch(line -> line.endsWith("FAULT " + deed))))
+                        .anyMatch(seed -> trace(seed).lines().anyMatch(line -> line.endsWith("FAULT " + deed))))
                 .isTrue();
     }
 
     @Test
-    void theSameSeedGoesTheSameWay() {
-        assertThat(story(7)).isNotEmpty().isEqualTo(story(7));
+    void sameSeedProducesSameTrace() {
+        assertThat(trace(7)).isNotEmpty().isEqualTo(trace(7));
     }
 
-    private static String story(long seed) {
+    private static String trace(long seed) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new Mishandled(seed, new PrintStream(out, false, StandardCharsets.UTF_8)).run();
         return out.toString(StandardCharsets.UTF_8);

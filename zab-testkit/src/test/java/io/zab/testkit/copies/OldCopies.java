@@ -20,8 +20,12 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One cluster for which time passes in rounds, with writes and crashes. Some times all processes end, and directories are put back from copies of any age. What was acknowledged may be gone
- * then; but never do two serve side by side with different histories, and left alone a majority that agrees serves. If none does, somebody says why, and no epoch is used up in vain.
+ * Runs a cluster in rounds with writes and crashes. Several times, all processes end and directories are restored from
+ * backups of any age.
+ *
+ * <p>Acknowledged records may be lost, but two peers must never serve different histories at once. Left alone, a
+ * majority with compatible histories must serve. If none does, some peer must report why, and the cluster must not keep
+ * starting epochs.
  */
 final class OldCopies {
     private static final int ERAS = 3;
@@ -29,13 +33,13 @@ final class OldCopies {
     /** Thirty follower timeouts. */
     private static final int CALM_ROUNDS = 1500;
 
-    /** Somebody serves in this epoch, and has applied all up to there. */
+    /** The epoch and applied zxid of a serving peer. */
     private record Served(long epoch, Zxid applied) {}
 
     private final SplittableRandom random;
     private final int size;
     private final Rounds cluster = new Rounds(new Story(null));
-    /** By what it has applied, since all processes began. */
+    /** The state digests of serving peers since the last full restart. */
     private final Map<Served, Long> served = new HashMap<>();
 
     private boolean serves;
@@ -48,7 +52,7 @@ final class OldCopies {
         }
     }
 
-    /** What is wrong with how the cluster of this seed behaves; null if nothing is. */
+    /** Runs a seed and returns the problem found, or null. */
     static @Nullable String judge(long seed, int size) {
         try {
             return new OldCopies(seed, size).run();
@@ -64,10 +68,10 @@ final class OldCopies {
     private @Nullable String run() throws IOException {
         for (int era = 0; era < ERAS; era++) {
             for (int rounds = ROUNDS / 2 + random.nextInt(ROUNDS); rounds > 0; rounds--) {
-                something();
-                String objection = round();
-                if (objection != null) {
-                    return objection;
+                randomAction();
+                String problem = round();
+                if (problem != null) {
+                    return problem;
                 }
             }
             for (int id = 1; id <= size; id++) {
@@ -81,7 +85,7 @@ final class OldCopies {
         return leftAlone();
     }
 
-    private void something() throws IOException {
+    private void randomAction() throws IOException {
         int id = 1 + random.nextInt(size);
         if (!machine(id).isAlive()) {
             if (random.nextInt(8) == 0) {
@@ -92,7 +96,7 @@ final class OldCopies {
         } else if (random.nextInt(3) == 0) {
             cluster.submit(machine(id));
         }
-        // A copy from before the first start would be a deleted directory, which does not count.
+        // A backup from before the first start would act as a wiped directory, which is not a voting member.
         if (random.nextInt(20) == 0 && machine(id).isAlive()) {
             machine(id).drive.copy();
         }
@@ -100,11 +104,11 @@ final class OldCopies {
 
     private @Nullable String round() throws IOException {
         cluster.next((a, b) -> true, (from, to) -> true);
-        String objection = null;
-        for (int id = 1; id <= size && objection == null; id++) {
-            objection = machine(id).isAlive() ? whyContradicts(id) : null;
+        String problem = null;
+        for (int id = 1; id <= size && problem == null; id++) {
+            problem = machine(id).isAlive() ? whyContradicts(id) : null;
         }
-        return objection;
+        return problem;
     }
 
     private @Nullable String whyContradicts(int id) {
@@ -120,23 +124,23 @@ final class OldCopies {
         Long other = served.putIfAbsent(new Served(status.epoch(), status.applied()), digest);
         return other == null || other == digest
                 ? null
-                : "peer " + id + " serves in epoch " + status.epoch() + " with another history up to "
-                        + status.applied() + " than somebody else does";
+                : "peer " + id + " serves in epoch " + status.epoch() + " with a history up to " + status.applied()
+                        + " that differs from another peer's";
     }
 
-    // ---- left alone
+    // ---- Recovery without faults
 
     private @Nullable String leftAlone() throws IOException {
-        boolean able = isAnybodyAble();
+        boolean able = hasViableMajority();
         serves = false;
         for (int id = 1; id <= size; id++) {
             cluster.start(machine(id));
         }
         List<Long> before = List.of();
         for (int round = 0; round < CALM_ROUNDS; round++) {
-            String objection = round();
-            if (objection != null) {
-                return objection;
+            String problem = round();
+            if (problem != null) {
+                return problem;
             }
             if (round == CALM_ROUNDS / 2) {
                 before = cluster.promisedEpochs();
@@ -144,24 +148,24 @@ final class OldCopies {
             }
         }
         if (!cluster.promisedEpochs().equals(before)) {
-            return "epoch after epoch is tried, up to " + cluster.promisedEpochs();
+            return "the cluster keeps starting epochs, up to " + cluster.promisedEpochs();
         }
         if (able && !serves) {
-            return "nobody serves, although a majority agrees";
+            return "no peer serves although a majority agrees";
         }
         boolean said = false;
         for (int id = 1; id <= size; id++) {
             String missing = machine(id).peer().status().missing();
             said |= missing != null && missing.contains("data directory");
         }
-        return serves || said ? null : "nobody serves, and nobody says why";
+        return serves || said ? null : "no peer serves, and none reports why";
     }
 
     /**
-     * Whether one of them could bring a majority to its history, and the history of everybody else contradicts that of each of these. Where somebody could join
-     * either side, people may have to decide (rule B9).
+     * Whether some peer could synchronize a majority, and every other peer's history conflicts with all of theirs. If a
+     * peer could join either side, an operator may have to decide (rule B9).
      */
-    private boolean isAnybodyAble() throws IOException {
+    private boolean hasViableMajority() throws IOException {
         List<Recovered> all = new ArrayList<>();
         for (int id = 1; id <= size; id++) {
             try (Store store = machine(id).drive.look()) {
@@ -170,16 +174,16 @@ final class OldCopies {
         }
         return all.stream().anyMatch(one -> {
             List<Recovered> agree =
-                    all.stream().filter(other -> canBring(one, other)).toList();
+                    all.stream().filter(other -> canSynchronize(one, other)).toList();
             return isSealed(one)
                     && agree.size() > size / 2
                     && all.stream()
                             .filter(other -> !agree.contains(other))
-                            .allMatch(other -> agree.stream().allMatch(each -> areOfTwo(other, each)));
+                            .allMatch(other -> agree.stream().allMatch(each -> conflict(other, each)));
         });
     }
 
-    private static boolean areOfTwo(Recovered one, Recovered other) {
+    private static boolean conflict(Recovered one, Recovered other) {
         return one.range().ends().begunTwice(other.range().ends()) != 0;
     }
 
@@ -187,7 +191,7 @@ final class OldCopies {
         return one.configurations().stream().anyMatch(ConfigurationEntry::sealed);
     }
 
-    private static boolean canBring(Recovered one, Recovered other) {
+    private static boolean canSynchronize(Recovered one, Recovered other) {
         SnapshotHeader snapshot = other.snapshot();
         Place known = snapshot == null
                 ? Place.NONE

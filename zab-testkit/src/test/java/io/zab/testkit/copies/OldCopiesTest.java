@@ -14,15 +14,15 @@ class OldCopiesTest {
     private static final int SEEDS = TestSize.of(200, 1000);
 
     @Test
-    void noTwoServeSideBySideWithDifferentHistoriesAndWhoeverAgreesServes() {
-        List<String> objections = LongStream.rangeClosed(1, SEEDS)
+    void peersNeverServeDifferentHistoriesAndACompatibleMajorityServes() {
+        List<String> problems = LongStream.rangeClosed(1, SEEDS)
                 .parallel()
                 .mapToObj(seed -> {
-                    String objection = OldCopies.judge(seed, 3 + (int) (seed % 2) * 2);
-                    return objection == null ? null : "seed " + seed + ": " + objection;
+                    String problem = OldCopies.judge(seed, 3 + (int) (seed % 2) * 2);
+                    return problem == null ? null : "seed " + seed + ": " + problem;
                 })
                 .filter(Objects::nonNull)
                 .toList();
-        assertThat(objections).isEmpty();
+        assertThat(problems).isEmpty();
     }
 }

@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class SimContentTest {
-    /** A content, and what a plain array would hold in its place. */
+    /** A content and a plain array that mirrors it. */
     private static final class Both {
         private final SimContent content;
         private byte[] plain;
@@ -43,7 +43,7 @@ class SimContentTest {
     }
 
     @Test
-    void eachCopyHoldsWhatWasWrittenToItAndNothingOfTheOthers() {
+    void copiesAreIndependent() {
         for (int seed = 0; seed < 200; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Both> all = new ArrayList<>(List.of(new Both(new SimContent(), new byte[0])));
@@ -69,7 +69,7 @@ class SimContentTest {
         }
     }
 
-    /** As often where a sector begins as not. */
+    /** Returns a random offset, sector-aligned half of the time. */
     private static int place(SplittableRandom random, int sectors) {
         return 512 * random.nextInt(sectors) + (random.nextBoolean() ? 0 : random.nextInt(512));
     }

@@ -35,14 +35,14 @@ class SimDiskTest {
     }
 
     @Test
-    void aKilledProcessLosesNothingThatItWrote() throws IOException {
+    void processCrashKeepsUnsyncedWrites() throws IOException {
         write("a", "text", false);
         disk.processCrash();
         assertThat(read("a")).isEqualTo("text");
     }
 
     @Test
-    void aPowerLossKeepsWhatWasSyncedTogetherWithItsName() throws IOException {
+    void powerLossKeepsSyncedDataAndNames() throws IOException {
         write("a", "text", true);
         disk.syncDirectory("");
         write("a", "next", false);
@@ -51,7 +51,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aDriveThatLiesLosesWhatWasSyncedAndIsHonestAfterThePowerLoss() throws IOException {
+    void ignoredSyncsLoseDataUntilTheNextPowerLoss() throws IOException {
         write("a", "text", true);
         disk.syncDirectory("");
         disk.lie();
@@ -68,7 +68,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aDiskMayBecomeWhatItWas() throws IOException {
+    void becomeRestoresAnEarlierImage() throws IOException {
         write("a", "text", true);
         disk.syncDirectory("");
         SimDisk image = disk.copy(true, new SplittableRandom(1));
@@ -85,7 +85,7 @@ class SimDiskTest {
     }
 
     @Test
-    void whatIsCutOffACopyItsOriginalKeeps() throws IOException {
+    void truncatingACopyLeavesTheOriginal() throws IOException {
         write("a", "text", true);
         SimDisk copy = disk.copy(false, new SplittableRandom(1));
         try (DiskFile file = copy.open("a", false)) {
@@ -99,7 +99,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aTwinHasAsMuchSyncedAndGoesItsOwnWay() throws IOException {
+    void twinKeepsSyncStateAndIsIndependent() throws IOException {
         write("a", "text", true);
         disk.syncDirectory("");
         write("a", "next", false);
@@ -118,14 +118,14 @@ class SimDiskTest {
     }
 
     @Test
-    void aNameIsLostUnlessItsFolderWasSynced() throws IOException {
+    void nameIsLostUnlessFolderWasSynced() throws IOException {
         write("a", "text", true);
         disk.powerLossLosingAllUnsynced();
         assertThat(disk.exists("a")).isFalse();
     }
 
     @Test
-    void aRenameIsLostUnlessItsFolderWasSynced() throws IOException {
+    void renameIsLostUnlessFolderWasSynced() throws IOException {
         write("a", "text", true);
         disk.syncDirectory("");
         disk.rename("a", "b");
@@ -134,7 +134,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aNameThatWasMovedAwayDurablyDoesNotComeBack() throws IOException {
+    void durablyRenamedFileLosesItsOldName() throws IOException {
         disk.createFolder("log");
         disk.createFolder("old");
         disk.syncDirectory("");
@@ -147,7 +147,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFileOfALostFolderIsLost() throws IOException {
+    void fileIsLostWithItsFolder() throws IOException {
         disk.createFolder("log");
         write("log/a", "text", true);
         disk.syncDirectory("log");
@@ -157,7 +157,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aPowerLossMayTearAWriteOfSeveralSectors() throws IOException {
+    void powerLossMayTearAMultiSectorWrite() throws IOException {
         boolean torn = false;
         for (int seed = 0; seed < 200 && !torn; seed++) {
             SimDisk one = new SimDisk("disk", new SplittableRandom(seed));
@@ -178,7 +178,7 @@ class SimDiskTest {
         assertThat(torn).isTrue();
     }
 
-    /** What is read after a sync has failed, and what after a power loss besides. */
+    /** Returns the contents after a failed sync, and after a subsequent power loss. */
     private static String afterAFailedSync(int seed) throws IOException {
         SimDisk one = new SimDisk("disk", new SplittableRandom(seed));
         try (DiskFile file = one.open("a", true)) {
@@ -188,7 +188,7 @@ class SimDiskTest {
             file.write(0, ByteBuffer.wrap("new".getBytes(StandardCharsets.UTF_8)));
             one.failNextSync();
             assertThatThrownBy(file::sync).isInstanceOf(IOException.class);
-            file.sync(); // reports success, whatever became of the bytes
+            file.sync(); // succeeds even if the bytes were lost
         }
         String seen = text(one);
         one.powerLossLosingAllUnsynced();
@@ -204,7 +204,7 @@ class SimDiskTest {
     }
 
     @Test
-    void afterAFailedSyncTheBytesMayBeInTheCacheOnlyOrGoneOrSafe() throws IOException {
+    void failedSyncLeavesDataCachedLostOrDurable() throws IOException {
         Set<String> outcomes = new TreeSet<>();
         for (int seed = 0; seed < 100; seed++) {
             outcomes.add(afterAFailedSync(seed));
@@ -213,7 +213,7 @@ class SimDiskTest {
     }
 
     @Test
-    void aFullDiskTakesAPartOfAWriteAndAllOfItWhenThereIsRoom() throws IOException {
+    void fullDiskAcceptsPartialWriteUntilSpaceIsFreed() throws IOException {
         disk.fill(2, false);
         assertThatThrownBy(() -> write("a", "text", false))
                 .isInstanceOf(IOException.class)
@@ -222,7 +222,7 @@ class SimDiskTest {
         assertThat(read("a")).isEqualTo("te");
         assertThat(disk.usableBytes()).isZero();
         assertThatThrownBy(() -> disk.open("b", true)).hasMessageContaining("no room");
-        write("a", "TE", true); // what is there already may be written over
+        write("a", "TE", true); // existing bytes can be overwritten
         disk.delete("a");
         write("c", "te", true);
         disk.makeRoom();
@@ -231,14 +231,14 @@ class SimDiskTest {
     }
 
     @Test
-    void aFullDiskMaySaySoOnlyAtTheSync() throws IOException {
+    void fullDiskMayFailOnlyAtSync() throws IOException {
         disk.fill(2, true);
         write("a", "text", false);
         assertThatThrownBy(() -> write("a", "text", true)).hasMessageContaining("no room");
     }
 
     @Test
-    void withoutDescriptorsNothingIsOpenedAndWhatIsOpenStaysSo() throws IOException {
+    void descriptorExhaustionFailsOpensButKeepsOpenFiles() throws IOException {
         write("a", "text", true);
         try (DiskFile open = disk.open("a", false)) {
             disk.mayOpen(false);
@@ -259,7 +259,7 @@ class SimDiskTest {
         assertThat(disk.exists("b")).isFalse();
     }
 
-    /** What the two files hold after a drawn damage of this kind. */
+    /** Returns the possible contents of two files after a random corruption of this kind. */
     private static Set<String> afterALostWrite(String kind) throws IOException {
         Set<String> seen = new TreeSet<>();
         for (int seed = 0; seed < 400; seed++) {
@@ -277,18 +277,18 @@ class SimDiskTest {
     }
 
     @Test
-    void aWriteThatNeverArrivesLeavesWhatWasThere() throws IOException {
+    void lostWriteLeavesOldContents() throws IOException {
         assertThat(afterALostWrite("a write that never arrived"))
-                .containsExactly("new. \0\0\0\0", "old. else"); // never the first of two to one place
+                .containsExactly("new. \0\0\0\0", "old. else"); // an overwritten write is never chosen
     }
 
     @Test
-    void aWriteThatWentElsewhereIsLostInItsPlaceAndStandsInAnother() throws IOException {
+    void misdirectedWriteCorruptsBothLocations() throws IOException {
         assertThat(afterALostWrite("a write that went elsewhere")).containsExactly("old. new.");
     }
 
     @Test
-    void oneTransferFailsAndTheNextDoesNot() throws IOException {
+    void injectedIoErrorAffectsOneOperation() throws IOException {
         write("a", "text", true);
         disk.failNextTransfer();
         assertThatThrownBy(() -> read("a")).hasMessageContaining(SimDisk.FAILURE);
@@ -299,7 +299,7 @@ class SimDiskTest {
     }
 
     @Test
-    void theOperationThatWasChosenIsTheLast() throws IOException {
+    void crashesAtTheChosenOperation() throws IOException {
         disk.crashAtOperation(3);
         write("a", "", false);
         assertThatThrownBy(() -> write("b", "text", false)).isInstanceOf(SimulatedCrash.class);
@@ -309,14 +309,14 @@ class SimDiskTest {
     }
 
     @Test
-    void filesOfADeadProcessAreDead() throws IOException {
+    void processCrashInvalidatesOpenFiles() throws IOException {
         DiskFile file = disk.open("a", true);
         disk.processCrash();
         assertThatThrownBy(() -> file.write(0, ByteBuffer.allocate(1))).isInstanceOf(IOException.class);
     }
 
     @Test
-    void whatWasNeverWrittenOrCutOffReadsAsZeros() throws IOException {
+    void unwrittenAndTruncatedBytesReadAsZeros() throws IOException {
         try (DiskFile file = disk.open("a", true)) {
             file.write(0, ByteBuffer.wrap("text".getBytes(StandardCharsets.UTF_8)));
             file.setSize(10_000);
@@ -335,7 +335,7 @@ class SimDiskTest {
     }
 
     @Test
-    void zerosRotLikeWhatWasWritten() throws IOException {
+    void unwrittenZerosCanBeCorrupted() throws IOException {
         try (DiskFile file = disk.open("a", true)) {
             file.setSize(10_000);
             file.sync();

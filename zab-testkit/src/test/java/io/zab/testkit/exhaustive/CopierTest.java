@@ -8,25 +8,26 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Exploring stands on two things: a copy is in every respect like its original, and what happens to it does not touch the original. */
+/** The search relies on copies being equal to their originals and independent of them. */
 class CopierTest {
     private final Shapes shapes = new Shapes();
     private final Copier copier = new Copier(shapes);
     private final Fingerprint fingerprint = new Fingerprint(shapes, Fingerprint.Filling.MATTERS);
 
     @Test
-    void aCopyIsLikeItsOriginalAndGoesItsOwnWay() {
+    void copyEqualsOriginalAndIsIndependent() {
         World world = new World(3);
         Path path = new Path(world).allUp();
         for (int next = world.usual(path.state()); next >= 0; next = world.usual(path.state())) {
             for (int id = 1; id <= 3; id++) {
-                goesItsOwnWay(world.members().copy(path.state()[world.at().member(id)]));
+                assertIndependentCopy(
+                        world.members().copy(path.state()[world.at().member(id)]));
             }
             path.take(next);
         }
     }
 
-    private void goesItsOwnWay(Member original) {
+    private void assertIndependentCopy(Member original) {
         long before = of(original);
         Member copy = copier.copy(original);
         assertThat(of(copy)).isEqualTo(before);
@@ -41,9 +42,9 @@ class CopierTest {
         return fingerprint.of(member, member.clock());
     }
 
-    /** Else a state would depend on what else has been looked at. */
+    /** Otherwise a state would depend on which other states were explored. */
     @Test
-    void whateverComesOfAStateLeavesItAsItWas() {
+    void expandingAStateDoesNotModifyIt() {
         World world = new World(3);
         Path path = new Path(world).allUp();
         for (int next = world.usual(path.state()); next >= 0; next = world.usual(path.state())) {
@@ -64,9 +65,9 @@ class CopierTest {
         return all;
     }
 
-    /** What is no longer kept is made again from what it came from, over many steps here. */
+    /** With a cache of one, evicted states are rebuilt over many steps. */
     @Test
-    void whatIsMadeAgainIsWhatItWas() {
+    void rebuiltStatesEqualTheOriginals() {
         List<Integer> choices = new Path(new World(3)).allUp().settle().choices();
         World all = new World(3);
         World few = new World(3, 1);
@@ -87,7 +88,7 @@ class CopierTest {
     }
 
     @Test
-    void momentsCountByTheirDistanceFromNow() {
+    void timestampsAreHashedRelativeToNow() {
         List<Object> one = new ArrayList<>(List.of(Fingerprint.EPOCH + 5));
         List<Object> other = new ArrayList<>(List.of(Fingerprint.EPOCH + 7));
         assertThat(fingerprint.of(one, Fingerprint.EPOCH + 1))
@@ -96,7 +97,7 @@ class CopierTest {
     }
 
     @Test
-    void aCrashKeepsAnyNumberOfTheOperationsThatWaited() {
+    void crashKeepsAnyPrefixOfPendingOperations() {
         for (int kept = 0; kept <= 2; kept++) {
             ValueLog log = new ValueLog(World.storage(1, 0));
             log.offer(1, new StoreOp.SavePromise(new Promise(1, io.zab.PeerId.of(1))));

@@ -8,11 +8,11 @@ import org.junit.jupiter.api.Test;
 
 @Tag("long")
 class ExplorationTest {
-    /** What two cores do in about ten seconds; {@code Exhaust} goes further. */
+    /** About ten seconds on two cores. {@code Exhaust} searches further. */
     private static final int STATES = 200_000;
 
     @Test
-    void noPromiseIsBrokenWhateverComesNext() {
+    void invariantsHoldInAllExploredStates() {
         List<Exploration> all = Exploration.starts().parallelStream()
                 .map(start -> Exploration.of(start, inABuild(Exploration.bounds(start))))
                 .toList();
@@ -28,7 +28,7 @@ class ExplorationTest {
     }
 
     @Test
-    void theSameIsFoundInTheSameOrder() {
+    void explorationIsDeterministic() {
         Exploration.Bounds few = new Exploration.Bounds(5, 1, Long.MAX_VALUE);
         assertThat(Exploration.of("HAND_OVER", few)).isEqualTo(Exploration.of("HAND_OVER", few));
     }

@@ -10,16 +10,16 @@ class LinkGraphsTest {
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
     @Tag("long")
-    void whoeverReachesAQuorumLeadsAndNobodyElseWhateverTheLinks(int size) {
+    void electsALeaderExactlyIfItReachesAQuorum(int size) {
         LinkGraphs all = LinkGraphs.twoWay(size);
         assertThat(all.graphs()).isEqualTo(1 << size * (size - 1) / 2);
         assertThat(all.objections()).isEmpty();
     }
 
-    /** The 4,096 graphs of four peers are a matter of {@code Exhaust}. */
+    /** {@code Exhaust} checks the 4,096 graphs of four peers. */
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void linksInOneDirectionOnlyElectNobodyWhoCannotLead(int size) {
+    void oneWayLinksElectNoLeaderWithoutAQuorum(int size) {
         LinkGraphs all = LinkGraphs.oneWay(size);
         assertThat(all.graphs()).isEqualTo(1 << size * (size - 1));
         assertThat(all.objections()).isEmpty();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class NumbersTest {
     @Test
-    void isAMap() {
+    void behavesLikeAHashMap() {
         Numbers numbers = new Numbers();
         Map<Long, Integer> same = new HashMap<>();
         Random random = new Random(1);
@@ -24,7 +24,7 @@ class NumbersTest {
     }
 
     @Test
-    void zeroIsAKeyLikeAnyOther() {
+    void supportsZeroAsKeyAndValue() {
         Numbers numbers = new Numbers();
         assertThat(numbers.of(0)).isEqualTo(-1);
         assertThat(numbers.putIfAbsent(0, 0)).isEqualTo(-1);

@@ -19,7 +19,7 @@ class HistoryRecorderTest {
     private final HistoryRecorder<KeyValueInput<String>, KeyValueOutput<String>> recorder = new HistoryRecorder<>();
 
     @Test
-    void whatWasNeverCompletedIsUnknown() {
+    void incompleteCallIsUnknown() {
         recorder.call(1, "a", KeyValueInput.put("x"));
         recorder.call(2, "a", KeyValueInput.get()).noEffect();
         recorder.call(3, "b", KeyValueInput.get()).ok(new KeyValueOutput.Missing<>());
@@ -38,7 +38,7 @@ class HistoryRecorderTest {
     }
 
     @Test
-    void aCallEndsOnce() {
+    void rejectsSecondCompletion() {
         var call = recorder.call(1, "a", KeyValueInput.get());
         call.unknown();
         assertThatThrownBy(() -> call.ok(new KeyValueOutput.Missing<>()))
@@ -48,7 +48,7 @@ class HistoryRecorderTest {
     }
 
     @Test
-    void noMomentIsUsedTwice() {
+    void timestampsAreUnique() {
         for (int i = 0; i < 1_000; i++) {
             recorder.call(1, "a", KeyValueInput.get()).ok(new KeyValueOutput.Missing<>());
         }
@@ -60,7 +60,7 @@ class HistoryRecorderTest {
     }
 
     @Test
-    void threadsOnARegisterOfTheJdkAreLinearizableAtAnyMoment() throws Exception {
+    void concurrentAtomicReferenceHistoryIsAlwaysLinearizable() throws Exception {
         AtomicReference<String> register = new AtomicReference<>("none");
         LinearizabilityChecker<KeyValueModel.State<String>, KeyValueInput<String>, KeyValueOutput<String>> checker =
                 new LinearizabilityChecker<>(new KeyValueModel<>());

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Small histories whose verdict a person can see. Times are written as they pass: (called, returned). */
+/** Small histories with obvious verdicts. The first two arguments of an operation are its call and return times. */
 class LinearizabilityCheckerTest {
     private static final long MILLIS = 1_000_000;
 
@@ -26,12 +26,12 @@ class LinearizabilityCheckerTest {
             checker = new LinearizabilityChecker<>(new KeyValueModel<>());
 
     @Test
-    void anEmptyHistoryIsLinearizable() {
+    void emptyHistoryIsLinearizable() {
         assertThat(verdict()).isEqualTo(Verdict.LINEARIZABLE);
     }
 
     @Test
-    void oneAfterAnotherIsLinearizable() {
+    void sequentialHistoryIsLinearizable() {
         ok(0, 1, get(), missing());
         ok(2, 3, put("a"), written("1:1"));
         ok(4, 5, get(), found("a", "1:1"));
@@ -57,7 +57,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aStaleReadIsFoundAndExplained() {
+    void detectsAndExplainsStaleRead() {
         ok(0, 1, put("a"), written("1:1"));
         ok(2, 3, put("b"), written("1:2"));
         ok(4, 5, get(), found("b", "1:2"));
@@ -73,7 +73,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void theUnexplainedAnswerIsShownHoweverManyWereUnderWay() {
+    void explanationShowsTheFailingResponseAmongManyConcurrentOnes() {
         ok(0, 1, put("a"), written("1:1"));
         ok(2, 3, put("b"), written("1:2"));
         for (int i = 0; i < 30; i++) {
@@ -89,7 +89,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void docsShowAnExplanationAsItIs() throws IOException {
+    void docsShowTheActualExplanation() throws IOException {
         add("colour", 0, 1, put("red"), new Completion.Ok<>(written("1:1")));
         add("colour", 2, 3, get(), new Completion.Ok<>(found("red", "1:1")));
         add("colour", 4, 5, put("blue"), new Completion.Ok<>(written("1:2")));
@@ -103,7 +103,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aStaleReadWithoutVersionsIsFound() {
+    void detectsStaleReadWithoutVersions() {
         ok(0, 1, put("a"), new KeyValueOutput.Written<>(null));
         ok(2, 3, put("b"), new KeyValueOutput.Written<>(null));
         ok(4, 5, get(), new KeyValueOutput.Found<>("a", null));
@@ -111,7 +111,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aReadThatGoesBackBehindAnOverlappingOneIsFound() {
+    void detectsNonMonotonicReadsDuringAWrite() {
         ok(0, 1, put("a"), written("1:1"));
         ok(2, 20, put("b"), written("1:2"));
         ok(3, 4, get(), found("b", "1:2"));
@@ -125,7 +125,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aLostUpdateIsFound() {
+    void detectsLostUpdate() {
         ok(0, 1, put("0"), written("1:1"));
         ok(2, 9, compareAndSet(z("1:1"), "1 of a"), written("1:2"));
         ok(2, 9, compareAndSet(z("1:1"), "1 of b"), written("1:3"));
@@ -133,7 +133,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aWriteThatIsAppliedTwiceIsFound() {
+    void detectsWriteAppliedTwice() {
         ok(0, 1, put("a"), written("1:1"));
         ok(2, 3, put("b"), written("1:2"));
         ok(4, 5, get(), found("a", "1:3"));
@@ -146,14 +146,14 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void versionsAgainstRealTimeAreFound() {
+    void detectsVersionsThatContradictRealTime() {
         ok(0, 1, put("a"), written("2:1"));
         ok(2, 3, put("b"), written("1:9"));
         assertThat(verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
     }
 
     @Test
-    void anUnknownWriteMayBeSeenLaterOrNever() {
+    void unknownWriteMayTakeEffectLaterOrNever() {
         ok(0, 1, put("a"), written("1:1"));
         unknown(2, put("b"));
         ok(4, 5, get(), found("a", "1:1"));
@@ -166,14 +166,14 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void anUnknownWriteIsNotSeenBeforeItWasAsked() {
+    void unknownWriteCannotTakeEffectBeforeItsCall() {
         ok(0, 1, get(), found("b", "1:1"));
         unknown(2, put("b"));
         assertThat(verdict()).isEqualTo(Verdict.NOT_LINEARIZABLE);
     }
 
     @Test
-    void anUnknownWriteThatWasSeenIsNotUnseenAgain() {
+    void observedUnknownWriteCannotBeUndone() {
         ok(0, 1, put("a"), written("1:1"));
         unknown(2, put("b"));
         ok(4, 5, get(), found("b", "1:2"));
@@ -186,7 +186,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void anUnknownWriteTakesEffectOnce() {
+    void unknownWriteTakesEffectAtMostOnce() {
         unknown(0, put("a"));
         ok(1, 2, get(), found("a", "1:1"));
         ok(3, 4, put("b"), written("1:2"));
@@ -198,7 +198,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void whatHadNoEffectIsSeenByNobody() {
+    void writeWithoutEffectCannotBeRead() {
         add(0, 1, put("a"), new Completion.NoEffect<>());
         ok(2, 3, get(), missing());
         assertThat(verdict()).isEqualTo(Verdict.LINEARIZABLE);
@@ -208,7 +208,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void aFailedCompareAndSetTellsOfAnUnknownWrite() {
+    void failedCompareAndSetRevealsVersionOfUnknownWrite() {
         ok(0, 1, put("a"), written("1:1"));
         unknown(2, put("b"));
         ok(3, 4, compareAndSet(z("1:1"), "c"), new KeyValueOutput.RefusedAt<>(z("1:5")));
@@ -220,7 +220,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void anUnknownDeleteMayExplainThatNothingIsThere() {
+    void unknownDeleteCanExplainMissingKey() {
         ok(0, 1, put("a"), written("1:1"));
         unknown(2, delete());
         ok(3, 4, get(), missing());
@@ -230,7 +230,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void keysAreCheckedApart() {
+    void keysAreCheckedIndependently() {
         add("x", 0, 1, put("a"), new Completion.Ok<>(written("1:1")));
         add("y", 2, 3, get(), new Completion.Ok<>(missing()));
         assertThat(verdict()).isEqualTo(Verdict.LINEARIZABLE);
@@ -244,10 +244,13 @@ class LinearizabilityCheckerTest {
                 .hasMessageContaining("key \"y\": NOT_LINEARIZABLE");
     }
 
-    /** Each sum can come about in thousands of ways, and none makes another one needless: to compare them all would take minutes. */
+    /**
+     * Each sum is reachable in thousands of ways, none of which subsumes another. Comparing them all would take
+     * minutes.
+     */
     @Test
     @Timeout(60)
-    void theBudgetAlsoEndsWhatHardlyAsksTheModel() {
+    void budgetAlsoLimitsStateComparisons() {
         SequentialModel<Long, Long, Long> sums = new SequentialModel<>() {
             @Override
             public Long initial() {
@@ -275,7 +278,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void beyondTheBudgetNothingIsClaimed() {
+    void exhaustedBudgetIsUndecided() {
         for (int i = 0; i < 30; i++) {
             ok(i, 100 + i, put("v" + i), new KeyValueOutput.Written<>(null));
         }
@@ -289,7 +292,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void manyUnknownWritesCostLittle() {
+    void manyUnknownWritesNeedFewSteps() {
         ok(0, 1, put("a"), written("1:1"));
         for (int i = 0; i < 60; i++) {
             unknown(2, put("u" + i));
@@ -304,7 +307,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
-    void onlyAReturnBeforeACallIsAnOrder() {
+    void equalTimestampsCountAsOverlapping() {
         ok(0, 5, put("a"), written("1:1"));
         ok(5, 6, get(), missing());
         assertThat(verdict()).isEqualTo(Verdict.LINEARIZABLE);

@@ -12,7 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Random histories: of a store that is right, of one that answers a read from the past, and small ones judged by trying every order. */
+/**
+ * Checks random histories: correct ones, ones with an injected stale read, and small ones against a brute-force search.
+ */
 @Timeout(60)
 class RandomHistoriesTest {
     private final KeyValueModel<String> model = new KeyValueModel<>();
@@ -21,7 +23,7 @@ class RandomHistoriesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aStoreThatIsRightAlwaysPasses(boolean versions) {
+    void correctStoreAlwaysPasses(boolean versions) {
         for (long seed = 1; seed <= 200; seed++) {
             HistoryReport report =
                     checker.check(new SimulatedStore(seed, versions).history(300, 3, 8, seed % 2 == 0 ? 0.05 : 0));
@@ -31,7 +33,7 @@ class RandomHistoriesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aPlantedStaleReadIsAlwaysFound(boolean versions) {
+    void injectedStaleReadIsAlwaysDetected(boolean versions) {
         int planted = 0;
         for (long seed = 1; seed <= 200; seed++) {
             List<Operation<KeyValueInput<String>, KeyValueOutput<String>>> history =
@@ -50,14 +52,14 @@ class RandomHistoriesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void smallHistoriesAreJudgedAsByTryingEveryOrder(boolean versions) {
+    void agreesWithBruteForceOnSmallHistories(boolean versions) {
         int linearizable = 0;
         int runs = 4_000;
         for (long seed = 1; seed <= runs; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             List<Operation<KeyValueInput<String>, KeyValueOutput<String>>> history =
                     new ArrayList<>(new SimulatedStore(seed, versions).history(7, 1, 4, 0.3));
-            // Answers of another moment: many of such histories are still right.
+            // Mix up responses. Many of these histories are still linearizable.
             for (int swap = 0; swap < 10; swap++) {
                 Operation<KeyValueInput<String>, KeyValueOutput<String>> one = history.get(random.nextInt(7));
                 Operation<KeyValueInput<String>, KeyValueOutput<String>> other = history.get(random.nextInt(7));
@@ -91,7 +93,10 @@ class RandomHistoriesTest {
         assertThat(took).isLessThan(Duration.ofSeconds(10));
     }
 
-    /** Makes a read answer what had been overwritten before it was called, certainly. Its index, or -1 if there is no such read. */
+    /**
+     * Makes a read return a value that was certainly overwritten before its call. Returns its index, or -1 if no read
+     * qualifies.
+     */
     private static int plant(
             List<Operation<KeyValueInput<String>, KeyValueOutput<String>>> history, SplittableRandom random) {
         int from = random.nextInt(history.size());
@@ -122,7 +127,7 @@ class RandomHistoriesTest {
         return -1;
     }
 
-    /** Linearizability as its definition says: some order, in which what returned before another was called comes first. */
+    /** Checks linearizability by its definition, trying every order that respects real time. */
     private boolean anyOrderExplains(
             KeyValueModel.State<String> state, List<Operation<KeyValueInput<String>, KeyValueOutput<String>>> left) {
         if (left.stream().noneMatch(operation -> operation.completion() instanceof Completion.Ok)) {

@@ -11,8 +11,8 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Histories of a store that is right, without threads: clients whose operations take random times, with an effect at a random moment between call and
- * return. Of those whose answer is lost some have their effect later, some never.
+ * Generates histories of a correct store without threads. Each operation takes a random time and takes effect between
+ * its call and its return. An operation without a response takes effect late or never.
  */
 final class SimulatedStore {
     private record Entry(String value, Zxid version) {}
@@ -33,7 +33,7 @@ final class SimulatedStore {
     private final Map<String, List<Zxid>> versionsSeen = new HashMap<>();
     private long counter;
 
-    /** @param versions whether clients are told versions */
+    /** @param versions whether responses include versions */
     SimulatedStore(long seed, boolean versions) {
         this.random = new SplittableRandom(seed);
         this.versions = versions;
@@ -66,7 +66,7 @@ final class SimulatedStore {
             case 0, 1, 2 -> KeyValueInput.get();
             case 3, 4 -> KeyValueInput.put(value);
             case 5 -> KeyValueInput.putIfAbsent(value);
-            // Replaced by the version or value of that moment, or an earlier one, when it takes effect.
+            // The expected version or value is chosen when the operation takes effect.
             case 6 -> KeyValueInput.compareAndSet(Zxid.NONE, value);
             default -> KeyValueInput.delete();
         };
@@ -108,7 +108,7 @@ final class SimulatedStore {
         if (input instanceof KeyValueInput.Get<String>) {
             return entry == null
                     ? new KeyValueOutput.Missing<>()
-                    : new KeyValueOutput.Found<>(entry.value, told(entry.version));
+                    : new KeyValueOutput.Found<>(entry.value, reported(entry.version));
         }
         Zxid version = Zxid.of(1, ++counter);
         if (input instanceof KeyValueInput.Put<String> put) {
@@ -120,10 +120,10 @@ final class SimulatedStore {
             }
             entries.put(key, new Entry(put.value(), version));
             versionsSeen.computeIfAbsent(key, k -> new ArrayList<>()).add(version);
-            return new KeyValueOutput.Written<>(told(version));
+            return new KeyValueOutput.Written<>(reported(version));
         }
         entries.remove(key);
-        return new KeyValueOutput.Removed<>(told(version), entry != null);
+        return new KeyValueOutput.Removed<>(reported(version), entry != null);
     }
 
     private static boolean holds(Condition<String> condition, @Nullable Entry entry) {
@@ -137,7 +137,7 @@ final class SimulatedStore {
                 || (entry != null && entry.value.equals(is.value()));
     }
 
-    private @Nullable Zxid told(Zxid version) {
+    private @Nullable Zxid reported(Zxid version) {
         return versions ? version : null;
     }
 }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** What a living process could know of a directory that has become older. */
+/** Tests which rollbacks a running process could detect. */
 class SightingsTest {
     private static final StorageId DIRECTORY = new StorageId(new UUID(1, 2));
     private static final StorageId ANOTHER = new StorageId(new UUID(3, 4));
@@ -27,33 +27,33 @@ class SightingsTest {
     private final Sender follower = new Sender(model.peer(2), DIRECTORY, false);
 
     @Test
-    void aPromiseBelowTheOneThatWasShownIsLess() {
+    void detectsLowerAcceptedEpoch() {
         promises(3);
         assertThat(knows(new Promise(2, PeerId.of(3)), Zxid.of(2, 9))).isTrue();
         assertThat(knows(THREE, Zxid.NONE)).isFalse();
     }
 
     @Test
-    void aLogThatEndsBeforeWhatWasAcknowledgedInThePromisedEpochIsLess() {
+    void detectsLogEndingBeforeAckInTheSameEpoch() {
         acknowledges(3, Zxid.of(3, 7));
         assertThat(knows(THREE, Zxid.of(3, 6))).isTrue();
         assertThat(knows(THREE, Zxid.of(3, 7))).isFalse();
     }
 
     @Test
-    void aLaterLeaderMayHaveCutWhatWasAcknowledged() {
+    void allowsTruncationByALaterLeader() {
         acknowledges(3, Zxid.of(3, 7));
         assertThat(knows(new Promise(4, PeerId.of(3)), Zxid.of(2, 1))).isFalse();
     }
 
     @Test
-    void whatAnAdoptionAcknowledgesMayBeCutBySomeOtherAdoption() {
+    void ignoresAcksSentDuringAdoption() {
         acknowledges(3, Zxid.of(2, 7));
         assertThat(knows(THREE, Zxid.of(2, 1))).isFalse();
     }
 
     @Test
-    void theEndOfALogCountsWithThePromiseOfItsEpoch() {
+    void recordsLastZxidOfFollowerInfoInItsAcceptedEpoch() {
         model.role(leader, Role.LOOKING, Role.LEADING, Reason.ELECTED);
         model.delivered(leader, follower, new Message.FollowerInfo(1, THREE, Zxid.of(3, 5), null, false));
         assertThat(knows(THREE, Zxid.of(3, 4))).isTrue();
@@ -61,20 +61,20 @@ class SightingsTest {
     }
 
     @Test
-    void nobodyIntroducesItselfToOneThatDoesNotLead() {
+    void ignoresFollowerInfoAtANonLeader() {
         model.delivered(leader, follower, new Message.FollowerInfo(1, THREE, Zxid.NONE, null, false));
         assertThat(knows(Promise.NONE, Zxid.NONE)).isFalse();
     }
 
     @Test
-    void anotherDirectoryOfThatPeerOwesNothing() {
+    void tracksDirectoriesOfOnePeerSeparately() {
         promises(3);
         assertThat(model.sightings().of(leader, ANOTHER).isMoreThan(Promise.NONE, Zxid.NONE))
                 .isFalse();
     }
 
     @Test
-    void whatWasDroppedHasShownNothing() {
+    void ignoresDroppedMessages() {
         promises(2);
         model.dropped(promises(3));
         assertThat(knows(new Promise(2, PeerId.of(1)), Zxid.NONE)).isFalse();
@@ -82,7 +82,7 @@ class SightingsTest {
     }
 
     @Test
-    void itDiesWithTheProcess() {
+    void forgetsObservationsOnCrash() {
         promises(3);
         model.crashed(leader);
         assertThat(knows(Promise.NONE, Zxid.NONE)).isFalse();

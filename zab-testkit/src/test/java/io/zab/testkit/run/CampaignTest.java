@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class CampaignTest {
     @Test
-    void whatIsThrownOnAnotherThreadEndsItAndReachesWhoeverWaits() {
+    void workerExceptionStopsTheCampaignAndReachesTheCaller() {
         Thread waits = Thread.currentThread();
         Campaign campaign = new Campaign(
                 Worlds.OWN, Plan.of(1), Long.MAX_VALUE - 1, Duration.ofMinutes(1), (plan, world, failure) -> {

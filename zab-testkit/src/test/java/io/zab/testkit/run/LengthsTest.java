@@ -15,7 +15,7 @@ class LengthsTest {
     }
 
     @Test
-    void asManyAreShorterThanTheGeometricMeanAsLonger() {
+    void stepsAreLogUniform() {
         List<Integer> steps = drawn(Lengths.parse("100..10000"));
         assertThat(steps).allMatch(each -> each >= 100 && each <= 10_000);
         assertThat(steps.stream().filter(each -> each < 1000)).hasSizeBetween(900, 1100);
@@ -24,20 +24,20 @@ class LengthsTest {
     }
 
     @Test
-    void oneNumberIsForAll() {
+    void singleNumberAppliesToAllSeeds() {
         assertThat(drawn(Lengths.parse("4000"))).containsOnly(4000);
         assertThat(drawn(Lengths.parse("0"))).containsOnly(0);
     }
 
     @Test
-    void aPlanSaysWhatWasDrawn() {
+    void planIncludesTheChosenSteps() {
         Plan plan = Lengths.parse("300..400").of(Plan.of(7));
         assertThat(Plan.parse(plan.words())).isEqualTo(plan);
         assertThat(plan.words()).matches("--seed=7 --steps=3\\d\\d");
     }
 
     @Test
-    void whatIsNoRangeIsRefused() {
+    void rejectsInvalidRange() {
         assertThatThrownBy(() -> Lengths.parse("400..300")).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> Lengths.parse("-1..300")).isInstanceOf(IllegalArgumentException.class);
     }

@@ -11,28 +11,28 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class PlanTest {
-    private static final String WORDS =
-            "--seed=17 --peers=3 --steps=400 --requests=3 --reads=0 --without=KILL,PAUSE --faults=p2.1.4,t3 --timing=4 --until=99";
+    private static final String WORDS = "--seed=17 --peers=3 --steps=400 --requests=3 --reads=0 --without=KILL,PAUSE"
+            + " --faults=p2.1.4,t3 --timing=4 --until=99";
 
     @Test
-    void itsWordsSayAllOfIt() {
+    void formatsAndParsesAllOptions() {
         assertThat(Plan.parse(WORDS).words()).isEqualTo(WORDS);
         assertThat(Plan.parse(WORDS.replace("--", ""))).isEqualTo(Plan.parse(WORDS));
         assertThat(Plan.parse("seed=4 faults=none").reduction().only()).isEmpty();
     }
 
     @Test
-    void whatIsNoWordIsRefused() {
+    void rejectsInvalidOptions() {
         assertThatThrownBy(() -> Plan.parse("seed=1 colour=red")).hasMessageContaining("colour");
         assertThatThrownBy(() -> Plan.parse("seed")).hasMessageContaining("name=value");
         assertThatThrownBy(() -> Plan.parse("seed=x"))
                 .hasMessage("seed must be a whole number, and not too large, but was \"x\"");
         assertThatThrownBy(() -> Plan.parse("without=KILL,FIRE"))
-                .hasMessageStartingWith("there is no fault FIRE; there are [KILL, ");
+                .hasMessageStartingWith("unknown fault FIRE; the faults are [KILL, ");
     }
 
     @Test
-    void theRunOfASeedIsTheOneOfItsOwnDecisions() {
+    void listingAllDecisionsReproducesTheRun() {
         Simulation whole = run(Plan.of(5));
         Set<String> all = whole.decisions().stream().map(Decision::id).collect(Collectors.toCollection(TreeSet::new));
         assertThat(all).hasSizeGreaterThan(5);
@@ -42,7 +42,7 @@ class PlanTest {
     }
 
     @Test
-    void aDecisionThatIsLeftOutLeavesTheOthersAsTheyAre() {
+    void omittingOneDecisionLeavesTheOthersUnchanged() {
         Simulation whole = run(Plan.of(5));
         Decision first = whole.decisions().get(0);
         TreeSet<String> others =
@@ -55,7 +55,7 @@ class PlanTest {
         assertThat(timed(whole)).containsAll(timed(without));
     }
 
-    /** With what they do. */
+    /** Returns the timed faults, including their kinds. */
     private static Set<Decision> timed(Simulation world) {
         return world.decisions().stream()
                 .filter(one -> one.id().startsWith("t"))

@@ -16,14 +16,14 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** More is lost than a cluster bears. Then nobody goes on in silence, each says why, and what is put back is all there (see {@link QuorumLossFault}). */
+/** Tests runs that end with a loss of quorum; see {@link QuorumLossFault}. */
 @Tag("long")
 class BeyondBudgetTest {
     private static final int SEEDS = TestSize.of(50, 200);
     private static final int STEPS = 1500;
 
     @Test
-    void nobodyGoesOnInSilenceAndWhatIsPutBackIsAllThere() {
+    void peersRefuseToServeAfterQuorumLossAndRecoverWhenRestored() {
         List<String> broken = LongStream.rangeClosed(1, SEEDS)
                 .parallel()
                 .mapToObj(seed -> Plan.of(seed).length(STEPS, Long.MAX_VALUE))
@@ -35,7 +35,7 @@ class BeyondBudgetTest {
     }
 
     @Test
-    void aDisasterLeavesNoQuorumOfDirectories() {
+    void quorumLossFaultDestroysAMajorityOfDirectories() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         for (long seed = 1; seed <= 10; seed++) {
             Simulation.beyondBudget(new Options(seed, 5, STEPS), new PrintStream(out, false, StandardCharsets.UTF_8), 1)

@@ -17,13 +17,13 @@ class DeterminismTest {
     private static final int SEEDS = 12;
 
     @Test
-    void theSameSeedGoesTheSameWayTwiceInOneJvm() {
+    void seedProducesSameTraceTwiceInOneJvm() {
         assertThat(hashesHere()).isEqualTo(hashesHere());
     }
 
     @Test
     @Tag("long")
-    void theSameSeedGoesTheSameWayInAJvmWithAnotherHeapCollectorAndHashing() throws IOException, InterruptedException {
+    void seedProducesSameTraceWithOtherJvmSettings() throws IOException, InterruptedException {
         assertThat(hashesElsewhere("-Xmx200m", "-XX:+UseSerialGC", "-XX:hashCode=2", "-Duser.language=tr"))
                 .isEqualTo(hashesElsewhere("-Xmx500m", "-XX:+UseParallelGC", "-XX:hashCode=4", "-Xint"))
                 .isEqualTo(hashesHere());

@@ -17,14 +17,16 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each fault does what its name says; and once it is over, the cluster comes to rest ({@link Simulation#run} throws otherwise). */
+/**
+ * Checks that each fault has its intended effect. {@link Simulation#run} also throws if the cluster does not recover.
+ */
 @Tag("long")
 class FaultsTest {
     private static final int SEEDS = 6;
     private static final Pattern LINE = Pattern.compile(" *(\\d+) +([0-9.]+)ms (?: {4})*(\\d?) +(.*)");
 
-    /** A line of the story. */
-    private record Told(double millis, int peer, String what) {}
+    /** One trace line. */
+    private record Line(double millis, int peer, String what) {}
 
     private static Options options(long seed, int peers, Fault... only) {
         Set<Fault> faults = EnumSet.noneOf(Fault.class);
@@ -32,20 +34,20 @@ class FaultsTest {
         return new Options(seed, peers, Plan.STEPS, Reduction.NONE, new Setup(0, 0, faults, true));
     }
 
-    private static List<Told> story(long seed, int peers, Fault fault) {
+    private static List<Line> trace(long seed, int peers, Fault fault) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new Simulation(options(seed, peers, fault), new PrintStream(out, false, StandardCharsets.UTF_8))
                 .run(Long.MAX_VALUE);
-        return told(out);
+        return parse(out);
     }
 
-    private static List<Told> told(ByteArrayOutputStream out) {
-        List<Told> all = new ArrayList<>();
+    private static List<Line> parse(ByteArrayOutputStream out) {
+        List<Line> all = new ArrayList<>();
         for (String line : out.toString(StandardCharsets.UTF_8).split("\n")) {
             Matcher matcher = LINE.matcher(line);
             assertThat(matcher.matches()).as(line).isTrue();
             String peer = matcher.group(3);
-            all.add(new Told(
+            all.add(new Line(
                     Double.parseDouble(matcher.group(2)),
                     peer.isEmpty() ? 0 : Integer.parseInt(peer),
                     matcher.group(4)));
@@ -53,20 +55,23 @@ class FaultsTest {
         return all;
     }
 
-    /** Of some seeds. */
-    private static Stream<List<Told>> stories(Fault fault) {
-        return Stream.iterate(1L, seed -> seed + 1).limit(SEEDS).map(seed -> story(seed, 3, fault));
+    /** Returns the traces of several seeds. */
+    private static Stream<List<Line>> traces(Fault fault) {
+        return Stream.iterate(1L, seed -> seed + 1).limit(SEEDS).map(seed -> trace(seed, 3, fault));
     }
 
-    /** In each story in which {@code first} was told of a peer, {@code then} is told of it later; and that happens. */
+    /**
+     * Asserts that a line matching {@code first} occurs, and that each is followed by a line matching {@code then} for
+     * the same peer.
+     */
     private static void assertFollows(Fault fault, String first, String then) {
         long found = 0;
-        for (List<Told> story : stories(fault).toList()) {
-            for (int i = 0; i < story.size(); i++) {
-                Told one = story.get(i);
+        for (List<Line> trace : traces(fault).toList()) {
+            for (int i = 0; i < trace.size(); i++) {
+                Line one = trace.get(i);
                 if (one.what.matches(first)) {
                     found++;
-                    assertThat(story.stream()
+                    assertThat(trace.stream()
                                     .skip(i)
                                     .anyMatch(later -> later.peer == one.peer && later.what.matches(then)))
                             .as("%s, and then %s", one, then)
@@ -78,56 +83,56 @@ class FaultsTest {
     }
 
     @Test
-    void whoFindsNoRoomStopsAndSaysWhyAndIsBackWhenThereIs() {
+    void peerStopsOnFullDiskAndRestarts() {
         assertFollows(Fault.DISK_FULL, "storage failed .*no room is left for.*", "starts .*");
     }
 
     @Test
-    void whoFindsNoRoomWhileItStartsTriesAgain() {
+    void startOnFullDiskIsRetried() {
         assertFollows(Fault.DISK_FULL, "cannot start .*no room is left for.*", "starts .*");
     }
 
     @Test
-    void aSnapshotThatFindsNoRoomCostsNothingButItself() {
+    void snapshotFailureOnFullDiskDoesNotStopThePeer() {
         assertFollows(Fault.DISK_FULL, "snapshot failed .*no room is left for.*", "to \\d .*");
     }
 
     @Test
-    void whoCannotReadOrWriteStopsAndIsBack() {
+    void peerStopsOnIoErrorAndRestarts() {
         assertFollows(Fault.IO_ERROR, "storage failed .*the write of.*", "starts .*");
         assertFollows(Fault.IO_ERROR, "cannot start .*the read of.*", "starts .*");
     }
 
     @Test
-    void whoCanOpenNothingStopsAndIsBackOnceItCan() {
+    void peerStopsWithoutDescriptorsAndRestarts() {
         assertFollows(Fault.NO_DESCRIPTORS, "storage failed .*too many open files.*", "starts .*");
         assertFollows(Fault.NO_DESCRIPTORS, "cannot start .*too many open files.*", "starts .*");
         assertFollows(Fault.NO_DESCRIPTORS, "snapshot failed .*too many open files.*", "to \\d .*");
     }
 
     @Test
-    void whoIsAwayForLongComesBackToOthersWhoWentOn() {
+    void peerNeedsSnapshotAfterLongOutage() {
         assertFollows(Fault.OUTAGE, "(is killed|loses power).*", "starts .*");
         assertFollows(Fault.OUTAGE, "mark SNAP", "to \\d SYNC SNAP.*");
     }
 
     @Test
-    void whoseStateMachineThrowsStopsAndAppliesItAllAgain() {
+    void peerStopsWhenStateMachineThrowsAndReappliesAfterRestart() {
         assertFollows(Fault.APPLY_FAILURE, "role .* -> STOPPED STATE_MACHINE_FAILED.*", "starts .*");
         assertFollows(Fault.APPLY_FAILURE, "state machine failed.*", "apply .*");
     }
 
     @Test
-    void aSlowStateMachineAppliesNothingForAWhile() {
+    void slowStateMachineAppliesNothingWhileStalled() {
         long found = 0;
-        for (List<Told> story : stories(Fault.SLOW_APPLY).toList()) {
-            double healed = millisOf(story, "HEAL");
-            for (Told one : story) {
+        for (List<Line> trace : traces(Fault.SLOW_APPLY).toList()) {
+            double healed = millisOf(trace, "HEAL");
+            for (Line one : trace) {
                 if (one.what.startsWith("applies nothing for ")) {
                     double end = Math.min(
                             healed, one.millis + Long.parseLong(one.what.split(" ")[3]) / 1e3);
                     found++;
-                    assertThat(story.stream()
+                    assertThat(trace.stream()
                                     .anyMatch(other -> other.peer == one.peer
                                             && other.millis > one.millis
                                             && other.millis < end - 0.01
@@ -140,8 +145,8 @@ class FaultsTest {
         assertThat(found).isPositive();
     }
 
-    private static double millisOf(List<Told> story, String what) {
-        return story.stream()
+    private static double millisOf(List<Line> trace, String what) {
+        return trace.stream()
                 .filter(one -> one.what.startsWith(what))
                 .findFirst()
                 .orElseThrow()
@@ -149,7 +154,7 @@ class FaultsTest {
     }
 
     @Test
-    void clocksGoAtRatesOfTheirOwn() {
+    void clocksRunAtDifferentRates() {
         Simulation simulation = new Simulation(options(3, 3, Fault.CLOCK), null);
         simulation.run(1);
         List<Long> before = clocks(simulation);
@@ -176,12 +181,12 @@ class FaultsTest {
     }
 
     @Test
-    void whatIsSwizzledIsCutOffOneAfterTheOtherAndComesBackInAnotherOrder() {
+    void swizzleReconnectsPeersInADifferentOrder() {
         boolean otherOrder = false;
         for (long seed = 1; seed <= SEEDS; seed++) {
             List<Integer> cut = new ArrayList<>();
             List<Integer> back = new ArrayList<>();
-            for (Told one : story(seed, 5, Fault.SWIZZLE)) {
+            for (Line one : trace(seed, 5, Fault.SWIZZLE)) {
                 if (one.what.startsWith("is clogged")) {
                     cut.add(one.peer);
                 } else if (one.what.startsWith("is let go")) {
@@ -195,10 +200,10 @@ class FaultsTest {
     }
 
     @Test
-    void aLinkThatFlapsGoesAndComesAgainAndAgain() {
+    void flappingLinkGoesDownAndUpRepeatedly() {
         List<String> turns = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
-            story(seed, 3, Fault.FLAP).stream()
+            trace(seed, 3, Fault.FLAP).stream()
                     .filter(one -> one.peer == 3 && one.what.contains("towards 1"))
                     .forEach(one -> turns.add(one.what.startsWith("is clogged") ? "goes" : "comes"));
         }
@@ -206,10 +211,10 @@ class FaultsTest {
     }
 
     @Test
-    void allGraphsOfThreePeersOccur() {
+    void linkGraphFaultProducesAllGraphsOfThreePeers() {
         Set<String> graphs = new TreeSet<>();
         for (long seed = 1; seed <= 400 && graphs.size() < 64; seed++) {
-            story(seed, 3, Fault.LINK_GRAPH).stream()
+            trace(seed, 3, Fault.LINK_GRAPH).stream()
                     .filter(one -> one.peer == 0 && one.what.startsWith("cut"))
                     .forEach(one -> graphs.add(one.what.strip()));
         }
@@ -217,7 +222,7 @@ class FaultsTest {
     }
 
     @Test
-    void overASlowLinkOneMessageComesAfterTheOther() {
+    void slowLinkLimitsBandwidth() {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         Simulation simulation = new Simulation(options(2, 3), new PrintStream(out, false, StandardCharsets.UTF_8));
         simulation.run(1000);
@@ -232,19 +237,19 @@ class FaultsTest {
         while (simulation.steps() < 3000) {
             simulation.stepOn(Long.MAX_VALUE);
         }
-        List<Told> story = told(out);
+        List<Line> trace = parse(out);
         int found = 0;
         for (int to = 1; to <= 3; to++) {
             int receiver = to;
-            double[] times = story.stream()
+            double[] times = trace.stream()
                     .filter(one -> one.peer == receiver
                             && one.millis > slow / 1e6 + 100
                             && one.what.matches("from . RECORDS \\d.*"))
-                    .mapToDouble(Told::millis)
+                    .mapToDouble(Line::millis)
                     .toArray();
             found += times.length;
             if (times.length > 0) {
-                // A batch has more than fifty bytes; now and then some wait for an urgent message, and arrive together.
+                // A batch exceeds 50 bytes. A few may queue behind an urgent message and arrive together.
                 assertThat(times[times.length - 1] - times[0]).isGreaterThan(5 * (times.length - 1) - 20);
             }
         }
@@ -252,7 +257,7 @@ class FaultsTest {
     }
 
     @Test
-    void aBurstAsksForMoreThanThereIsRoomFor() {
+    void burstExceedsTheInFlightLimit() {
         boolean more = false;
         for (long seed = 1; seed <= SEEDS; seed++) {
             Options options = options(seed, 3, Fault.BURST);

@@ -18,16 +18,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every graph of two-way links between four and five peers, but for who is who in it, cut into a cluster under load: whoever reaches a quorum leads before long, nobody does
- * where nobody reaches one, every promise holds; and once all links are whole the cluster comes to rest ({@link Simulation#run} throws otherwise).
+ * Applies every two-way connectivity graph of four and five peers, up to isomorphism, to a cluster under load. A leader
+ * must emerge exactly if some peer reaches a quorum. {@link Simulation#run} also checks the invariants, and recovery
+ * after healing.
  */
 class LinkGraphRunsTest {
     private static final int SEEDS = TestSize.of(1, 3);
     private static final long FIXED_NANOS = 3_000_000_000L;
 
-    /**
-     * @param links a bit for each pair, in the order of {@link #pair}
-     */
+    /** @param links one bit per pair, indexed by {@link #pair} */
     record Graph(int size, int links) {
         private static int pair(int a, int b) {
             int high = Math.max(a, b);
@@ -38,7 +37,7 @@ class LinkGraphRunsTest {
             return (links >> pair(a, b) & 1) == 1;
         }
 
-        /** The same with other names. */
+        /** Returns the graph with its peers permuted. */
         Graph renamed(List<Integer> names) {
             int renamed = 0;
             for (int a = 0; a < size; a++) {
@@ -49,7 +48,7 @@ class LinkGraphRunsTest {
             return new Graph(size, renamed);
         }
 
-        /** Whether this one, with all that it reaches, is a quorum. */
+        /** Whether the peer and its neighbours form a quorum. */
         boolean reachesAQuorum(int a) {
             return 1 + IntStream.range(0, size).filter(b -> a != b && has(a, b)).count() > size / 2;
         }
@@ -59,7 +58,7 @@ class LinkGraphRunsTest {
         }
     }
 
-    /** One of each class of those that are equal but for the names. */
+    /** Returns one graph of each isomorphism class. */
     static List<Graph> graphs() {
         return Stream.concat(graphs(4).stream(), graphs(5).stream()).toList();
     }
@@ -97,7 +96,7 @@ class LinkGraphRunsTest {
     }
 
     @Test
-    void ofFourPeersThereAreElevenGraphsAndOfFiveThirtyFour() {
+    void findsElevenGraphsOfFourPeersAndThirtyFourOfFive() {
         assertThat(graphs(4)).hasSize(11);
         assertThat(graphs(5)).hasSize(34);
     }
@@ -105,7 +104,7 @@ class LinkGraphRunsTest {
     @ParameterizedTest
     @MethodSource("graphs")
     @Tag("long")
-    void whoeverReachesAQuorumLeadsAndAllComesToRestOnceTheLinksAreWhole(Graph graph) {
+    void electsLeaderExactlyIfAQuorumIsReachableAndRecoversAfterHealing(Graph graph) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             List<Integer> names =
                     new ArrayList<>(IntStream.range(0, graph.size).boxed().toList());
@@ -149,7 +148,7 @@ class LinkGraphRunsTest {
         }
     }
 
-    /** Whether all hold the seal: before, nobody does without any other. */
+    /** Whether all peers hold the seal. Until then, every peer is needed. */
     private static boolean isFormed(Simulation simulation) {
         return IntStream.rangeClosed(1, simulation.peers()).allMatch(id -> {
             SimProcess process = simulation.process(id);
@@ -161,7 +160,7 @@ class LinkGraphRunsTest {
         return leaders(simulation).stream().anyMatch(id -> graph.reachesAQuorum(id - 1));
     }
 
-    /** Those that are established. */
+    /** Returns the established leaders. */
     private static List<Integer> leaders(Simulation simulation) {
         return IntStream.rangeClosed(1, simulation.peers())
                 .filter(id -> {

@@ -15,7 +15,7 @@ class OptionsTest {
     private static final int SEEDS = 4000;
 
     @Test
-    void thereAreOneToSevenPeersAndMostlyThreeOrFive() {
+    void clusterSizeIsOneToSevenAndUsuallyThreeOrFive() {
         Map<Integer, Integer> seeds = new TreeMap<>();
         LongStream.rangeClosed(1, SEEDS).forEach(seed -> seeds.merge(options(seed).peers, 1, Integer::sum));
         assertThat(seeds).containsOnlyKeys(1, 2, 3, 4, 5, 6, 7);
@@ -24,7 +24,7 @@ class OptionsTest {
     }
 
     @Test
-    void eachFaultIsOnInAboutHalfOfTheSeedsAndIndependentOfTheOthers() {
+    void eachFaultIsEnabledIndependentlyInHalfOfTheSeeds() {
         Map<Fault, Integer> on = new EnumMap<>(Fault.class);
         for (long seed = 1; seed <= SEEDS; seed++) {
             int[] weights = options(seed).faultWeights;
@@ -33,14 +33,14 @@ class OptionsTest {
                 on.merge(fault, weights[fault.ordinal()] > 0 && withThePrevious ? 1 : 0, Integer::sum);
             }
         }
-        on.remove(Fault.HEAL); // What has been cut must always be able to come back.
+        on.remove(Fault.HEAL); // HEAL is always enabled.
         on.remove(Fault.values()[Fault.HEAL.ordinal() + 1]);
         on.remove(Fault.values()[0]);
         assertThat(on).allSatisfy((fault, seeds) -> assertThat(seeds).isBetween(SEEDS / 5, SEEDS * 3 / 10));
     }
 
     @Test
-    void onlyTheChosenFaultsHappenAndWhatIsCutCanComeBack() {
+    void chosenFaultsEnableOnlyThoseAndHeal() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             assertThat(chosen(seed)).containsExactly(Fault.HEAL);
             assertThat(chosen(seed, Fault.KILL)).containsExactly(Fault.KILL, Fault.HEAL);
@@ -56,7 +56,7 @@ class OptionsTest {
     }
 
     @Test
-    void whatIsDrawnIsToldWithTheSeed() {
+    void toStringShowsSeedAndDerivedOptions() {
         assertThat(options(17).toString()).startsWith("seed=17 peers=").contains("faults every", "clocks within");
     }
 

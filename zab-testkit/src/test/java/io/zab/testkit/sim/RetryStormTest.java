@@ -12,16 +12,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Ten times the clients come at once, and each asks again as soon as it has given up. Every promise holds meanwhile, and the overload does not outlive its cause. */
+/**
+ * Overloads a cluster with ten times its clients, each retrying as soon as it times out. The invariants must hold, and
+ * throughput must recover when the overload ends.
+ */
 @Tag("long")
 class RetryStormTest {
     private static final int PEERS = 3;
-    /** At each peer. */
+    /** Per peer. */
     private static final int CLIENTS = 10;
 
     private static final long SECOND = 1_000_000_000;
 
-    private static final long PATIENT = 10 * SECOND;
+    private static final long LONG_TIMEOUT = 10 * SECOND;
 
     private Simulation simulation;
 
@@ -31,25 +34,27 @@ class RetryStormTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void clientsWhoWaitLongEnoughKeepTheThroughput(long seed) {
+    void throughputHoldsWithLongClientTimeouts(long seed) {
         long calm = calmThroughput(seed);
 
-        assertThat(answeredInASecond(10 * CLIENTS, PATIENT)).isGreaterThan(calm * 9 / 10);
+        assertThat(answeredInASecond(10 * CLIENTS, LONG_TIMEOUT)).isGreaterThan(calm * 9 / 10);
     }
 
     /**
-     * In the storm itself most requests are out of time when their turn comes: queues are bounded by length, not by age. Of the first eight seeds these
-     * are the ones that it overloads; the others write more in it than before.
+     * During the storm most requests expire in the queues, which are bounded by length rather than age. Of seeds 1 to
+     * 8, only these are overloaded by it.
      */
     @ParameterizedTest
     @MethodSource("seeds")
-    void aSecondAfterAStormOfImpatientClientsTheThroughputIsBack(long seed) {
+    void throughputRecoversOneSecondAfterARetryStorm(long seed) {
         long calm = calmThroughput(seed);
         long fourLatencies = 4 * PEERS * CLIENTS * SECOND / calm; // Little's law
         answeredInASecond(10 * CLIENTS, fourLatencies);
         answeredInASecond(10 * CLIENTS, fourLatencies);
         List<SimRequest> storm = askedInASecond(10 * CLIENTS, fourLatencies);
-        assertThat(answered(storm)).as("it is an overload").isLessThan(Math.min(calm * 9 / 10, storm.size() / 2));
+        assertThat(answered(storm))
+                .as("requests applied during the overload")
+                .isLessThan(Math.min(calm * 9 / 10, storm.size() / 2));
 
         answeredInASecond(CLIENTS, fourLatencies);
 
@@ -57,38 +62,41 @@ class RetryStormTest {
     }
 
     @AfterEach
-    void allComesToRest() {
+    void clusterBecomesIdle() {
         simulation.run(Long.MAX_VALUE);
         assertThat(simulation.healTime()).isNotNull();
     }
 
-    /** Of a new cluster without faults, the worse of two seconds: it wanders without any storm, in seed 6 between 870 and 1,700. */
+    /**
+     * Returns the throughput of a new cluster without faults. Takes the lower of two seconds, because it varies by up
+     * to a factor of two.
+     */
     private long calmThroughput(long seed) {
         Reduction quiet = Reduction.NONE.without(Set.of(Fault.HEAL)).load(0, 0);
         simulation =
                 new Simulation(new Options(seed, PEERS, 1, quiet, new Setup(16, 1_000, Set.of(), true, true)), null);
         simulation.run(1);
-        answeredInASecond(1, PATIENT);
-        answeredInASecond(1, PATIENT);
-        return Math.min(answeredInASecond(CLIENTS, PATIENT), answeredInASecond(CLIENTS, PATIENT));
+        answeredInASecond(1, LONG_TIMEOUT);
+        answeredInASecond(1, LONG_TIMEOUT);
+        return Math.min(answeredInASecond(CLIENTS, LONG_TIMEOUT), answeredInASecond(CLIENTS, LONG_TIMEOUT));
     }
 
-    private long answeredInASecond(int clients, long patienceNanos) {
-        return answered(askedInASecond(clients, patienceNanos));
+    private long answeredInASecond(int clients, long timeoutNanos) {
+        return answered(askedInASecond(clients, timeoutNanos));
     }
 
     private static long answered(List<SimRequest> asked) {
         return asked.stream().filter(SimRequest::isApplied).count();
     }
 
-    private List<SimRequest> askedInASecond(int clients, long patienceNanos) {
+    private List<SimRequest> askedInASecond(int clients, long timeoutNanos) {
         List<SimRequest> asked = new ArrayList<>();
         long until = simulation.now() + SECOND;
         while (simulation.now() < until) {
             for (int id = 1; id <= PEERS; id++) {
                 SimProcess process = simulation.process(id);
                 while (process != null && process.clients().outstanding() < clients) {
-                    asked.add(simulation.load().submit(process, patienceNanos));
+                    asked.add(simulation.load().submit(process, timeoutNanos));
                 }
             }
             simulation.stepOn(Long.MAX_VALUE);

@@ -10,12 +10,12 @@ class SimClockTest {
     private final SimClock clock = new SimClock(-5 * SECOND, 1000);
 
     @Test
-    void whatItShowsGoesOnFromWhereItBegan() {
+    void advancesFromItsOrigin() {
         assertThat(clock.at(3 * SECOND)).isEqualTo(-2 * SECOND);
     }
 
     @Test
-    void afterAChangeOfItsRateItGoesOnFromThereFasterOrSlower() {
+    void rateChangeKeepsTheReadingContinuous() {
         clock.goes(2 * SECOND, 2000);
         assertThat(clock.at(2 * SECOND)).isEqualTo(-3 * SECOND);
         assertThat(clock.at(5 * SECOND)).isEqualTo(3 * SECOND);
@@ -25,7 +25,7 @@ class SimClockTest {
     }
 
     @Test
-    void whatItHasGainedOrLostStaysWhenItGoesAsUsualAgain() {
+    void keepsItsOffsetAfterRateIsRestored() {
         clock.goes(0, 2000);
         clock.goesAsUsual(SECOND);
         assertThat(clock.at(2 * SECOND)).isEqualTo(-2 * SECOND);
@@ -34,7 +34,7 @@ class SimClockTest {
     }
 
     @Test
-    void itMayRunOverTheGreatestNumberAndDifferencesStayRight() {
+    void differencesSurviveOverflow() {
         SimClock late = new SimClock(Long.MAX_VALUE - 1, 1000);
         assertThat(late.at(SECOND) - late.at(0)).isEqualTo(SECOND);
     }

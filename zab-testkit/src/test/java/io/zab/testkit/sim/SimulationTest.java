@@ -27,12 +27,12 @@ class SimulationTest {
     private static final int SEEDS = 2000;
     private static final int SHORT_CAMPAIGN_SEEDS = 200;
 
-    /** What is taken once or twice in these is looked for in so many more of them, a part at a time, before it counts as never taken. */
+    /** If a mark is not hit in the fixed seeds, further seeds are tried in batches up to this limit. */
     private static final int AT_MOST = 10_000;
 
     private static final int PART = 500;
 
-    /** Runs that once showed a mistake, each with what it found and the commit that ended it. */
+    /** Regression runs, each with the bug it found and the fix. */
     private static final Path ONCE_BROKEN = Path.of("src/test/resources/once-broken.txt");
 
     private final Coverage coverage = new Coverage();
@@ -40,31 +40,29 @@ class SimulationTest {
 
     @Test
     void shortCampaignViolatesNoInvariant() {
-        noneIsBroken(seeds(1, SHORT_CAMPAIGN_SEEDS).toList());
+        assertAllPass(seeds(1, SHORT_CAMPAIGN_SEEDS).toList());
     }
 
     @Test
     @Tag("long")
-    void noPromiseIsBrokenUnderAnyFault() throws IOException {
-        noneIsBroken(
+    void invariantsHoldUnderAllFaults() throws IOException {
+        assertAllPass(
                 Stream.concat(seeds(1, SEEDS), onceBroken().stream()).distinct().toList());
-        // The bounds of a single run leave room for whoever rests for a second; nearly all need none of it.
+        // The limits of a single run allow for a one-second backoff, which almost no run should need.
         assertThat(within99Percent(HealTime::led))
-                .as("follower timeouts until a leader is there")
+                .as("follower timeouts until there is a leader")
                 .isLessThan(4);
         assertThat(within99Percent(HealTime::rested))
-                .as("follower timeouts until all is at rest")
+                .as("follower timeouts until the cluster is idle")
                 .isLessThan(8);
-        assertThat(coverage.undecided())
-                .as("histories of clients that nobody could judge")
-                .isLessThan(SEEDS / 100);
+        assertThat(coverage.undecided()).as("undecided client histories").isLessThan(SEEDS / 100);
         for (long seed = SEEDS; !coverage.never().isEmpty() && seed < AT_MOST; seed += PART) {
-            noneIsBroken(seeds(seed + 1, seed + PART).toList());
+            assertAllPass(seeds(seed + 1, seed + PART).toList());
         }
         assertThat(coverage.never()).as("branches that no run has taken").isEmpty();
     }
 
-    /** Where the timeouts fit network and disks. */
+    /** Returns the 99th percentile over the runs whose timeouts suit their latencies. */
     private double within99Percent(ToDoubleFunction<HealTime> value) {
         double[] sorted = healed.stream()
                 .filter(HealTime::fits)
@@ -78,10 +76,10 @@ class SimulationTest {
         return LongStream.rangeClosed(from, to).mapToObj(Plan::of);
     }
 
-    private void noneIsBroken(List<Plan> plans) {
+    private void assertAllPass(List<Plan> plans) {
         List<Failure> broken =
                 plans.parallelStream().map(this::run).flatMap(Optional::stream).toList();
-        assertThat(broken).as(() -> told(broken)).isEmpty();
+        assertThat(broken).as(() -> report(broken)).isEmpty();
     }
 
     private static List<Plan> onceBroken() throws IOException {
@@ -89,9 +87,7 @@ class SimulationTest {
                 .filter(line -> !line.startsWith("#") && !line.isBlank())
                 .map(line -> {
                     String[] parts = line.split("\\|");
-                    assertThat(parts)
-                            .as("run, what it found, and what ended it: " + line)
-                            .hasSize(3);
+                    assertThat(parts).as("run, bug and fix: " + line).hasSize(3);
                     return Plan.parse(parts[0]);
                 })
                 .toList();
@@ -107,12 +103,12 @@ class SimulationTest {
         }
     }
 
-    /** The first is reduced to what can be read; of the others it is said how to repeat them. */
-    private static String told(List<Failure> broken) {
+    /** Shrinks the first failure, and lists a replay command for each. */
+    private static String report(List<Failure> broken) {
         Shrunk smallest = Shrinker.shrink(Worlds.OWN, broken.get(0), Duration.ofSeconds(50));
         return broken.stream()
                 .map(one -> one.message() + "\n  " + Simulate.replay(one.exactly()))
                 .collect(Collectors.joining(
-                        "\n", smallest.told(Worlds.OWN, Simulate::replay) + "\nall of them:\n", "\n"));
+                        "\n", smallest.told(Worlds.OWN, Simulate::replay) + "\nall failures:\n", "\n"));
     }
 }

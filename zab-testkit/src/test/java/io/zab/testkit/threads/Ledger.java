@@ -17,13 +17,15 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** A state machine that keeps the numbers of all requests, and does on demand whatever an application might do in the middle of its work. */
+/**
+ * A state machine that records all request numbers, and can run an injected action during an apply or a snapshot write.
+ */
 final class Ledger implements StateMachine {
     private static final Runnable NOTHING = () -> {};
 
     private final Order order;
     private final int ballast;
-    private final boolean keepsFailuresToItself;
+    private final boolean swallowsIoErrors;
     private final List<Long> requests = new ArrayList<>();
     private final Queue<Runnable> whileApplying = new ConcurrentLinkedQueue<>();
     private final AtomicReference<Runnable> whileWriting = new AtomicReference<>(NOTHING);
@@ -31,21 +33,21 @@ final class Ledger implements StateMachine {
     Ledger(Order order, SplittableRandom random) {
         this.order = order;
         this.ballast = random.nextInt(4) == 0 ? random.nextInt(200_000) : 0;
-        this.keepsFailuresToItself = random.nextBoolean();
+        this.swallowsIoErrors = random.nextBoolean();
     }
 
-    /** Once, after so many more transactions. */
-    void whileApplying(int after, Runnable deed) {
+    /** Runs an action once, after this many more transactions. */
+    void whileApplying(int after, Runnable action) {
         whileApplying.addAll(Collections.nCopies(after, NOTHING));
-        whileApplying.add(deed);
+        whileApplying.add(action);
     }
 
-    /** Once, in the next snapshot. */
-    void whileWriting(Runnable deed) {
-        whileWriting.set(deed);
+    /** Runs an action once, during the next snapshot write. */
+    void whileWriting(Runnable action) {
+        whileWriting.set(action);
     }
 
-    /** On the thread that applies. */
+    /** Must be called on the apply thread. */
     int size() {
         return requests.size();
     }
@@ -66,7 +68,7 @@ final class Ledger implements StateMachine {
     public Snapshot snapshot() {
         List<Long> view = List.copyOf(requests);
         return file -> {
-            try (DataOutputStream out = new DataOutputStream(keepsFailuresToItself ? new PrintStream(file) : file)) {
+            try (DataOutputStream out = new DataOutputStream(swallowsIoErrors ? new PrintStream(file) : file)) {
                 out.writeInt(ballast);
                 whileWriting.getAndSet(NOTHING).run();
                 out.write(new byte[ballast]);

@@ -25,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** One process: a real node with settings that were drawn, its state machine, its executor, and what its callers wait for. */
+/** One process incarnation: a real node with random settings, its state machine, its executor and its open futures. */
 final class Life implements NodeListener {
     static final long RESERVE_BYTES = 64 << 20;
 
@@ -42,7 +42,7 @@ final class Life implements NodeListener {
     private volatile boolean mayFail;
     private int requests;
 
-    /** Where a process runs. */
+    /** The machine that a process runs on. */
     record Machine(
             String cluster, PeerId id, SortedMap<PeerId, PeerAddress> peers, SimDisk disk, Transport transport) {}
 
@@ -77,10 +77,13 @@ final class Life implements NodeListener {
                 this,
                 /* mounts= */ List.of()));
         String quarantine = node.status().quarantine();
-        order.check(quarantine == null, "NoFalseDamage", "nothing has rotted, and a start makes %s", quarantine);
+        order.check(quarantine == null, "NoFalseDamage", "a start created %s without any corruption", quarantine);
     }
 
-    /** Requests and reads, at once; they have the same deadline, since a caller may wait for room until then. */
+    /**
+     * Submits a burst of requests and reads. They share one deadline, because each call may block on backpressure until
+     * then.
+     */
     void burst(SplittableRandom random) {
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(2L << random.nextInt(8));
         for (int left = 1 + random.nextInt(60); left > 0; left--) {
@@ -95,7 +98,7 @@ final class Life implements NodeListener {
         }
     }
 
-    /** {@code then} is a stage of its future, and is told whether it was applied. */
+    /** Proposes a request. {@code then} runs as a stage of its future and receives whether it was applied. */
     void propose(int bytes, Duration deadline, Consumer<Boolean> then) {
         long request = Order.request(number, ++requests);
         watch(node.propose(ByteBuffer.allocate(bytes).putLong(request).array(), deadline), (result, failure) -> {
@@ -129,7 +132,7 @@ final class Life implements NodeListener {
         return node.status().role() == Role.STOPPED;
     }
 
-    /** From its state machine. */
+    /** Throws from the state machine. */
     void fail() {
         mayFail = true;
         throw new IllegalStateException("thrown by a test");

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The one order in which all state machines of a run must apply, and what callers were told of it. Any thread: what is broken is kept for the one that drives the run. */
+/**
+ * Checks that all state machines of a run apply requests in one order, and that the reported outcomes are true.
+ * Thread-safe: the first violation is stored for the driver thread.
+ */
 final class Order {
     private final List<Long> applied = new ArrayList<>();
     private final Map<Long, Long> lastOfProcess = new HashMap<>();
@@ -24,19 +27,25 @@ final class Order {
     private int seen;
     private @Nullable Violation broken;
 
-    /** The number of the {@code place}-th request of a process. */
+    /** Returns the number of the {@code place}-th request of a process. */
     static long request(int process, int place) {
         return (long) process << 32 | place;
     }
 
-    /** A state machine has this request at that place, by applying it or from a snapshot. */
+    /** Records that a state machine has this request at this position, from an apply or a snapshot. */
     synchronized void holds(int place, long request) {
         if (place == applied.size()) {
             Long before = lastOfProcess.put(request >> 32, request);
-            check(before == null || before < request, "OnceAndInOrder", "%x is applied behind %x", request, before);
+            check(before == null || before < request, "OnceAndInOrder", "%x is applied after %x", request, before);
             applied.add(request);
         }
-        check(applied.get(place) == request, "OneOrder", "at %d stand %x and %x", place, applied.get(place), request);
+        check(
+                applied.get(place) == request,
+                "OneOrder",
+                "position %d holds both %x and %x",
+                place,
+                applied.get(place),
+                request);
     }
 
     synchronized void answered(long request, @Nullable Applied result, @Nullable Throwable failure) {
@@ -58,12 +67,12 @@ final class Order {
         }
     }
 
-    /** How much of it some caller has been told of. */
+    /** Returns the length of the longest prefix that a caller has observed. */
     synchronized int seen() {
         return seen;
     }
 
-    /** A read has ended that had to see so much. */
+    /** Records the outcome of a read that had to see at least {@code atLeast} requests. */
     synchronized void read(int atLeast, @Nullable Integer size, @Nullable Throwable failure) {
         if (size == null) {
             check(failure instanceof NotAppliedException, "OutcomesAreTrue", "a read fails with %s", failure);
@@ -73,22 +82,22 @@ final class Order {
         }
     }
 
-    /** Nothing more will be applied. */
+    /** Checks the outcomes once nothing more can be applied. */
     synchronized void end() {
         check(
                 applied.stream().noneMatch(saidNotApplied::contains),
                 "OutcomesAreTrue",
-                "what was not applied, it said, is");
-        check(applied.containsAll(saidApplied), "OutcomesAreTrue", "what was applied, it said, is not");
+                "a request reported as not applied was applied");
+        check(applied.containsAll(saidApplied), "OutcomesAreTrue", "a request reported as applied was not applied");
     }
 
-    synchronized void check(boolean holds, String promise, String format, @Nullable Object... values) {
+    synchronized void check(boolean holds, String invariant, String format, @Nullable Object... values) {
         if (!holds && broken == null) {
-            broken = new Violation(promise, "core", String.format(Locale.ROOT, format, values));
+            broken = new Violation(invariant, "core", String.format(Locale.ROOT, format, values));
         }
     }
 
-    /** The first thing that was; null if nothing. */
+    /** Returns the first violation, or null. */
     synchronized @Nullable Violation broken() {
         return broken;
     }

@@ -9,7 +9,7 @@ import java.lang.reflect.Proxy;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/** A {@link SimDisk} as the threads of one process see it: one at a time, and not at all once the power has gone. */
+/** A thread-safe view of a {@link SimDisk} for one process. All I/O fails after a power loss. */
 final class SharedDisk {
     private final SimDisk disk;
     private volatile boolean gone;
@@ -23,7 +23,7 @@ final class SharedDisk {
         return guarded(Disk.class, disk);
     }
 
-    /** Between two operations, of whichever threads. */
+    /** Changes the disk between two operations. */
     void change(Consumer<SimDisk> how) {
         synchronized (disk) {
             if (!gone) {
@@ -37,7 +37,7 @@ final class SharedDisk {
         change(fault);
     }
 
-    /** Whether a node has an excuse to stop for its storage. */
+    /** Whether a fault was injected, so that the node may stop with a storage failure. */
     boolean isHurt() {
         return hurt;
     }
@@ -46,7 +46,7 @@ final class SharedDisk {
         return gone;
     }
 
-    /** The threads of the process may run on: all that they ask of the disk fails. */
+    /** Ends the process's access. Its threads may keep running, but all their I/O fails. */
     void end(Consumer<SimDisk> how) {
         synchronized (disk) {
             hurt(how.andThen(SimDisk::makeRoom).andThen(each -> each.mayOpen(true)));
@@ -58,7 +58,7 @@ final class SharedDisk {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, values) -> {
                     if (method.getName().equals("sync")) {
-                        LockSupport.parkNanos(300_000); // As a disk does: meanwhile the other threads get ahead.
+                        LockSupport.parkNanos(300_000); // Like a real fsync, this lets other threads run ahead.
                     }
                     synchronized (disk) {
                         if (gone && method.getExceptionTypes().length > 0) {

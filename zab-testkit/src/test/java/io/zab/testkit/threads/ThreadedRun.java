@@ -22,14 +22,18 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a simulation leaves out: whole nodes with their threads, on simulated disks and the network in memory, beside an application that misbehaves. The seed draws settings and deeds; the
- * operating system draws the rest, so a seed does not go the same way twice. What is checked holds however the threads take turns, as long as they get to run within the timeouts now and then.
+ * Tests what the simulator omits: complete nodes with real threads and a misbehaving application, on simulated disks
+ * and an in-memory network. The seed chooses settings and faults, but thread scheduling varies, so runs are not
+ * reproducible. The checks hold for any schedule in which threads occasionally run within the timeouts.
  */
 final class ThreadedRun {
     private static final int DEEDS = 16;
 
-    /** Of every wait; by far more than any deadline, and than the 10 s for which a node awaits a later snapshot. */
-    private static final Duration PATIENCE = Duration.ofSeconds(40);
+    /**
+     * The limit for every wait. It far exceeds all deadlines, and the 10 s that a node waits for a replacement
+     * snapshot.
+     */
+    private static final Duration WAIT_MAX = Duration.ofSeconds(40);
 
     private enum Deed {
         RESTART,
@@ -71,7 +75,7 @@ final class ThreadedRun {
         Arrays.stream(Deed.values()).filter(deed -> random.nextBoolean()).forEach(deeds::add);
     }
 
-    /** Once. Returns what was broken, null if nothing was. */
+    /** Executes the run; call only once. Returns the violation, or null if it passed. */
     @Nullable
     Violation run() {
         try {
@@ -106,7 +110,9 @@ final class ThreadedRun {
         }
     }
 
-    /** A fault that was armed may still take the quorum away: then what is outstanding stays so. */
+    /**
+     * A node that is not ready counts as idle: a pending fault may have removed the quorum, leaving requests in flight.
+     */
     private static boolean isIdle(Life life) {
         NodeStatus status = life.node.status();
         return !status.ready() || status.outstandingRequests() == 0 && status.outstandingBytes() == 0;
@@ -163,7 +169,7 @@ final class ThreadedRun {
         life.disk.change(SimDisk::makeRoom);
     }
 
-    /** For so long that it may need a snapshot. */
+    /** Isolates the peer for long enough that it may need a snapshot. */
     private void cutOff(int victim, SplittableRandom dice) {
         IntStream.range(0, lives.size())
                 .filter(other -> other != victim)
@@ -174,7 +180,7 @@ final class ThreadedRun {
         network.heal();
     }
 
-    /** While a thread stands in the application, all that is asked is answered, and the node can be closed. */
+    /** Blocks a thread in application code. All futures must still complete, and the node must still close. */
     private void hang(int victim, SplittableRandom dice, Consumer<Runnable> where) {
         CountDownLatch over = new CountDownLatch(1);
         where.accept(() -> {
@@ -205,7 +211,7 @@ final class ThreadedRun {
         await("EveryFutureEnds", () -> lives.stream().allMatch(Life::hasAnsweredAll));
     }
 
-    /** Each peer has a request applied; whoever has stopped is started again for that. */
+    /** Waits until a request succeeds at each peer, restarting stopped nodes. */
     private void serve() {
         for (int i = 0; i < lives.size(); i++) {
             int peer = i;
@@ -240,11 +246,11 @@ final class ThreadedRun {
         life.disk.end(SimDisk::processCrash);
     }
 
-    /** Looks again and again: of much that is awaited here a node tells nobody. */
-    private void await(String promise, BooleanSupplier kept) {
-        long until = System.nanoTime() + PATIENCE.toNanos();
+    /** Polls, because nodes send no notification for most of these conditions. */
+    private void await(String invariant, BooleanSupplier kept) {
+        long until = System.nanoTime() + WAIT_MAX.toNanos();
         while (!kept.getAsBoolean()) {
-            order.check(System.nanoTime() - until < 0, promise, "not within %s: %s", PATIENCE, lives);
+            order.check(System.nanoTime() - until < 0, invariant, "not within %s: %s", WAIT_MAX, lives);
             order.requireUnbroken();
             LockSupport.parkNanos(5_000_000);
         }

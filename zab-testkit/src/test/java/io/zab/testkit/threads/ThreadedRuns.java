@@ -22,24 +22,30 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.slf4j.LoggerFactory;
 
-/** Many {@link ThreadedRun}s, several at a time since they mostly wait; and the marks that they took. Meanwhile the nodes' own log is off: it would tell of every fault. */
+/**
+ * Executes many {@link ThreadedRun}s concurrently, since they mostly wait, and counts their coverage marks. Node
+ * logging is off meanwhile, because it would report every fault.
+ */
 public final class ThreadedRuns extends AppenderBase<ILoggingEvent> {
     private static final int AT_ONCE = 12;
 
     private final Map<RuntimeMark, Integer> taken = new ConcurrentHashMap<>();
 
-    /** Takes {@code --seeds=FROM..TO} first, and tells what {@code Simulate} would: for {@code count.sh}. */
+    /**
+     * Entry point for {@code count.sh}. Takes {@code --seeds=FROM..TO} as its first argument and prints in the format
+     * of {@code Simulate}.
+     */
     public static void main(String[] args) throws InterruptedException, ExecutionException {
         String[] seeds = args[0].substring("--seeds=".length()).split("\\.\\.");
         long from = Long.parseLong(seeds[0]);
         long to = Long.parseLong(seeds[1]);
         ThreadedRuns runs = new ThreadedRuns();
         int failed = runs.run(from, to, System.out::println);
-        System.out.printf("%d runs, from seed %d on; %d failed%n%s%n", to - from + 1, from, failed, runs.rarest());
+        System.out.printf("%d runs, starting at seed %d; %d failed%n%s%n", to - from + 1, from, failed, runs.rarest());
         System.exit(failed == 0 ? 0 : 1);
     }
 
-    /** Returns how many have failed; each of them is told, in the order of the seeds. */
+    /** Reports each failure in seed order and returns their number. */
     int run(long from, long to, Consumer<String> failures) throws InterruptedException, ExecutionException {
         Logger nodes = (Logger) LoggerFactory.getLogger("io.zab");
         Logger marks = (Logger) LoggerFactory.getLogger(RuntimeMark.class);

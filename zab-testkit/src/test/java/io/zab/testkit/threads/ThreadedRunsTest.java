@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 class ThreadedRunsTest {
     private static final int SEEDS = 48;
 
-    /** The rarest mark is taken in one run of a dozen; it counts as never taken after so many. */
+    /** The rarest mark is hit in about one run in twelve. A mark counts as unreachable after this many runs. */
     private static final int AT_MOST = 20 * SEEDS;
 
     @Test
-    void whateverTheApplicationAndTheDisksDoEveryFutureEndsAndTellsTheTruth() throws Exception {
+    void everyFutureCompletesWithATrueOutcomeUnderApplicationAndDiskFaults() throws Exception {
         ThreadedRuns runs = new ThreadedRuns();
         List<String> broken = new ArrayList<>();
 
