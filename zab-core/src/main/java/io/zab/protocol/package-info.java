@@ -27,6 +27,7 @@
  *   <li>{@code Outcome}, {@code Dropped}, {@code Mark}: request outcomes, drop reasons and coverage marks.
  *   <li>{@code Applier}, {@code PendingReads}: decide which records take effect and when a read may run. The driver
  *       calls them on its apply thread.
+ *   <li>{@code DriverControl}: lets the testkit pause and crash a running node.
  *   <li>{@code InvariantBrokenException}: thrown by the always-on checks of {@code Invariant}.
  * </ul>
  *

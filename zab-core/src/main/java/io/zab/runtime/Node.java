@@ -8,6 +8,7 @@ import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.protocol.DriverControl;
 import io.zab.protocol.Peer;
 import io.zab.storage.Store;
 import io.zab.transport.Waiting;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Implements {@link ZabNode}: it queues requests in the protocol's mailbox and reads the {@link StatusBoard}.
  * Thread-safe.
  */
-final class Node implements ZabNode {
+final class Node implements ZabNode, DriverControl {
     /**
      * Each transfer request ends within a transfer timeout plus a follower timeout, but a caller might ask in a loop.
      */
@@ -239,5 +240,22 @@ final class Node implements ZabNode {
         if (first) {
             mountEvents.publish(MountListener::onClosed);
         }
+    }
+
+    // ---- Fault injection by the testkit
+
+    @Override
+    public void runOnProtocolThread(Runnable task) {
+        mailbox.put(peer -> task.run());
+    }
+
+    @Override
+    public void halt() {
+        stop.close();
+    }
+
+    @Override
+    public boolean isHalted() {
+        return stop.get() != null;
     }
 }

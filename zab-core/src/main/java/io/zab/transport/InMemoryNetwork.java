@@ -99,10 +99,7 @@ public final class InMemoryNetwork {
             faults.heal();
             for (MemoryLink link : links.values()) {
                 for (MemoryLane lane : List.of(link.lowToHigh, link.highToLow)) {
-                    // One task per message, plus one for linkUp. A surplus task finds nothing due.
-                    for (int i = -1; i < lane.size(); i++) {
-                        timeline.soon(() -> deliver(link, lane));
-                    }
+                    deliverHeldBack(link, lane);
                 }
             }
             for (PeerId low : endpoints.keySet()) {
@@ -110,6 +107,28 @@ public final class InMemoryNetwork {
                     connectSoon(low, high);
                 }
             }
+        }
+    }
+
+    /** Ends one {@link #cutOneWay} and delivers the messages that it held back. All other faults remain. */
+    public void healOneWay(int from, int to) {
+        PeerId sender = PeerId.of(from);
+        PeerId receiver = PeerId.of(to);
+        synchronized (lock) {
+            faults.release(sender, receiver);
+            MemoryLink link = links.get(Pair.of(sender, receiver));
+            if (link == null) {
+                connectSoon(sender, receiver);
+            } else {
+                deliverHeldBack(link, link.lowToHigh.from.peer.equals(sender) ? link.lowToHigh : link.highToLow);
+            }
+        }
+    }
+
+    private void deliverHeldBack(MemoryLink link, MemoryLane lane) {
+        // One task per message and one for the link-up event. A surplus task finds nothing due.
+        for (int i = -1; i < lane.size(); i++) {
+            timeline.soon(() -> deliver(link, lane));
         }
     }
 

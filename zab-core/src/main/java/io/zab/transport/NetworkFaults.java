@@ -34,6 +34,10 @@ final class NetworkFaults {
         heldBack.add(new Direction(from, to));
     }
 
+    void release(PeerId from, PeerId to) {
+        heldBack.remove(new Direction(from, to));
+    }
+
     /** Removes all partitions but keeps the delays. */
     void heal() {
         cut.clear();

@@ -91,6 +91,25 @@ class InMemoryNetworkTest {
     }
 
     @Test
+    void healOneWayReleasesOnlyThatDirection() throws Exception {
+        Node one = new Node(1);
+        Node two = new Node(2);
+        long toTwo = one.up(2);
+        long toOne = two.up(1);
+        network.cutOneWay(1, 2);
+        network.cutOneWay(2, 1);
+        one.send(2, toTwo, ack(1));
+        two.send(1, toOne, ack(2));
+
+        network.healOneWay(2, 1);
+
+        assertThat(one.next("message").message).isEqualTo(ack(2));
+        assertThat(two.events).isEmpty();
+        one.endpoint.close();
+        two.endpoint.close();
+    }
+
+    @Test
     void oneWayCutSilentlyHoldsMessagesUntilHealed() throws Exception {
         Node one = new Node(1);
         Node two = new Node(2);

@@ -1,0 +1,16 @@
+package io.zab.protocol;
+
+/**
+ * Lets the testkit pause and crash the runtime that drives a {@link Peer}. Every started node implements it. All
+ * methods may be called by any thread and return at once.
+ */
+public interface DriverControl {
+    /** Runs a task on the protocol thread, between two inputs. The task is dropped if the node stops first. */
+    void runOnProtocolThread(Runnable task);
+
+    /** Stops the node after its current round of inputs, without finishing requests or transferring leadership. */
+    void halt();
+
+    /** Returns whether the node has stopped or is about to. */
+    boolean isHalted();
+}

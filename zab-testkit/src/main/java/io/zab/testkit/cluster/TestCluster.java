@@ -1,0 +1,450 @@
+package io.zab.testkit.cluster;
+
+import io.zab.NodeStatus;
+import io.zab.Role;
+import io.zab.StateMachine;
+import io.zab.Storage;
+import io.zab.Timeouts;
+import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
+import io.zab.Zxid;
+import io.zab.transport.Transport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A cluster of real nodes in this JVM, on an in-memory network and in-memory storage.
+ *
+ * <pre>{@code
+ * try (TestCluster<Counter> cluster = TestCluster.start(3, Counter::new)) {
+ *     cluster.kill(cluster.awaitLeader());
+ *     cluster.node(cluster.awaitLeader()).propose(payload).get();
+ * }
+ * }</pre>
+ *
+ * <p>Nodes have the ids 1 to {@code size}. Each start of a node is a new <em>incarnation</em>: the setup function runs
+ * again, and the node recovers its state from the storage of the previous one.
+ *
+ * <p>The defaults suit a busy build machine: a heartbeat of 100 ms, a follower timeout of 2 s, a leader timeout of 1.8
+ * s and a proposal deadline of 30 s. Each {@code await} method waits up to 30 s, and then throws an
+ * {@link AssertionError} that lists the status of every node. If the waiting thread is interrupted, it throws
+ * {@link IllegalStateException} and keeps the interrupt status.
+ *
+ * <p>An unknown node id throws {@link IllegalArgumentException}. An action that does not fit the node's state, such as
+ * killing a node that is down, throws {@link IllegalStateException}.
+ *
+ * <p>This class is thread-safe. Clusters are independent of each other, so tests may run in parallel.
+ *
+ * @param <T> what the setup function returns for each node
+ * @see ZabCluster
+ */
+public final class TestCluster<T extends @Nullable Object> implements AutoCloseable {
+    private static final int SIZE_MAX = 15;
+    private static final Duration WAIT = Duration.ofSeconds(30);
+    private static final Timeouts TIMEOUTS =
+            new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(2), Duration.ofMillis(1800));
+
+    /** Numbers the clusters, so that the log lines and threads of parallel tests can be told apart. */
+    private static final AtomicInteger CLUSTERS = new AtomicInteger();
+
+    private final String name = "test" + CLUSTERS.incrementAndGet();
+    private final List<Integer> ids;
+    private final List<Storage> storages;
+    private final BiFunction<Integer, ZabNodeBuilder, T> setup;
+    private final ClusterNetwork network;
+
+    /** Each node's latest incarnation. Readable without the lock, because callbacks may run during a kill. */
+    private final Map<Integer, Incarnation<T>> nodes = new ConcurrentSkipListMap<>();
+
+    /** The highest zxid that an ended incarnation had applied. */
+    private volatile Zxid appliedByEnded = Zxid.NONE;
+
+    private volatile boolean closed;
+
+    private TestCluster(int size, BiFunction<Integer, ZabNodeBuilder, T> setup) {
+        this.ids = IntStream.rangeClosed(1, size).boxed().toList();
+        this.storages = ids.stream().map(id -> Storage.inMemory()).toList();
+        this.setup = setup;
+        this.network = new ClusterNetwork(ids);
+    }
+
+    /**
+     * Starts a cluster that replicates one state machine. Returns once all nodes are ready.
+     *
+     * @param size the number of nodes, 1 to 15
+     * @param stateMachine creates a new, empty state machine for each incarnation
+     */
+    public static <M extends StateMachine> TestCluster<M> start(int size, Supplier<M> stateMachine) {
+        Objects.requireNonNull(stateMachine, "stateMachine");
+        return start(size, (id, builder) -> {
+            M machine = stateMachine.get();
+            builder.stateMachine(machine);
+            return machine;
+        });
+    }
+
+    /**
+     * Starts a cluster. Returns once all nodes are ready and all their mounts are active.
+     *
+     * @param size the number of nodes, 1 to 15
+     * @param setup runs for each incarnation. It adds new mounts or a new state machine to the builder, and returns the
+     *     value for {@link #get}. It may change any setting except the id, the peers and the transport, and must not
+     *     start the node
+     */
+    public static <T extends @Nullable Object> TestCluster<T> start(int size, Function<ZabNodeBuilder, T> setup) {
+        Objects.requireNonNull(setup, "setup");
+        return start(size, (id, builder) -> setup.apply(builder));
+    }
+
+    /**
+     * Like {@link #start(int, Function)}, with a setup function that also receives the node's id.
+     *
+     * @param size the number of nodes, 1 to 15
+     * @param setup runs for each incarnation
+     */
+    public static <T extends @Nullable Object> TestCluster<T> start(
+            int size, BiFunction<Integer, ZabNodeBuilder, T> setup) {
+        if (size < 1 || size > SIZE_MAX) {
+            throw new IllegalArgumentException("A test cluster cannot have " + size + " nodes. Use 1 to " + SIZE_MAX);
+        }
+        TestCluster<T> cluster = new TestCluster<>(size, Objects.requireNonNull(setup, "setup"));
+        try {
+            cluster.ids.forEach(cluster::start);
+            cluster.ids.forEach(cluster::awaitReady);
+            return cluster;
+        } catch (Throwable t) {
+            cluster.close();
+            throw t;
+        }
+    }
+
+    // ---- Nodes
+
+    /** Returns the ids of all nodes, running or not, in ascending order. */
+    public List<Integer> ids() {
+        return ids;
+    }
+
+    /** Returns the ids of all nodes except {@code id}, running or not, in ascending order. */
+    public List<Integer> others(int id) {
+        requireId(id);
+        return ids.stream().filter(other -> other != id).toList();
+    }
+
+    /** Returns what the setup function returned for the node's latest incarnation, even if that has ended. */
+    public T get(int id) {
+        return incarnation(id).value();
+    }
+
+    /** Returns the node's latest incarnation, even if that has ended. */
+    public ZabNode node(int id) {
+        return incarnation(id).node();
+    }
+
+    /** Returns whether the node runs: it is not killed, stopped or paused, and has not stopped by itself. */
+    public boolean isRunning(int id) {
+        return incarnation(id).isRunning();
+    }
+
+    // ---- Process faults
+
+    /**
+     * Ends a running or paused node as {@code kill -9} would.
+     *
+     * <p>The other nodes see their links reset, and then their connections refused. The node finishes no request and
+     * does not transfer leadership. Its storage keeps everything that was written.
+     *
+     * <p>The node is then closed to release its threads. Its pending futures fail and its listeners are called, but
+     * nothing that they propose is sent or stored.
+     */
+    public synchronized void kill(int id) {
+        Incarnation<T> node = requireUp(id, "kill");
+        node.kill();
+        onEnded(id, node);
+    }
+
+    /** Stops a node gracefully with {@link ZabNode#close()}. A leader transfers its leadership first. */
+    public synchronized void stop(int id) {
+        Incarnation<T> node = requireUp(id, "stop");
+        if (node.isPaused()) {
+            throw new IllegalStateException("Cannot stop node " + id + ": it is paused. Resume or kill it");
+        }
+        node.stop();
+        onEnded(id, node);
+    }
+
+    /**
+     * Starts a new incarnation of a killed or stopped node on its existing storage. Does not wait for it to become
+     * ready, because there may be no quorum; see {@link #awaitReady}.
+     */
+    public synchronized void start(int id) {
+        requireOpen();
+        requireId(id);
+        Incarnation<T> previous = nodes.get(id);
+        if (previous != null && !previous.hasEnded()) {
+            throw new IllegalStateException(
+                    "Cannot start node " + id + ": it was not killed or stopped. Use restart(" + id + ")");
+        }
+        ZabNodeBuilder builder = ZabNode.builder()
+                .cluster(name)
+                .storage(storages.get(id - 1))
+                .timeouts(TIMEOUTS)
+                .proposeTimeout(WAIT);
+        T value = setup.apply(id, builder);
+        Transport transport = network.transport(id);
+        ZabNode node =
+                builder.id(id).peers(network.peers()).transport(transport).start();
+        nodes.put(id, new Incarnation<>(node, transport, value));
+    }
+
+    /** {@linkplain #kill Kills} the node unless it is down already, and then {@linkplain #start(int) starts} it. */
+    public synchronized void restart(int id) {
+        if (!incarnation(id).hasEnded()) {
+            kill(id);
+        }
+        start(id);
+    }
+
+    /**
+     * Freezes a node until {@link #resume}, approximating {@code SIGSTOP}.
+     *
+     * <p>The node's protocol thread is held, and no message reaches or leaves the node. Its links stay up until another
+     * node times out. It notices no timeout, changes no role and starts no proposal or read, not even a local one.
+     * Deadlines do not fire, and {@link ZabNode#status()} keeps reporting the old role.
+     *
+     * <p>Everything else keeps running. The log, apply, snapshot and callback threads finish the work that they already
+     * have. The clock advances. Threads of the application and of its mounts are not paused, so their timers fire.
+     */
+    public synchronized void pause(int id) {
+        Incarnation<T> node = requireUp(id, "pause");
+        if (node.isPaused()) {
+            throw new IllegalStateException("Cannot pause node " + id + ": it is paused already");
+        }
+        node.pause();
+        network.pause(id);
+    }
+
+    /** Lets a paused node continue. It receives what was sent to it meanwhile over links that are still up. */
+    public synchronized void resume(int id) {
+        Incarnation<T> node = requireUp(id, "resume");
+        if (!node.isPaused()) {
+            throw new IllegalStateException("Cannot resume node " + id + ": it is not paused");
+        }
+        network.resume(id);
+        node.resume();
+    }
+
+    private void onEnded(int id, Incarnation<T> node) {
+        network.resume(id);
+        appliedByEnded = Zxid.max(appliedByEnded, node.node().status().appliedZxid());
+    }
+
+    // ---- Network faults
+
+    /** Cuts one node off from all others. It is the same as {@link #partition} with one id. */
+    public void isolate(int id) {
+        partition(id);
+    }
+
+    /**
+     * Cuts the given nodes off from all others, in both directions, until {@link #heal}. Partitions add up and survive
+     * restarts.
+     *
+     * <p>The cut is silent, so nodes detect it by their timeouts. Messages are held back, as TCP would hold them. When
+     * one side closes a link, the other side sees a reset, but no connection across the cut is ever refused.
+     *
+     * @param side the nodes on one side of the partition; at least one, and not all
+     */
+    public synchronized void partition(int... side) {
+        requireOpen();
+        Set<Integer> inside = new HashSet<>();
+        for (int id : side) {
+            requireId(id);
+            inside.add(id);
+        }
+        if (inside.isEmpty() || inside.size() == ids.size()) {
+            throw new IllegalArgumentException(
+                    "A partition needs nodes on both sides, but one side is " + inside + " of the nodes " + ids);
+        }
+        network.partition(inside);
+    }
+
+    /** Holds back the messages from one node to another until {@link #heal}. The other direction keeps working. */
+    public synchronized void cutOneWay(int from, int to) {
+        requireOpen();
+        requireId(from);
+        requireId(to);
+        if (from == to) {
+            throw new IllegalArgumentException("Cannot cut node " + from + " off from itself. Name two nodes");
+        }
+        network.cutOneWay(from, to);
+    }
+
+    /** Ends all partitions and one-way cuts. Paused nodes stay paused. */
+    public synchronized void heal() {
+        requireOpen();
+        network.heal();
+    }
+
+    // ---- Waiting
+
+    /**
+     * Waits until a ready leader has a quorum of running, ready nodes that it can reach, and returns its id. A leader
+     * that was just killed, paused or cut off is never returned, even if it has not noticed yet.
+     */
+    public int awaitLeader() {
+        return poll("a leader", WAIT, this::findLeader).id().value();
+    }
+
+    /**
+     * Waits until a node is ready and all its mounts are active.
+     *
+     * @throws io.zab.ZabException if the node has stopped
+     */
+    public void awaitReady(int id) {
+        try {
+            node(id).awaitMountsActive(WAIT);
+        } catch (TimeoutException e) {
+            throw new AssertionError(e.getMessage() + "\n" + this, e);
+        } catch (InterruptedException e) {
+            throw Polling.interrupted("node " + id, e);
+        }
+    }
+
+    /**
+     * Waits until there is a leader and all running nodes have applied its whole log. Heal partitions first.
+     *
+     * @return the zxid that all running nodes have applied
+     * @throws AssertionError at once if a node has stopped because of a failure, such as an exception in its state
+     *     machine
+     */
+    public Zxid awaitConverged() {
+        return poll("all running nodes to apply the same zxid", WAIT, this::findCommonZxid);
+    }
+
+    /** Waits until {@code condition} returns true. An exception from it ends the wait. */
+    public void await(Callable<Boolean> condition) {
+        await("the condition", condition);
+    }
+
+    /** Like {@link #await(Callable)}, with a description of the awaited event for the timeout message. */
+    public void await(String description, Callable<Boolean> condition) {
+        await(description, WAIT, condition);
+    }
+
+    /** Like {@link #await(String, Callable)}, with its own timeout. The condition is checked at least once. */
+    public void await(String description, Duration timeout, Callable<Boolean> condition) {
+        Objects.requireNonNull(description, "description");
+        Objects.requireNonNull(timeout, "timeout");
+        Objects.requireNonNull(condition, "condition");
+        poll(description, timeout, () -> condition.call() ? description : null);
+    }
+
+    private <V> V poll(String description, Duration timeout, Callable<@Nullable V> probe) {
+        requireOpen();
+        return Polling.until(description, timeout, probe, this::toString);
+    }
+
+    private List<NodeStatus> runningStatuses() {
+        return nodes.values().stream()
+                .filter(Incarnation::isRunning)
+                .map(node -> node.node().status())
+                .toList();
+    }
+
+    private @Nullable NodeStatus findLeader() {
+        List<NodeStatus> ready =
+                runningStatuses().stream().filter(NodeStatus::ready).toList();
+        for (NodeStatus leader : ready) {
+            if (leader.role() == Role.LEADING
+                    && ready.stream().filter(node -> supports(node, leader)).count() > ids.size() / 2) {
+                return leader;
+            }
+        }
+        return null;
+    }
+
+    private boolean supports(NodeStatus node, NodeStatus leader) {
+        return leader.id().equals(node.leader())
+                && node.epoch() == leader.epoch()
+                && network.connects(node.id().value(), leader.id().value());
+    }
+
+    private @Nullable Zxid findCommonZxid() {
+        nodes.forEach((id, node) -> {
+            Throwable failure = node.node().status().failure();
+            if (failure != null && !node.hasEnded()) {
+                throw new AssertionError("Node " + id + " has failed and cannot converge\n" + this, failure);
+            }
+        });
+        NodeStatus leader = findLeader();
+        if (leader == null || leader.lastZxid().isBefore(appliedByEnded)) {
+            return null;
+        }
+        Zxid last = leader.lastZxid();
+        return runningStatuses().stream().allMatch(node -> node.appliedZxid().equals(last)) ? last : null;
+    }
+
+    // ---- Lifecycle
+
+    /** Kills all nodes and waits for their threads to end. Idempotent. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        List<Incarnation<T>> up =
+                nodes.values().stream().filter(node -> !node.hasEnded()).toList();
+        // Freeze all nodes first, so that none reacts to the others' deaths.
+        up.forEach(Incarnation::requestPause);
+        up.forEach(Incarnation::kill);
+    }
+
+    /** Returns the status of every node and the network faults, one per line. */
+    @Override
+    public String toString() {
+        List<String> lines = new ArrayList<>();
+        nodes.forEach((id, node) -> lines.add("node " + id + ": " + node));
+        lines.add("network: " + network);
+        return lines.stream().collect(Collectors.joining("\n  ", "Test cluster \"" + name + "\"\n  ", ""));
+    }
+
+    private Incarnation<T> requireUp(int id, String action) {
+        requireOpen();
+        Incarnation<T> node = incarnation(id);
+        if (node.hasEnded()) {
+            throw new IllegalStateException("Cannot " + action + " node " + id + ": it is down. Start it first");
+        }
+        return node;
+    }
+
+    private Incarnation<T> incarnation(int id) {
+        requireId(id);
+        return Objects.requireNonNull(nodes.get(id));
+    }
+
+    private void requireId(int id) {
+        if (id < 1 || id > ids.size()) {
+            throw new IllegalArgumentException("The test cluster has no node " + id + ". Its nodes are " + ids);
+        }
+    }
+
+    private void requireOpen() {
+        if (closed) {
+            throw new IllegalStateException("The test cluster is closed. Start a new one");
+        }
+    }
+}
