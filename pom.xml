@@ -22,6 +22,7 @@
     <module>zab-core</module>
     <module>zab-transport-netty</module>
     <module>zab-testkit</module>
+    <module>zab-recipes</module>
     <module>zab-examples</module>
   </modules>
 
@@ -74,6 +75,11 @@
       <dependency>
         <groupId>io.zab</groupId>
         <artifactId>zab-transport-netty</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.zab</groupId>
+        <artifactId>zab-recipes</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -496,7 +502,7 @@
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>
               <!-- Internal packages. zab-testkit lists its own. -->
-              <excludePackageNames>io.zab.protocol:io.zab.runtime:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.wire</excludePackageNames>
+              <excludePackageNames>io.zab.recipes.internal:io.zab.recipes.internal.*:io.zab.protocol:io.zab.runtime:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.wire</excludePackageNames>
             </configuration>
             <executions>
               <execution>

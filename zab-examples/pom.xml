@@ -29,6 +29,10 @@
     </dependency>
     <dependency>
       <groupId>io.zab</groupId>
+      <artifactId>zab-recipes</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.zab</groupId>
       <artifactId>zab-testkit</artifactId>
     </dependency>
     <dependency>

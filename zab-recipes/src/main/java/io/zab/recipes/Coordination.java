@@ -1,0 +1,130 @@
+package io.zab.recipes;
+
+import io.zab.Codec;
+import io.zab.Mount;
+import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
+import io.zab.recipes.barrier.Barrier;
+import io.zab.recipes.config.ConfigStore;
+import io.zab.recipes.counter.Counter;
+import io.zab.recipes.election.Election;
+import io.zab.recipes.internal.Engine;
+import io.zab.recipes.internal.NodeDriver;
+import io.zab.recipes.latch.Latch;
+import io.zab.recipes.lock.FencedLock;
+import io.zab.recipes.lock.FencedReadWriteLock;
+import io.zab.recipes.lock.FencedSemaphore;
+import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.WorkQueue;
+import io.zab.recipes.work.WorkGroup;
+import io.zab.recipes.work.WorkOptions;
+import java.util.Objects;
+
+/**
+ * The entry point to the recipes of one node.
+ *
+ * <pre>{@code
+ * Coordination zab = Coordination.create();
+ * ZabNode node = builder.mount(zab.mount()).start();
+ * try (Hold hold = zab.lock("billing").acquireBlocking()) {
+ *     ledger.write(entry, hold.token());
+ * }
+ * }</pre>
+ *
+ * <p>Every node of the cluster must have this mount. An instance serves one node and ends when that node is closed. All
+ * methods may be called by any thread.
+ *
+ * <p>The factory methods return light handles and contact no other node. They throw {@link IllegalArgumentException} for
+ * an empty name or an invalid number, and {@link LimitExceededException} for a name that is too long. All recipes except
+ * the configuration store share one namespace; using a name for two kinds at once gives a {@link NameConflictException}.
+ *
+ * <p>A method that returns a future reports every failure through it, except that a null argument throws {@link
+ * NullPointerException} and a call before the node has started throws {@link IllegalStateException}. Writes such as offer,
+ * put and add fail like {@link ZabNode#propose}. Waits such as acquire and take never have an unknown outcome. Futures
+ * complete on the {@linkplain CoordinationOptions#executor(Executor) callback executor}, in no guaranteed order.
+ */
+public final class Coordination {
+    private final Engine engine;
+    private final Mount<?, ?, ?> mount;
+
+    private Coordination(CoordinationOptions options) {
+        NodeDriver driver = new NodeDriver(options);
+        this.engine = driver.engine();
+        this.mount = driver.mount();
+    }
+
+    /** Creates the recipes for one node, with the default options. */
+    public static Coordination create() {
+        return create(CoordinationOptions.defaults());
+    }
+
+    /** Creates the recipes for one node. */
+    public static Coordination create(CoordinationOptions options) {
+        return new Coordination(Objects.requireNonNull(options, "options"));
+    }
+
+    /** Returns the mount to pass to {@link ZabNodeBuilder#mount}. */
+    public Mount<?, ?, ?> mount() {
+        return mount;
+    }
+
+    /** Returns the exclusive lock with this name. */
+    public FencedLock lock(String name) {
+        return engine.lock(name);
+    }
+
+    /** Returns the read-write lock with this name. */
+    public FencedReadWriteLock readWriteLock(String name) {
+        return engine.readWriteLock(name);
+    }
+
+    /** Returns the semaphore with this name. All its users must name the same number of permits, at least 1. */
+    public FencedSemaphore semaphore(String name, int permits) {
+        return engine.semaphore(name, permits);
+    }
+
+    /** Returns the election with this name. It is independent of which node leads the cluster. */
+    public Election election(String name) {
+        return engine.election(name);
+    }
+
+    /** Returns the queue with this name and the default options. */
+    public <T> WorkQueue<T> queue(String name, Codec<T> codec) {
+        return queue(name, codec, QueueOptions.defaults());
+    }
+
+    /** Returns the queue with this name. All its users must name the same options. */
+    public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
+        return engine.queue(name, codec, options);
+    }
+
+    /** Returns the cluster's configuration store. */
+    public ConfigStore config() {
+        return engine.config();
+    }
+
+    /** Returns the work group with this name and the default options. */
+    public WorkGroup workGroup(String name) {
+        return workGroup(name, WorkOptions.defaults());
+    }
+
+    /** Returns the work group with this name. All its users must name the same leader reserve and rest time. */
+    public WorkGroup workGroup(String name, WorkOptions options) {
+        return engine.workGroup(name, options);
+    }
+
+    /** Returns the counter with this name. */
+    public Counter counter(String name) {
+        return engine.counter(name);
+    }
+
+    /** Returns the latch with this name, which opens after {@code count} distinct participants have counted down. */
+    public Latch latch(String name, int count) {
+        return engine.latch(name, count);
+    }
+
+    /** Returns the barrier with this name, which trips each time that {@code parties} callers have arrived. */
+    public Barrier barrier(String name, int parties) {
+        return engine.barrier(name, parties);
+    }
+}

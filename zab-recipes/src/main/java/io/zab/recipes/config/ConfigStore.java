@@ -1,0 +1,101 @@
+package io.zab.recipes.config;
+
+import io.zab.Codec;
+import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
+import io.zab.ZabNode;
+import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.Limits;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A replicated map from keys to small values, with revisions, transactions and watches.
+ *
+ * <p>Keys are non-empty strings, sorted by {@link String#compareTo}. By convention {@code /} separates their parts; there
+ * are no parent nodes. Each write has a <em>revision</em>, which is higher than all earlier ones. Revisions are not
+ * consecutive. Reads are linearizable, except {@link #getLocal}. Writes fail like {@link ZabNode#propose}, or with a {@link
+ * LimitExceededException}.
+ */
+public interface ConfigStore {
+    /** Reads a key. */
+    CompletableFuture<Optional<Entry>> get(String key);
+
+    /** Reads a key from this node's state, which may be stale. It works without a quorum. */
+    CompletableFuture<Optional<Entry>> getLocal(String key);
+
+    /**
+     * Lists the entries whose keys start with a prefix, in key order. Each page is a consistent view; two pages are not.
+     *
+     * @param prefix empty for all keys
+     * @param afterKey empty for the first page, else the last key of the previous page
+     * @param max 1 to {@value Limits#PAGE_ENTRIES}
+     */
+    CompletableFuture<List<Entry>> list(String prefix, String afterKey, int max);
+
+    /**
+     * Lists the values of a key's last {@value Limits#KEY_VERSIONS} versions, newest first. A deletion counts as a version
+     * but is not listed. A deleted key keeps its history until the deletion leaves the change log.
+     */
+    CompletableFuture<List<Entry>> history(String key);
+
+    /** Writes a key, and completes with the new revision. An ephemeral key becomes permanent. */
+    CompletableFuture<Long> put(String key, byte[] value);
+
+    /** Deletes a key. Completes with false if it did not exist. */
+    CompletableFuture<Boolean> delete(String key);
+
+    /**
+     * Writes a key only if it has the given revision, and completes with whether it did.
+     *
+     * @param revision 0 to require that the key does not exist
+     */
+    CompletableFuture<Boolean> compareAndSet(String key, long revision, byte[] value);
+
+    /**
+     * Writes an earlier value of a key as a new, permanent revision.
+     *
+     * @param toRevision a revision from {@link #history}
+     * @param expectedRevision the key's current revision; 0 if it is deleted
+     * @return completes with false if the key has another revision. Fails with a {@link NotAppliedException} if {@code
+     *     toRevision} is not in the history
+     */
+    CompletableFuture<Boolean> rollback(String key, long toRevision, long expectedRevision);
+
+    /** Starts a transaction. */
+    Txn txn();
+
+    /**
+     * Watches a prefix. The watcher first gets {@link Watcher#onReset} with the current entries, which include every write
+     * completed before this call, and then all later changes.
+     *
+     * @param prefix empty for all keys
+     * @throws NodeClosedException if the node is closed
+     */
+    Watch watch(String prefix, Watcher watcher);
+
+    /**
+     * Watches a prefix from a known revision on. If the change log no longer reaches back that far, the watcher gets {@link
+     * Watcher#onReset} instead.
+     *
+     * @param afterRevision the last revision that the watcher has seen, such as an earlier {@link Watch#revision()}
+     * @throws NodeClosedException if the node is closed
+     */
+    Watch watch(String prefix, long afterRevision, Watcher watcher);
+
+    /**
+     * Keeps an ephemeral key in the store while this node is alive, for service discovery. The key is deleted when the
+     * node's session ends, and written again in each new session.
+     *
+     * @throws IllegalArgumentException if the key is empty
+     * @throws LimitExceededException if the key or the value is too large
+     * @throws NodeClosedException if the node is closed
+     */
+    Registration register(String key, byte[] value);
+
+    /** Returns a view that encodes and decodes values. */
+    default <T> TypedConfig<T> as(Codec<T> codec) {
+        return new TypedConfig<>(this, codec);
+    }
+}

@@ -1,0 +1,16 @@
+package io.zab.recipes.config;
+
+import java.util.concurrent.CompletableFuture;
+
+/** An ephemeral key that its node writes again in each new session. */
+public interface Registration extends AutoCloseable {
+    /**
+     * Returns a future that completes with the revision of the first write. Failed writes are retried every second. The
+     * future fails if the registration or the node is closed first, or if a limit rejects the first write.
+     */
+    CompletableFuture<Long> registered();
+
+    /** Deletes the key, without waiting, unless another writer has replaced it. Further calls change nothing. */
+    @Override
+    void close();
+}

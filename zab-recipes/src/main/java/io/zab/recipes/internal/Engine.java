@@ -1,0 +1,127 @@
+package io.zab.recipes.internal;
+
+import io.zab.Codec;
+import io.zab.recipes.barrier.Barrier;
+import io.zab.recipes.config.ConfigStore;
+import io.zab.recipes.counter.Counter;
+import io.zab.recipes.election.Election;
+import io.zab.recipes.internal.barrier.BarrierHandle;
+import io.zab.recipes.internal.barrier.BarrierState;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.Port;
+import io.zab.recipes.internal.config.ConfigHandle;
+import io.zab.recipes.internal.config.ConfigState;
+import io.zab.recipes.internal.counter.CounterHandle;
+import io.zab.recipes.internal.counter.CounterState;
+import io.zab.recipes.internal.latch.LatchState;
+import io.zab.recipes.internal.latch.Latches;
+import io.zab.recipes.internal.lock.Candidates;
+import io.zab.recipes.internal.lock.ElectionHandle;
+import io.zab.recipes.internal.lock.LockHandle;
+import io.zab.recipes.internal.lock.LockRequests;
+import io.zab.recipes.internal.lock.LockState;
+import io.zab.recipes.internal.lock.ThreadOwnedLock;
+import io.zab.recipes.internal.queue.QueueHandle;
+import io.zab.recipes.internal.queue.QueueState;
+import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.work.WorkGroups;
+import io.zab.recipes.internal.work.WorkState;
+import io.zab.recipes.latch.Latch;
+import io.zab.recipes.lock.FencedLock;
+import io.zab.recipes.lock.FencedReadWriteLock;
+import io.zab.recipes.lock.FencedSemaphore;
+import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.WorkQueue;
+import io.zab.recipes.work.WorkGroup;
+import io.zab.recipes.work.WorkOptions;
+import java.util.List;
+
+/** All recipes of one process, on any {@link Port}. Only {@link Election#run} starts a thread. */
+public final class Engine {
+    private final Client client;
+    private final LockState locks;
+    private final QueueState queues;
+    private final WorkState work;
+    private final CounterState counters;
+    private final BarrierState barriers;
+    private final ThreadOwnedLock.Owners owners = new ThreadOwnedLock.Owners();
+    private final Candidates candidates;
+    private final ConfigStore config;
+    private final WorkGroups groups;
+    private final Latches latches;
+
+    public Engine(Port port) {
+        ReplicatedState state = new ReplicatedState();
+        client = new Client(state, port);
+        locks = state.add(new LockState(state));
+        queues = state.add(new QueueState(state));
+        config = new ConfigHandle(client, state.add(new ConfigState(state)));
+        work = state.add(new WorkState(state));
+        counters = state.add(new CounterState(state));
+        latches = new Latches(client, state.add(new LatchState(state)));
+        barriers = state.add(new BarrierState(state));
+        candidates = new Candidates(client);
+        groups = new WorkGroups(client, work);
+    }
+
+    public Client client() {
+        return client;
+    }
+
+    public LockState lockState() {
+        return locks;
+    }
+
+    public QueueState queueState() {
+        return queues;
+    }
+
+    public WorkState workState() {
+        return work;
+    }
+
+    List<Thread> electionThreads() {
+        return candidates.threads();
+    }
+
+    public FencedLock lock(String name) {
+        return new LockHandle(new LockRequests(client, locks, Kind.LOCK, name, 1), 1, owners);
+    }
+
+    public FencedReadWriteLock readWriteLock(String name) {
+        return LockHandle.readWrite(client, locks, name, owners);
+    }
+
+    public FencedSemaphore semaphore(String name, int permits) {
+        return new LockRequests(client, locks, Kind.SEMAPHORE, name, permits);
+    }
+
+    public Election election(String name) {
+        return new ElectionHandle(new LockRequests(client, locks, Kind.ELECTION, name, 1), candidates);
+    }
+
+    public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
+        return new QueueHandle<>(client, queues, name, codec, options);
+    }
+
+    public ConfigStore config() {
+        return config;
+    }
+
+    public WorkGroup workGroup(String name, WorkOptions options) {
+        return groups.handle(name, options);
+    }
+
+    public Counter counter(String name) {
+        return new CounterHandle(client, counters, name);
+    }
+
+    public Latch latch(String name, int count) {
+        return latches.handle(name, count);
+    }
+
+    public Barrier barrier(String name, int parties) {
+        return new BarrierHandle(client, barriers, name, parties);
+    }
+}

@@ -1,0 +1,317 @@
+package io.zab.recipes.internal;
+
+import io.zab.Codec;
+import io.zab.FailoverStep;
+import io.zab.Mount;
+import io.zab.MountHost;
+import io.zab.MountListener;
+import io.zab.NodeStatus;
+import io.zab.PeerId;
+import io.zab.Snapshot;
+import io.zab.StartException;
+import io.zab.Transaction;
+import io.zab.TypedStateMachine;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.CoordinationOptions;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.Port;
+import io.zab.transport.Waiting;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs an {@link Engine} on a real node. It is the mount's state machine and listener, and owns the timer thread.
+ *
+ * <p>The node's protocol thread must not wait for the client's monitor. So events and failures go through an inbox to the
+ * timer thread. Results arrive on the apply thread, which takes the monitor for every record anyway.
+ */
+public final class NodeDriver implements Port, MountListener, TypedStateMachine<byte[], Object> {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final int MOUNT_ID = 256;
+    private static final int DEFAULT_LEASE_TIMEOUTS = 3;
+    private static final long TASKS_STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A record is passed on as it is, so that the state machine can refuse a malformed one instead of stopping. */
+    private static final Codec<byte[]> RAW = new Codec<>() {
+        @Override
+        public void write(byte[] value, DataOutput out) throws IOException {
+            out.write(value);
+        }
+
+        @Override
+        public byte[] read(DataInput in) throws IOException {
+            throw new IOException("a raw record has no length of its own");
+        }
+
+        @Override
+        public byte[] decode(byte[] bytes) {
+            return bytes;
+        }
+    };
+
+    private final CoordinationOptions options;
+    private final CallbackPool callbacks;
+    private final Engine engine;
+    private final Client client;
+    /** Bounded by the node's permits and by the rate of its role changes. */
+    private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
+
+    private final Thread timer = new Thread(this::runTimer);
+    private volatile @Nullable MountHost host;
+    private volatile long appliedZxid;
+    private volatile boolean stopped;
+
+    public NodeDriver(CoordinationOptions options) {
+        this.options = options;
+        this.callbacks = new CallbackPool(options.executor().orElse(null));
+        this.engine = new Engine(this);
+        this.client = engine.client();
+    }
+
+    public Engine engine() {
+        return engine;
+    }
+
+    /** Creates the mount. To be called once. */
+    public Mount<?, ?, ?> mount() {
+        return Mount.withListener(MOUNT_ID, "recipes", 1, RAW, this, this);
+    }
+
+    private MountHost host() {
+        return Objects.requireNonNull(host);
+    }
+
+    // ---- State machine
+
+    @Override
+    public Object apply(byte[] record, Transaction transaction) {
+        appliedZxid = transaction.zxid().value();
+        return client.apply(record, transaction);
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return client.snapshot();
+    }
+
+    @Override
+    public void restore(DataInputStream in) throws IOException {
+        client.restore(in);
+        synchronized (client) {
+            appliedZxid = client.state().zxid();
+        }
+    }
+
+    // ---- Port
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
+        forward(host().propose(record, 1, deadline, lane), completion);
+    }
+
+    @Override
+    public void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion) {
+        forward(host().readBarrier(deadline, lane), completion);
+    }
+
+    private void forward(CompletableFuture<?> future, Completion completion) {
+        var unused = future.whenComplete((result, failure) -> {
+            if (failure == null && !Thread.holdsLock(client)) {
+                runLocked(() -> completion.complete(result, null));
+            } else {
+                post(() -> completion.complete(result, failure));
+            }
+        });
+    }
+
+    @Override
+    public void dispatch(Runnable task) {
+        callbacks.execute(task);
+    }
+
+    @Override
+    public void wakeUp() {
+        LockSupport.unpark(timer);
+    }
+
+    @Override
+    public boolean isActive() {
+        return host().activeVersion() > 0;
+    }
+
+    @Override
+    public boolean isReachable(int peer) {
+        Duration timeout = host().timeouts().followerTimeout();
+        return host().node().status().peers().stream()
+                .anyMatch(other -> other.id().value() == peer
+                        && other.lastContact() != null
+                        && other.lastContact().compareTo(timeout) < 0);
+    }
+
+    // ---- Timer thread
+
+    private void post(Runnable event) {
+        inbox.add(event);
+        if (stopped) {
+            callbacks.execute(this::drainInbox);
+        } else {
+            wakeUp();
+        }
+    }
+
+    private void drainInbox() {
+        for (Runnable event = inbox.poll(); event != null; event = inbox.poll()) {
+            runLocked(event);
+        }
+    }
+
+    private void runLocked(Runnable action) {
+        try {
+            synchronized (client) {
+                action.run();
+            }
+        } catch (RuntimeException | Error e) {
+            stopAfter(e);
+        }
+    }
+
+    /** The client's state is unknown now, so its holds must not stay valid and its session must be suspected. */
+    private void stopAfter(Throwable failure) {
+        LOG.error("The recipes of this node failed and have stopped. Restart the node", failure);
+        client.close("the recipes of this node failed with " + failure);
+    }
+
+    private void runTimer() {
+        while (!stopped) {
+            drainInbox();
+            long wait = 0;
+            try {
+                wait = client.poll();
+                callbacks.growIfStalled();
+            } catch (RuntimeException | Error e) {
+                stopAfter(e);
+            }
+            // A lock within these calls may have used up the permit of a wake-up.
+            if (inbox.isEmpty() && !stopped) {
+                LockSupport.parkNanos(this, Math.min(wait, CallbackPool.STALL_NANOS));
+            }
+            Thread.interrupted();
+        }
+    }
+
+    // ---- Events of the node
+
+    @Override
+    public void onStart(MountHost started) {
+        Duration follower = started.timeouts().followerTimeout();
+        Duration lease = options.lease().orElse(follower.multipliedBy(DEFAULT_LEASE_TIMEOUTS));
+        if (lease.compareTo(follower.multipliedBy(2)) < 0) {
+            throw new StartException("The lease of the recipes is " + lease.toMillis()
+                    + " ms. It must be at least two follower timeouts, " + 2 * follower.toMillis()
+                    + " ms, so that holds survive a leader change");
+        }
+        host = started;
+        NodeStatus status = started.node().status();
+        client.start(new Settings(
+                status.id(),
+                new SecureRandom().nextLong(),
+                lease,
+                options.releaseOnDisconnect(),
+                started.timeouts(),
+                started.proposeTimeout(),
+                started.payloadBytesMax()));
+        String name = "zab-" + status.cluster() + "-" + status.id() + "-recipes";
+        callbacks.name(name + "-callback");
+        timer.setName(name);
+        timer.setDaemon(true);
+        timer.start();
+    }
+
+    @Override
+    public void onLeading(long epoch) {
+        post(() -> client.onLeading(epoch));
+    }
+
+    @Override
+    public void onNotLeading() {
+        post(client::onNotLeading);
+    }
+
+    @Override
+    public void onFailoverStep(FailoverStep step) {
+        PeerId peer = step.peer();
+        if (step.kind() == FailoverStep.Kind.SYNCHRONISING && peer != null) {
+            post(() -> client.onFollowerSync(peer.value()));
+        }
+    }
+
+    @Override
+    public void onPeerGone(PeerId peer) {
+        long applied = appliedZxid;
+        post(() -> client.onPeerGone(peer.value(), applied));
+    }
+
+    @Override
+    public void onFatalError(Throwable cause) {
+        post(() -> client.close("the node has stopped (" + cause.getMessage() + ")"));
+    }
+
+    @Override
+    public void onClosing() {
+        client.close("the node is closed");
+        boolean tasksStopped = Waiting.uninterruptibly(System.nanoTime() + TASKS_STOP_NANOS, this::awaitManagedTasks);
+        if (tasksStopped) {
+            client.endSession();
+        } else {
+            LOG.warn(
+                    "An election task or work item did not stop within a second of close(). The session is left to expire");
+        }
+    }
+
+    private boolean awaitManagedTasks(long nanos) throws InterruptedException {
+        long until = System.nanoTime() + nanos;
+        synchronized (client) {
+            while (client.hasManagedTasks() && until - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(client, until - System.nanoTime());
+            }
+            return !client.hasManagedTasks();
+        }
+    }
+
+    @Override
+    public void onClosed() {
+        if (host == null) {
+            return;
+        }
+        client.close("the node is closed");
+        stopped = true;
+        wakeUp();
+        long until = System.nanoTime() + TASKS_STOP_NANOS;
+        Waiting.forEnd(timer, until);
+        drainInbox();
+        List<Thread> threads = new ArrayList<>(engine.electionThreads());
+        threads.addAll(callbacks.close());
+        threads.remove(Thread.currentThread());
+        threads.forEach(thread -> Waiting.forEnd(thread, until));
+    }
+}

@@ -1,0 +1,83 @@
+package io.zab.recipes.internal.barrier;
+
+import io.zab.recipes.Limits;
+import io.zab.recipes.barrier.Barrier;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.Outbox;
+import io.zab.recipes.internal.client.Wait;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.ClaimId;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/** One barrier. Any thread. */
+public final class BarrierHandle implements Barrier {
+    private final Client client;
+    private final BarrierState barriers;
+    private final String name;
+    private final int parties;
+
+    public BarrierHandle(Client client, BarrierState barriers, String name, int parties) {
+        Checks.require(Checks.first(
+                Checks.name("name", name), Checks.range("the number of parties", parties, 1, Limits.PARTIES)));
+        this.client = client;
+        this.barriers = barriers;
+        this.name = name;
+        this.parties = parties;
+    }
+
+    @Override
+    public CompletableFuture<OptionalLong> arrive(Duration wait) {
+        // An arrival always queues; with no wait it times out as soon as it is applied.
+        return new Arrival(Math.max(1, Checks.nanos(wait))).start();
+    }
+
+    private final class Arrival extends Wait<OptionalLong> {
+        private boolean leaving;
+
+        Arrival(long waitNanos) {
+            super(BarrierHandle.this.client, waitNanos);
+        }
+
+        @Override
+        protected byte[] command(ClaimId claim) {
+            return barriers.encode(new BarrierState.Command.Arrive(claim, name, parties));
+        }
+
+        @Override
+        protected void check() {
+            long generation = barriers.generationOf(claimId());
+            if (generation != 0 && decide()) {
+                client.claims().withdraw(this, Outbox.Waiter.NONE);
+                deliver(() -> future.complete(OptionalLong.of(generation)));
+            }
+        }
+
+        /** The log decides between the timeout and the trip, so that all parties agree. */
+        @Override
+        protected void onTimeout() {
+            if (claimId().isNone()) {
+                super.onTimeout();
+            } else {
+                leaving = true;
+                client.outbox().send(barriers.encode(new BarrierState.Command.Leave(claimId())), Outbox.Waiter.NONE);
+            }
+        }
+
+        @Override
+        protected void onMissing() {
+            if (leaving) {
+                client.claims().forget(this);
+                onUnavailable();
+            } else {
+                super.onMissing();
+            }
+        }
+
+        @Override
+        protected OptionalLong timedOut() {
+            return OptionalLong.empty();
+        }
+    }
+}

@@ -1,0 +1,274 @@
+package io.zab.recipes.internal.client;
+
+import io.zab.MountHost;
+import io.zab.NodeClosedException;
+import io.zab.OverloadedException;
+import io.zab.Snapshot;
+import io.zab.Transaction;
+import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.state.Part;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.state.ReplicatedState;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recipes of one process: its copy of the replicated state, its session and its pending operations.
+ *
+ * <p>This object's monitor guards all of that. The apply thread, the application's threads and the timer thread each hold
+ * it briefly. The application's code never runs under it. Unless a method says otherwise, its caller holds the monitor.
+ */
+public final class Client {
+    /** The most operations whose futures have not completed, so that a slow executor cannot pile up results. */
+    private static final int OPERATIONS_MAX = 65_536;
+
+    private final ReplicatedState state;
+    private final Port port;
+    private final Scheduler scheduler;
+    private final SessionKeeper session = new SessionKeeper(this);
+    private final Claims claims = new Claims(this);
+    private final Outbox outbox = new Outbox(this);
+    private final LeaderDuties leader = new LeaderDuties(this);
+    private final List<Observer> observers = new ArrayList<>();
+    private final AtomicInteger operations = new AtomicInteger();
+    private Port.@Nullable Settings settings;
+    private @Nullable String closedBecause;
+    private int managedTasks;
+
+    public Client(ReplicatedState state, Port port) {
+        this.state = state;
+        this.port = port;
+        this.scheduler = new Scheduler(port);
+    }
+
+    // ---- Called by the driver, which need not hold the monitor
+
+    public synchronized void start(Port.Settings started) {
+        settings = started;
+    }
+
+    public synchronized Object apply(byte[] record, Transaction transaction) {
+        Object result = state.apply(record, transaction);
+        leader.afterChange(false);
+        session.refresh();
+        claims.refreshChanged();
+        observers.forEach(Observer::afterRecord);
+        return result;
+    }
+
+    public synchronized Snapshot snapshot() {
+        return state.snapshot();
+    }
+
+    public void restore(DataInput in) throws IOException {
+        Runnable install = state.read(in);
+        synchronized (this) {
+            install.run();
+            leader.afterChange(true);
+            session.refresh();
+            claims.refreshAll();
+            observers.forEach(Observer::afterRestore);
+        }
+    }
+
+    /** Runs what is due, and returns the nanoseconds until the next call is needed; {@link Long#MAX_VALUE} for never. */
+    public synchronized long poll() {
+        return scheduler.runDue();
+    }
+
+    /** The node leads this epoch and has applied all earlier ones. */
+    public synchronized void onLeading(long epoch) {
+        leader.begin(epoch);
+        observers.forEach(Observer::onLeading);
+    }
+
+    public synchronized void onNotLeading() {
+        leader.end();
+    }
+
+    /** The leader has begun to synchronise a follower. */
+    public synchronized void onFollowerSync(int peer) {
+        leader.suspect(peer);
+    }
+
+    /** @param appliedZxid what this node had applied when the peer refused the connection */
+    public synchronized void onPeerGone(int peer, long appliedZxid) {
+        leader.onPeerGone(peer, appliedZxid);
+    }
+
+    /** Invalidates all holds, fails all waits, and rejects further calls. */
+    public synchronized void close(String because) {
+        if (closedBecause == null) {
+            closedBecause = because;
+            session.stop();
+            NodeClosedException closed = closedException();
+            claims.failAll(closed);
+            outbox.failWaiters(closed);
+            observers.forEach(observer -> observer.onClose(closed));
+        }
+    }
+
+    /** Returns whether an election task or a work item is still running. */
+    public synchronized boolean hasManagedTasks() {
+        return managedTasks > 0;
+    }
+
+    /** After {@link #close}: proposes the end of the session, which frees everything that it holds. */
+    public synchronized void endSession() {
+        session.end();
+    }
+
+    // ---- Operations; the caller need not hold the monitor
+
+    /** Proposes a command, unless the caller's own checks refused it. Completes with the mapped result. */
+    public <C, T> CompletableFuture<T> submit(
+            @Nullable Refusal refusal, Part<C> part, C command, Function<Object, T> mapping) {
+        if (refusal != null) {
+            return CompletableFuture.failedFuture(refusal.toException());
+        }
+        byte[] record = part.encode(command);
+        return operation(completion -> propose(record, completion), mapping);
+    }
+
+    /** Reads linearizably. The reader runs under the monitor, and returns the result or a {@link Refusal}. */
+    public <T> CompletableFuture<T> read(Supplier<Object> reader, Function<Object, T> mapping) {
+        return operation(
+                completion -> port.readBarrier(
+                        MountHost.Lane.DIRECT,
+                        settings().proposeTimeout(),
+                        (reached, failure) -> completion.complete(failure == null ? reader.get() : null, failure)),
+                mapping);
+    }
+
+    /** Like {@link #read(Supplier, Function)}, for a result that must belong to a name of this kind. */
+    @SuppressWarnings("unchecked") // The value comes from the reader.
+    public <T> CompletableFuture<T> read(Kind kind, String name, Supplier<T> reader) {
+        return read(
+                () -> {
+                    Refusal conflict = state.checkName(kind, name);
+                    return conflict != null ? conflict : reader.get();
+                },
+                value -> (T) value);
+    }
+
+    /** Starts an operation under the monitor. The mapping runs on the callback executor. */
+    public synchronized <T> CompletableFuture<T> operation(
+            Consumer<Port.Completion> begin, Function<Object, T> mapping) {
+        if (isClosed()) {
+            return CompletableFuture.failedFuture(closedException());
+        }
+        if (operations.get() >= OPERATIONS_MAX) {
+            return CompletableFuture.failedFuture(
+                    new OverloadedException(
+                            "Not applied: " + OPERATIONS_MAX
+                                    + " recipe operations have not completed. Wait for some, and check that the callback executor is running"));
+        }
+        operations.incrementAndGet();
+        CompletableFuture<T> future = new CompletableFuture<>();
+        begin.accept((result, failure) -> port.dispatch(() -> {
+            operations.decrementAndGet();
+            if (failure != null) {
+                future.completeExceptionally(failure);
+            } else if (result instanceof Refusal refusal) {
+                future.completeExceptionally(refusal.toException());
+            } else {
+                future.complete(mapping.apply(Objects.requireNonNull(result)));
+            }
+        }));
+        return future;
+    }
+
+    /** The mapping for an operation without a result. */
+    @SuppressWarnings("NullAway") // Null is the only value of Void.
+    public static Void noResult(Object result) {
+        return null;
+    }
+
+    // ---- For the recipes' clients
+
+    /** Proposes a record like any write of the application. */
+    public void propose(byte[] record, Port.Completion completion) {
+        port.propose(record, MountHost.Lane.DIRECT, settings().proposeTimeout(), completion);
+    }
+
+    public void observe(Observer observer) {
+        observers.add(observer);
+    }
+
+    /** @throws IllegalStateException if the node has not been started */
+    public boolean isClosed() {
+        settings();
+        return closedBecause != null;
+    }
+
+    public void requireOpen() {
+        if (isClosed()) {
+            throw closedException();
+        }
+    }
+
+    public NodeClosedException closedException() {
+        return new NodeClosedException("Not applied: " + closedBecause
+                + ", so its holds are lost and its waits have ended." + " Use the Coordination of a running node");
+    }
+
+    public Port.Settings settings() {
+        if (settings == null) {
+            throw new IllegalStateException("No node has been started with this Coordination."
+                    + " Pass its mount() to ZabNodeBuilder.mount, then call start()");
+        }
+        return settings;
+    }
+
+    public void beginManagedTask() {
+        managedTasks++;
+    }
+
+    public void endManagedTask() {
+        if (--managedTasks == 0) {
+            notifyAll();
+        }
+    }
+
+    public ReplicatedState state() {
+        return state;
+    }
+
+    public Port port() {
+        return port;
+    }
+
+    public Scheduler scheduler() {
+        return scheduler;
+    }
+
+    public SessionKeeper session() {
+        return session;
+    }
+
+    public Claims claims() {
+        return claims;
+    }
+
+    public Outbox outbox() {
+        return outbox;
+    }
+
+    public boolean isLeading() {
+        return leader.isLeading();
+    }
+
+    void onSession() {
+        claims.flush();
+        observers.forEach(Observer::onSession);
+    }
+}

@@ -1,0 +1,57 @@
+package io.zab.recipes.internal.client;
+
+import io.zab.MountHost;
+import io.zab.PeerId;
+import io.zab.Timeouts;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the {@link Client} needs from its node. A real node and the simulator implement it.
+ *
+ * <p>No method may block or call back. A completion runs later, while the caller holds the client's monitor.
+ */
+public interface Port {
+    /** The deadline of a request that is never given up. */
+    Duration NEVER = Duration.ofDays(36_500);
+
+    /** Receives a command's result, or the core's exception. Exactly one of them is null. */
+    interface Completion {
+        void complete(@Nullable Object result, @Nullable Throwable failure);
+    }
+
+    /**
+     * The facts about a node that do not change.
+     *
+     * @param processId a random number that tells this process from the peer's earlier ones
+     */
+    record Settings(
+            PeerId self,
+            long processId,
+            Duration lease,
+            boolean fastRelease,
+            Timeouts timeouts,
+            Duration proposeTimeout,
+            int payloadBytesMax) {}
+
+    /** Returns the monotonic clock. Any thread. */
+    long nanoTime();
+
+    /** Proposes a record. Records are applied in the order of these calls. */
+    void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion);
+
+    /** Completes once this node has applied everything that was committed before the call. */
+    void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion);
+
+    /** Runs the application's code later, without the client's monitor. Tasks may run concurrently. */
+    void dispatch(Runnable task);
+
+    /** Asks for an earlier {@link Client#poll()}, because a nearer deadline was scheduled. */
+    void wakeUp();
+
+    /** Returns whether the mount is active. */
+    boolean isActive();
+
+    /** Returns whether this node has a link to the peer and has heard from it within a follower timeout. */
+    boolean isReachable(int peer);
+}

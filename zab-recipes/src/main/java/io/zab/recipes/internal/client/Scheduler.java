@@ -1,0 +1,73 @@
+package io.zab.recipes.internal.client;
+
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.TreeSet;
+
+/** The deadlines of one process, on its own monotonic clock. */
+public final class Scheduler {
+    /** A scheduled action. */
+    public final class Alarm {
+        private final long at;
+        private final long number = ++scheduled;
+        private final Runnable action;
+
+        private Alarm(long at, Runnable action) {
+            this.at = at;
+            this.action = action;
+        }
+
+        long at() {
+            return at;
+        }
+
+        public void cancel() {
+            alarms.remove(this);
+        }
+    }
+
+    private final TreeSet<Alarm> alarms =
+            new TreeSet<>(Comparator.<Alarm>comparingLong(Alarm::at).thenComparingLong(alarm -> alarm.number));
+    private final Port port;
+    private final long origin;
+    private long scheduled;
+    private long nextPoll = Long.MAX_VALUE;
+
+    Scheduler(Port port) {
+        this.port = port;
+        this.origin = port.nanoTime();
+    }
+
+    /** Returns the nanoseconds since the client was created, which unlike the clock itself do not wrap. Any thread. */
+    public long now() {
+        return port.nanoTime() - origin;
+    }
+
+    public Alarm at(long time, Runnable action) {
+        Alarm alarm = new Alarm(time, action);
+        alarms.add(alarm);
+        if (time < nextPoll) {
+            nextPoll = time;
+            port.wakeUp();
+        }
+        return alarm;
+    }
+
+    public Alarm after(long nanos, Runnable action) {
+        return at(now() + nanos, action);
+    }
+
+    /** Runs the actions that are due, and returns the nanoseconds until the next one; {@link Long#MAX_VALUE} if none. */
+    long runDue() {
+        long now = now();
+        nextPoll = Long.MIN_VALUE; // No wake-up is needed for what the actions schedule.
+        try {
+            while (!alarms.isEmpty() && alarms.first().at <= now) {
+                Objects.requireNonNull(alarms.pollFirst()).action.run();
+            }
+        } finally {
+            nextPoll = alarms.isEmpty() ? Long.MAX_VALUE : alarms.first().at;
+        }
+        return alarms.isEmpty() ? Long.MAX_VALUE : Math.max(0, nextPoll - now());
+    }
+}

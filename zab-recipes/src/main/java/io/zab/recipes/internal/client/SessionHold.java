@@ -1,0 +1,126 @@
+package io.zab.recipes.internal.client;
+
+import io.zab.recipes.Hold;
+import io.zab.recipes.internal.state.ClaimId;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link Hold} that is valid as long as its session's lease, unless it ends earlier. */
+public final class SessionHold implements Hold {
+    private final Client client;
+    private final Lease lease;
+    private final ClaimId claim;
+    private final long item;
+    private final long token;
+    private final Consumer<Outbox.Waiter> releaser;
+    private final CompletableFuture<Void> lost = new CompletableFuture<>();
+    private volatile boolean ended;
+
+    // Guarded by the client's monitor.
+    private @Nullable CompletableFuture<Void> released;
+    private @Nullable Runnable onLoss;
+
+    /**
+     * @param item the id of the work item; 0 for any other hold
+     * @param releaser frees the resource; called once, under the client's monitor
+     */
+    public SessionHold(
+            Client client, Lease lease, ClaimId claim, long item, long token, Consumer<Outbox.Waiter> releaser) {
+        this.client = client;
+        this.lease = lease;
+        this.claim = claim;
+        this.item = item;
+        this.token = token;
+        this.releaser = releaser;
+    }
+
+    @Override
+    public long token() {
+        return token;
+    }
+
+    @Override
+    public boolean isValid() {
+        return !ended && lease.isValid();
+    }
+
+    @Override
+    public CompletableFuture<Void> lost() {
+        return lost;
+    }
+
+    @Override
+    public CompletableFuture<Void> release() {
+        synchronized (client) {
+            if (released != null) {
+                return released;
+            }
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            released = done;
+            if (isValid()) {
+                ended = true;
+                releaser.accept(failure -> client.port().dispatch(() -> {
+                    if (failure == null) {
+                        done.complete(null);
+                    } else {
+                        done.completeExceptionally(failure);
+                    }
+                }));
+            } else {
+                lose();
+                // This frees the resource before the old session expires.
+                releaser.accept(Outbox.Waiter.NONE);
+                done.complete(null);
+            }
+            return done;
+        }
+    }
+
+    @Override
+    public void close() {
+        var unused = release();
+    }
+
+    // ---- The caller holds the client's monitor
+
+    /** Invalidates the hold and reports its loss, unless it has ended already. */
+    public void lose() {
+        if (!ended) {
+            ended = true;
+            if (onLoss != null) {
+                onLoss.run();
+            }
+            client.port().dispatch(() -> lost.complete(null));
+        }
+    }
+
+    /** Invalidates the hold without reporting a loss. */
+    public void invalidate() {
+        ended = true;
+    }
+
+    /** Sets an action that runs at the loss, under the monitor, so it does not depend on the callback executor. */
+    public void onLoss(Runnable action) {
+        onLoss = action;
+    }
+
+    // ---- Any thread
+
+    public boolean belongsTo(Client other) {
+        return client.equals(other);
+    }
+
+    public ClaimId claim() {
+        return claim;
+    }
+
+    public long item() {
+        return item;
+    }
+
+    @Override
+    public String toString() {
+        return "Hold[token=" + token + ", valid=" + isValid() + "]";
+    }
+}

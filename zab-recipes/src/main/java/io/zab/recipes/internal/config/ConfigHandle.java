@@ -1,0 +1,196 @@
+package io.zab.recipes.internal.config;
+
+import io.zab.recipes.Hold;
+import io.zab.recipes.Limits;
+import io.zab.recipes.config.ConfigStore;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.config.Registration;
+import io.zab.recipes.config.Txn;
+import io.zab.recipes.config.TxnResult;
+import io.zab.recipes.config.Watch;
+import io.zab.recipes.config.Watcher;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.SessionHold;
+import io.zab.recipes.internal.client.SessionTask;
+import io.zab.recipes.internal.config.ConfigCommand.Operation;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The configuration store of one node. Any thread. */
+public final class ConfigHandle implements ConfigStore {
+    private final Client client;
+    private final ConfigState store;
+    private final Watches watches;
+    private final Registrations registrations;
+
+    public ConfigHandle(Client client, ConfigState store) {
+        this.client = client;
+        this.store = store;
+        this.watches = new Watches(client, store);
+        this.registrations = new Registrations(client, store);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Entry>> get(String key) {
+        return read(Checks.name("key", key), view -> view.get(key));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Entry>> getLocal(String key) {
+        Refusal refusal = Checks.name("key", key);
+        synchronized (client) {
+            if (refusal != null || client.isClosed()) {
+                return CompletableFuture.failedFuture(
+                        refusal != null ? refusal.toException() : client.closedException());
+            }
+            return CompletableFuture.completedFuture(store.view().get(key));
+        }
+    }
+
+    @Override
+    public CompletableFuture<List<Entry>> list(String prefix, String afterKey, int max) {
+        Objects.requireNonNull(prefix, "prefix");
+        Objects.requireNonNull(afterKey, "afterKey");
+        return read(Checks.range("max", max, 1, Limits.PAGE_ENTRIES), view -> view.list(prefix, afterKey, max));
+    }
+
+    @Override
+    public CompletableFuture<List<Entry>> history(String key) {
+        return read(Checks.name("key", key), view -> view.history(key));
+    }
+
+    private <T> CompletableFuture<T> read(@Nullable Refusal refusal, Function<ConfigView, T> reader) {
+        return refusal != null
+                ? CompletableFuture.failedFuture(refusal.toException())
+                : client.read(store::view, view -> reader.apply((ConfigView) view));
+    }
+
+    @Override
+    public CompletableFuture<Long> put(String key, byte[] value) {
+        return commit(List.of(new Operation.Put(key, value, false)), Long.class::cast);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> delete(String key) {
+        return commit(List.of(new Operation.Delete(key)), revision -> (Long) revision != 0);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> compareAndSet(String key, long revision, byte[] value) {
+        return commit(
+                List.of(new Operation.IfRevision(key, revision), new Operation.Put(key, value, false)),
+                Long.class::isInstance);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> rollback(String key, long toRevision, long expectedRevision) {
+        return client.submit(
+                Checks.name("key", key),
+                store,
+                new ConfigCommand.Rollback(key, toRevision, expectedRevision),
+                Long.class::isInstance);
+    }
+
+    private <T> CompletableFuture<T> commit(List<Operation> operations, Function<Object, T> mapping) {
+        Refusal refusal = ConfigState.check(operations);
+        if (refusal != null
+                || operations.stream().noneMatch(each -> each instanceof Operation.Put put && put.ephemeral())) {
+            return client.submit(refusal, store, new ConfigCommand.Commit(0, operations), mapping);
+        }
+        return client.operation(
+                completion -> SessionTask.run(
+                        client,
+                        session ->
+                                client.propose(store.encode(new ConfigCommand.Commit(session, operations)), completion),
+                        failure -> completion.complete(null, failure)),
+                mapping);
+    }
+
+    @Override
+    public Txn txn() {
+        return new Builder();
+    }
+
+    @Override
+    public Watch watch(String prefix, Watcher watcher) {
+        return watches.add(prefix, OptionalLong.empty(), watcher);
+    }
+
+    @Override
+    public Watch watch(String prefix, long afterRevision, Watcher watcher) {
+        Checks.require(Checks.range("afterRevision", afterRevision, 0, Long.MAX_VALUE - 1));
+        return watches.add(prefix, OptionalLong.of(afterRevision), watcher);
+    }
+
+    @Override
+    public Registration register(String key, byte[] value) {
+        Checks.require(Checks.first(Checks.name("key", key), Checks.value(value)));
+        return registrations.add(key, value.clone());
+    }
+
+    private final class Builder implements Txn {
+        private final List<Operation> operations = new ArrayList<>();
+        private final List<Hold> holds = new ArrayList<>();
+
+        private Txn add(Operation operation) {
+            operations.add(operation);
+            return this;
+        }
+
+        @Override
+        public Txn ifRevision(String key, long revision) {
+            return add(new Operation.IfRevision(Objects.requireNonNull(key, "key"), revision));
+        }
+
+        @Override
+        public Txn ifAbsent(String key) {
+            return ifRevision(key, 0);
+        }
+
+        @Override
+        public Txn ifHeld(Hold hold) {
+            if (!(Objects.requireNonNull(hold, "hold") instanceof SessionHold own) || !own.belongsTo(client)) {
+                throw new IllegalArgumentException(
+                        hold + " belongs to another Coordination. Use the store of the node that holds it");
+            }
+            holds.add(hold);
+            return add(new Operation.IfHeld(own.claim(), own.item(), own.token()));
+        }
+
+        @Override
+        public Txn put(String key, byte[] value) {
+            return add(new Operation.Put(Objects.requireNonNull(key, "key"), value.clone(), false));
+        }
+
+        @Override
+        public Txn putEphemeral(String key, byte[] value) {
+            return add(new Operation.Put(Objects.requireNonNull(key, "key"), value.clone(), true));
+        }
+
+        @Override
+        public Txn delete(String key) {
+            return add(new Operation.Delete(Objects.requireNonNull(key, "key")));
+        }
+
+        @Override
+        public CompletableFuture<TxnResult> commit() {
+            if (!holds.stream().allMatch(Hold::isValid)) {
+                // Its release may still be queued, so the replicated state could show it as held.
+                return client.operation(completion -> completion.complete(false, null), Builder::result);
+            }
+            return ConfigHandle.this.commit(List.copyOf(operations), Builder::result);
+        }
+
+        private static TxnResult result(Object result) {
+            return result instanceof Long revision ? new TxnResult(true, revision) : new TxnResult(false, 0);
+        }
+    }
+}

@@ -1,0 +1,254 @@
+package io.zab.recipes.internal.config;
+
+import io.zab.Codec;
+import io.zab.recipes.Limits;
+import io.zab.recipes.internal.config.ConfigCommand.Operation;
+import io.zab.recipes.internal.config.ConfigView.KeyChange;
+import io.zab.recipes.internal.config.ConfigView.KeyHistory;
+import io.zab.recipes.internal.config.ConfigView.Revision;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Part;
+import io.zab.recipes.internal.state.PersistentMap;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated configuration store and its change log. All writes of one record form one revision, the record's zxid.
+ *
+ * <p>The change log and the history of deleted keys have their own memory budget, so a deletion frees memory at once.
+ */
+public final class ConfigState extends Part<ConfigCommand> {
+    private static final long ONLY_ROW = 0;
+
+    private final Table<String, KeyHistory> keys = new Table<>(
+            Codec.strings(),
+            Codec.records(KeyHistory.class),
+            (key, history) -> history.current().present() ? history.charge(key) : 0);
+    private final Table<Long, Revision> log =
+            new Table<>(Codec.longs(), Codec.records(Revision.class), (zxid, revision) -> revision.charge());
+    private final Table<Long, Long> trimmedThrough = new Table<>(Codec.longs(), Codec.longs(), (row, zxid) -> 0);
+    private final List<Table<?, ?>> tables = List.of(keys, log, trimmedThrough);
+    private final Map<Long, TreeSet<String>> ephemeralKeys = new HashMap<>();
+    /** The writes of the current record. */
+    private final TreeMap<String, Version> writes = new TreeMap<>();
+
+    private @Nullable Revision lastRevision;
+
+    public ConfigState(ReplicatedState state) {
+        super(state, 4, Codec.records(ConfigCommand.class));
+    }
+
+    ConfigView view() {
+        Long trimmed = trimmedThrough.get(ONLY_ROW);
+        return new ConfigView(keys.rows(), log.rows(), state.zxid(), trimmed == null ? 0 : trimmed);
+    }
+
+    /** Returns what the last record changed; null if it changed no key. */
+    @Nullable
+    Revision lastRevision() {
+        return lastRevision;
+    }
+
+    private Version current(String key) {
+        KeyHistory history = keys.get(key);
+        return history == null || !history.current().present() ? Version.ABSENT : history.current();
+    }
+
+    /** Checks what does not depend on the state. */
+    static @Nullable Refusal check(List<Operation> operations) {
+        if (operations.size() > Limits.TXN_OPERATIONS) {
+            return Refusal.limit("the transaction has " + operations.size() + " operations, and the limit is "
+                    + Limits.TXN_OPERATIONS + ". Split it");
+        }
+        Refusal refusal = null;
+        for (Operation operation : operations) {
+            if (operation instanceof Operation.Put put) {
+                refusal = Checks.first(refusal, Checks.name("key", put.key()), Checks.value(put.value()));
+            } else if (operation instanceof Operation.Delete delete) {
+                refusal = Checks.first(refusal, Checks.name("key", delete.key()));
+            } else if (operation instanceof Operation.IfRevision condition) {
+                refusal = Checks.first(refusal, Checks.name("key", condition.key()));
+            }
+        }
+        return refusal;
+    }
+
+    @Override
+    protected Object apply(ConfigCommand command) {
+        if (command instanceof ConfigCommand.Commit commit) {
+            return commit(commit);
+        } else if (command instanceof ConfigCommand.Rollback rollback) {
+            return rollback(rollback);
+        }
+        ConfigCommand.Unregister unregister = (ConfigCommand.Unregister) command;
+        boolean owned = unregister.session() != 0 && current(unregister.key()).session() == unregister.session();
+        if (owned) {
+            writes.put(unregister.key(), Version.deletion(state.zxid()));
+        }
+        return owned;
+    }
+
+    private Object commit(ConfigCommand.Commit commit) {
+        Refusal refusal = check(commit.operations());
+        if (refusal != null) {
+            return refusal;
+        }
+        if (commit.session() != 0 && !state.sessions().belongsToProposer(commit.session())) {
+            return Refusal.SESSION_ENDED;
+        }
+        for (Operation operation : commit.operations()) {
+            if (!holds(operation)) {
+                return false;
+            }
+        }
+        for (Operation operation : commit.operations()) {
+            if (operation instanceof Operation.Put put) {
+                long session = put.ephemeral() ? commit.session() : 0;
+                writes.put(
+                        put.key(),
+                        new Version(
+                                true, put.value(), state.zxid(), state.proposer(), state.leaderTimeMillis(), session));
+            } else if (operation instanceof Operation.Delete delete
+                    && current(delete.key()).present()) {
+                writes.put(delete.key(), Version.deletion(state.zxid()));
+            } else if (operation instanceof Operation.Delete delete) {
+                writes.remove(delete.key());
+            }
+        }
+        refusal = state.checkMemory(growth());
+        if (refusal != null) {
+            writes.clear();
+            return refusal;
+        }
+        return writes.isEmpty() ? 0L : state.zxid();
+    }
+
+    private boolean holds(Operation operation) {
+        if (operation instanceof Operation.IfRevision condition) {
+            return current(condition.key()).revision() == condition.revision();
+        }
+        return !(operation instanceof Operation.IfHeld held) || state.isHeld(held.claim(), held.item(), held.token());
+    }
+
+    private long growth() {
+        long bytes = 0;
+        for (Map.Entry<String, Version> write : writes.entrySet()) {
+            String key = write.getKey();
+            KeyHistory before = keys.get(key);
+            bytes += write.getValue().present()
+                    ? appended(before, write.getValue()).charge(key)
+                    : 0;
+            bytes -= before != null && before.current().present() ? before.charge(key) : 0;
+        }
+        return bytes;
+    }
+
+    private Object rollback(ConfigCommand.Rollback rollback) {
+        KeyHistory history = keys.get(rollback.key());
+        for (Version version : history == null ? List.<Version>of() : history.versions()) {
+            if (version.present() && version.revision() == rollback.toRevision()) {
+                return commit(new ConfigCommand.Commit(
+                        0,
+                        List.of(
+                                new Operation.IfRevision(rollback.key(), rollback.expectedRevision()),
+                                new Operation.Put(rollback.key(), version.value(), false))));
+            }
+        }
+        return new Refusal(
+                Refusal.Cause.NOT_FOUND,
+                "key " + Checks.quote(rollback.key()) + " has no revision " + rollback.toRevision()
+                        + " in its history. Choose one from history(key)");
+    }
+
+    @Override
+    protected void onSessionEnded(long session) {
+        ephemeralKeys
+                .getOrDefault(session, new TreeSet<>())
+                .forEach(key -> writes.put(key, Version.deletion(state.zxid())));
+    }
+
+    @Override
+    protected void finishRecord() {
+        lastRevision = null;
+        if (writes.isEmpty()) {
+            return;
+        }
+        List<KeyChange> changes = new ArrayList<>(writes.size());
+        long charge = 0;
+        for (Map.Entry<String, Version> write : writes.entrySet()) {
+            String key = write.getKey();
+            Version before = current(key);
+            Version after = write.getValue();
+            KeyHistory history = appended(keys.get(key), after);
+            keys.put(key, history);
+            moveOwnership(key, before.session(), after.session());
+            changes.add(new KeyChange(key, before, after));
+            charge += Table.charge(key) + before.charge() + (after.present() ? after.charge() : history.charge(key));
+        }
+        writes.clear();
+        lastRevision = new Revision(changes, charge);
+        log.put(state.zxid(), lastRevision);
+        trim();
+    }
+
+    private static KeyHistory appended(@Nullable KeyHistory history, Version version) {
+        List<Version> older = history == null ? List.of() : history.versions();
+        List<Version> versions = new ArrayList<>(Math.min(older.size() + 1, Limits.KEY_VERSIONS));
+        versions.add(version);
+        versions.addAll(older.subList(0, Math.min(older.size(), Limits.KEY_VERSIONS - 1)));
+        return new KeyHistory(versions);
+    }
+
+    private void moveOwnership(String key, long from, long to) {
+        if (from != 0) {
+            ephemeralKeys.computeIfPresent(
+                    from, (session, owned) -> owned.remove(key) && owned.isEmpty() ? null : owned);
+        }
+        if (to != 0) {
+            ephemeralKeys.computeIfAbsent(to, session -> new TreeSet<>()).add(key);
+        }
+    }
+
+    private void trim() {
+        while (log.rows().size() > Limits.CHANGE_LOG_REVISIONS || log.bytes() > Limits.CHANGE_LOG_BYTES) {
+            PersistentMap.Node<Long, Revision> oldest =
+                    Objects.requireNonNull(log.rows().first());
+            log.remove(oldest.key());
+            trimmedThrough.put(ONLY_ROW, oldest.key());
+            for (KeyChange change : oldest.value().changes()) {
+                if (!change.after().present()
+                        && keys.require(change.key()).current().revision() == oldest.key()) {
+                    keys.remove(change.key());
+                }
+            }
+        }
+    }
+
+    @Override
+    protected long bytes() {
+        return keys.bytes();
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return tables;
+    }
+
+    @Override
+    protected void reindex() {
+        lastRevision = null;
+        ephemeralKeys.clear();
+        keys.rows()
+                .forEach(
+                        row -> moveOwnership(row.key(), 0, row.value().current().session()));
+    }
+}

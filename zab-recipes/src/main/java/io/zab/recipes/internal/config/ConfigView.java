@@ -1,0 +1,87 @@
+package io.zab.recipes.internal.config;
+
+import io.zab.recipes.config.Change;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.internal.state.PersistentMap;
+import io.zab.recipes.internal.state.Table;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The store at one moment. Immutable, so it can be read without the client's monitor.
+ *
+ * @param revision every change up to this zxid is included, and no later one
+ * @param trimmedThrough the change log lacks changes at or before this revision
+ */
+record ConfigView(
+        PersistentMap<String, KeyHistory> keys, PersistentMap<Long, Revision> log, long revision, long trimmedThrough) {
+    /** @param versions newest first; never empty */
+    record KeyHistory(List<Version> versions) {
+        Version current() {
+            return versions.get(0);
+        }
+
+        long charge(String key) {
+            long bytes = Table.charge(key);
+            for (Version version : versions) {
+                bytes += version.charge();
+            }
+            return bytes;
+        }
+    }
+
+    record KeyChange(String key, Version before, Version after) {}
+
+    /**
+     * One entry of the change log.
+     *
+     * @param changes in key order
+     * @param charge includes the history of the keys that it deletes, which lives as long as this entry
+     */
+    record Revision(List<KeyChange> changes, long charge) {
+        boolean touches(String prefix) {
+            return changes.stream().anyMatch(change -> change.key().startsWith(prefix));
+        }
+
+        List<Change> under(String prefix, long revision) {
+            return changes.stream()
+                    .filter(change -> change.key().startsWith(prefix))
+                    .map(change -> new Change(
+                            change.key(),
+                            revision,
+                            change.before().toEntry(change.key()),
+                            change.after().toEntry(change.key())))
+                    .toList();
+        }
+    }
+
+    Optional<Entry> get(String key) {
+        KeyHistory history = keys.get(key);
+        return history == null ? Optional.empty() : history.current().toEntry(key);
+    }
+
+    List<Entry> history(String key) {
+        KeyHistory history = keys.get(key);
+        return history == null
+                ? List.of()
+                : history.versions().stream()
+                        .flatMap(version -> version.toEntry(key).stream())
+                        .toList();
+    }
+
+    List<Entry> list(String prefix, String afterKey, int max) {
+        List<Entry> entries = new ArrayList<>();
+        for (PersistentMap.Node<String, KeyHistory> row :
+                keys.from(afterKey.compareTo(prefix) > 0 ? afterKey : prefix)) {
+            if (entries.size() == max || !row.key().startsWith(prefix)) {
+                break;
+            }
+            if (!row.key().equals(afterKey)) {
+                row.value().current().toEntry(row.key()).ifPresent(entries::add);
+            }
+        }
+        return Collections.unmodifiableList(entries);
+    }
+}

@@ -1,0 +1,27 @@
+package io.zab.recipes.internal.config;
+
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.internal.state.Table;
+import java.util.Optional;
+
+/**
+ * One version of a key.
+ *
+ * @param present false for a deletion
+ * @param session the owner of an ephemeral key; else 0
+ */
+record Version(boolean present, byte[] value, long revision, int author, long timeMillis, long session) {
+    static final Version ABSENT = deletion(0);
+
+    static Version deletion(long revision) {
+        return new Version(false, new byte[0], revision, 0, 0, 0);
+    }
+
+    long charge() {
+        return Table.ROW_BYTES / 4 + (long) value.length;
+    }
+
+    Optional<Entry> toEntry(String key) {
+        return present ? Optional.of(new StoredEntry(key, this)) : Optional.empty();
+    }
+}

@@ -1,0 +1,37 @@
+package io.zab.recipes.internal.counter;
+
+import io.zab.recipes.counter.Counter;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Kind;
+import java.util.concurrent.CompletableFuture;
+
+/** One counter. Any thread. */
+public final class CounterHandle implements Counter {
+    private final Client client;
+    private final CounterState counters;
+    private final String name;
+
+    public CounterHandle(Client client, CounterState counters, String name) {
+        Checks.require(Checks.name("name", name));
+        this.client = client;
+        this.counters = counters;
+        this.name = name;
+    }
+
+    @Override
+    public CompletableFuture<Long> get() {
+        return client.read(Kind.COUNTER, name, () -> counters.valueOf(name));
+    }
+
+    @Override
+    public CompletableFuture<Long> addAndGet(long delta) {
+        return client.submit(null, counters, new CounterState.Command.Add(name, delta), Long.class::cast);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> compareAndSet(long expected, long value) {
+        return client.submit(
+                null, counters, new CounterState.Command.CompareAndSet(name, expected, value), Boolean.class::cast);
+    }
+}

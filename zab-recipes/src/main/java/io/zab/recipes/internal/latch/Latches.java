@@ -1,0 +1,157 @@
+package io.zab.recipes.internal.latch;
+
+import io.zab.MountHost;
+import io.zab.NodeClosedException;
+import io.zab.recipes.Limits;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.Observer;
+import io.zab.recipes.internal.client.Port;
+import io.zab.recipes.internal.client.Scheduler;
+import io.zab.recipes.internal.client.Wait;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.latch.Latch;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** The latch handles of one node, and its callers that wait for a latch. Waiting is local and writes nothing. */
+public final class Latches implements Observer {
+    private final Client client;
+    private final LatchState latches;
+    private final Set<Waiter> waiters = new LinkedHashSet<>();
+
+    public Latches(Client client, LatchState latches) {
+        this.client = client;
+        this.latches = latches;
+        client.observe(this);
+    }
+
+    public Latch handle(String name, int count) {
+        Checks.require(Checks.first(Checks.name("name", name), Checks.range("the count", count, 1, Limits.PARTIES)));
+        return new Handle(name, count);
+    }
+
+    @Override
+    public void afterRecord() {
+        String opened = latches.justOpened();
+        if (opened != null) {
+            waiters.stream()
+                    .filter(waiter -> waiter.latch.name.equals(opened))
+                    .toList()
+                    .forEach(Waiter::check);
+        }
+    }
+
+    @Override
+    public void afterRestore() {
+        List.copyOf(waiters).forEach(Waiter::check);
+    }
+
+    @Override
+    public void onClose(NodeClosedException closed) {
+        List.copyOf(waiters).forEach(waiter -> waiter.finish(null, closed));
+    }
+
+    private final class Handle implements Latch {
+        private final String name;
+        private final int count;
+
+        Handle(String name, int count) {
+            this.name = name;
+            this.count = count;
+        }
+
+        @Override
+        public CompletableFuture<Void> countDown(String participant) {
+            return client.submit(
+                    Checks.name("participant", participant),
+                    latches,
+                    new LatchState.Command.CountDown(name, count, participant),
+                    Client::noResult);
+        }
+
+        @Override
+        public CompletableFuture<Boolean> await(Duration wait) {
+            Waiter waiter = new Waiter(this, Checks.nanos(wait));
+            CompletableFuture<Boolean> future = client.operation(waiter::begin, Boolean.class::cast);
+            var unused = future.whenComplete((open, failure) -> {
+                synchronized (client) {
+                    waiter.finish(false, null); // Frees the waiter if the caller has cancelled it.
+                }
+            });
+            return future;
+        }
+
+        @Override
+        public CompletableFuture<Integer> remaining() {
+            return client.read(() -> latches.remaining(name, count), Integer.class::cast);
+        }
+
+        @Override
+        public CompletableFuture<Boolean> delete() {
+            return client.submit(null, latches, new LatchState.Command.Delete(name), Boolean.class::cast);
+        }
+    }
+
+    private final class Waiter {
+        private final Handle latch;
+        private final long waitNanos;
+        private Port.@Nullable Completion completion;
+        private Scheduler.@Nullable Alarm alarm;
+        /** Until the read barrier is passed, this node may still see an open latch that has since been deleted. */
+        private boolean upToDate;
+
+        Waiter(Handle latch, long waitNanos) {
+            this.latch = latch;
+            this.waitNanos = waitNanos;
+        }
+
+        void begin(Port.Completion begun) {
+            completion = begun;
+            waiters.add(this);
+            long deadline = client.scheduler().now() + waitNanos;
+            if (waitNanos > 0) {
+                giveUpAt(deadline + Math.max(0, Wait.FIRST_ANSWER_NANOS - waitNanos));
+            }
+            Duration timeout = waitNanos > 0
+                    ? Duration.ofNanos(waitNanos + Wait.FIRST_ANSWER_NANOS)
+                    : client.settings().proposeTimeout();
+            client.port().readBarrier(MountHost.Lane.DIRECT, timeout, (reached, failure) -> {
+                if (failure != null) {
+                    finish(null, failure);
+                } else if (waiters.contains(this)) {
+                    upToDate = true;
+                    giveUpAt(deadline);
+                    check();
+                }
+            });
+        }
+
+        private void giveUpAt(long time) {
+            if (alarm != null) {
+                alarm.cancel();
+            }
+            alarm = client.scheduler().at(time, () -> finish(false, null));
+        }
+
+        void check() {
+            Object remaining = latches.remaining(latch.name, latch.count);
+            if (upToDate && (remaining instanceof Refusal || remaining.equals(0))) {
+                finish(remaining instanceof Refusal ? remaining : true, null);
+            }
+        }
+
+        void finish(@Nullable Object result, @Nullable Throwable failure) {
+            if (waiters.remove(this) && completion != null) {
+                if (alarm != null) {
+                    alarm.cancel();
+                }
+                completion.complete(result, failure);
+            }
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.zab.recipes.internal.lock;
+
+import io.zab.recipes.Hold;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.lock.FencedLock;
+import io.zab.recipes.lock.FencedReadWriteLock;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
+
+/** A lock, or one side of a read-write lock: requests of a fixed weight. */
+public final class LockHandle implements FencedLock {
+    private final LockRequests requests;
+    private final int weight;
+    private final ThreadOwnedLock.Owners owners;
+
+    public LockHandle(LockRequests requests, int weight, ThreadOwnedLock.Owners owners) {
+        this.requests = requests;
+        this.weight = weight;
+        this.owners = owners;
+    }
+
+    /** A writer asks for the whole capacity, which no number of readers can use up. */
+    public static FencedReadWriteLock readWrite(
+            Client client, LockState locks, String name, ThreadOwnedLock.Owners owners) {
+        LockRequests requests = new LockRequests(client, locks, Kind.READ_WRITE_LOCK, name, Integer.MAX_VALUE);
+        return new ReadWrite(new LockHandle(requests, 1, owners), new LockHandle(requests, Integer.MAX_VALUE, owners));
+    }
+
+    private record ReadWrite(FencedLock read, FencedLock write) implements FencedReadWriteLock {}
+
+    @Override
+    public CompletableFuture<Hold> acquire() {
+        return requests.acquire(weight);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Hold>> tryAcquire(Duration wait) {
+        return requests.tryAcquire(weight, wait);
+    }
+
+    @Override
+    public Hold acquireBlocking() throws InterruptedException {
+        return requests.acquireBlocking(weight);
+    }
+
+    @Override
+    public Lock asLock() {
+        return new ThreadOwnedLock(requests, weight, owners);
+    }
+}

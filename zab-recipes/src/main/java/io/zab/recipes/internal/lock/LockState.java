@@ -1,0 +1,221 @@
+package io.zab.recipes.internal.lock;
+
+import io.zab.Codec;
+import io.zab.recipes.election.Leader;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.state.Part;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated state of locks, read-write locks, semaphores and elections. Each is a capacity and a queue of weighted
+ * requests, and exists only while it has a request.
+ */
+public final class LockState extends Part<LockState.Acquire> {
+    /** @param queues false for a single attempt */
+    public record Acquire(ClaimId claim, Kind kind, String name, int capacity, int weight, boolean queues) {}
+
+    /**
+     * @param order the zxid of the request
+     * @param token the zxid of the record that granted it; 0 while it waits
+     */
+    public record Request(Kind kind, String name, int capacity, int weight, long order, long token) {}
+
+    private static final class Resource {
+        final Kind kind;
+        final int capacity;
+        final TreeMap<Long, ClaimId> waiters = new TreeMap<>();
+        final TreeSet<ClaimId> holders = new TreeSet<>();
+        long used;
+
+        Resource(Kind kind, int capacity) {
+            this.kind = kind;
+            this.capacity = capacity;
+        }
+    }
+
+    private final Table<ClaimId, Request> requests = new Table<>(
+            ClaimId.CODEC, Codec.records(Request.class), (claim, request) -> 2 * Table.charge(request.name()));
+    private final List<Table<?, ?>> tables = List.of(requests);
+    private final Map<String, Resource> resources = new HashMap<>();
+    private final Set<String> changed = new LinkedHashSet<>();
+
+    public LockState(ReplicatedState state) {
+        super(state, 2, Codec.records(Acquire.class));
+    }
+
+    public @Nullable Request request(ClaimId claim) {
+        return requests.get(claim);
+    }
+
+    /** Returns the holder of an exclusive resource. */
+    Optional<Leader> holderOf(String name) {
+        Resource resource = resources.get(name);
+        if (resource == null || resource.holders.isEmpty()) {
+            return Optional.empty();
+        }
+        ClaimId holder = resource.holders.first();
+        return Optional.of(new Leader(
+                state.sessions().peerOf(holder), requests.require(holder).token()));
+    }
+
+    @Override
+    protected Object apply(Acquire acquire) {
+        Refusal refusal = check(acquire);
+        if (refusal != null) {
+            return refusal;
+        }
+        if (!acquire.queues() && !isAvailable(acquire)) {
+            return false;
+        }
+        if (!acquire.queues() && !state.sessions().isEligible(acquire.claim())) {
+            return Refusal.SESSION_SUSPECTED;
+        }
+        Request request =
+                new Request(acquire.kind(), acquire.name(), acquire.capacity(), acquire.weight(), state.zxid(), 0);
+        requests.put(acquire.claim(), request);
+        index(acquire.claim(), request);
+        changed.add(acquire.name());
+        return true;
+    }
+
+    private @Nullable Refusal check(Acquire acquire) {
+        int capacityMax = switch (acquire.kind()) {
+            case LOCK, ELECTION -> 1;
+            case SEMAPHORE, READ_WRITE_LOCK -> Integer.MAX_VALUE;
+            default -> 0;
+        };
+        Refusal refusal = Checks.first(
+                Checks.range("the capacity", acquire.capacity(), 1, capacityMax),
+                Checks.range("the number of permits", acquire.weight(), 1, acquire.capacity()),
+                state.checkClaim(acquire.claim(), acquire.kind(), acquire.name()));
+        Resource resource = resources.get(acquire.name());
+        if (refusal == null && resource != null && resource.capacity != acquire.capacity()) {
+            return Refusal.conflict(acquire.kind().named(acquire.name()) + " is in use with " + resource.capacity
+                    + " permits, not " + acquire.capacity() + ". Use the same number on every node");
+        }
+        return refusal;
+    }
+
+    private boolean isAvailable(Acquire acquire) {
+        Resource resource = resources.get(acquire.name());
+        return resource == null
+                || (resource.used + acquire.weight() <= resource.capacity && nextWaiter(resource) == null);
+    }
+
+    private @Nullable ClaimId nextWaiter(Resource resource) {
+        for (ClaimId waiter : resource.waiters.values()) {
+            if (state.sessions().isEligible(waiter)) {
+                return waiter;
+            }
+        }
+        return null;
+    }
+
+    @Override
+    protected void finishRecord() {
+        if (!changed.isEmpty()) {
+            changed.forEach(this::grant);
+            changed.clear();
+        }
+    }
+
+    private void grant(String name) {
+        Resource resource = resources.get(name);
+        Iterator<ClaimId> waiters = resource == null
+                ? Collections.emptyIterator()
+                : resource.waiters.values().iterator();
+        while (resource != null && resource.used < resource.capacity && waiters.hasNext()) {
+            ClaimId claim = waiters.next();
+            if (!state.sessions().isEligible(claim)) {
+                continue;
+            }
+            Request request = requests.require(claim);
+            if (resource.used + request.weight() > resource.capacity) {
+                return;
+            }
+            waiters.remove();
+            resource.holders.add(claim);
+            resource.used += request.weight();
+            requests.put(
+                    claim,
+                    new Request(
+                            request.kind(), name, request.capacity(), request.weight(), request.order(), state.zxid()));
+            state.markChanged(claim);
+        }
+    }
+
+    private void index(ClaimId claim, Request request) {
+        Resource resource =
+                resources.computeIfAbsent(request.name(), name -> new Resource(request.kind(), request.capacity()));
+        if (request.token() == 0) {
+            resource.waiters.put(request.order(), claim);
+        } else {
+            resource.holders.add(claim);
+            resource.used += request.weight();
+        }
+        state.registerClaim(claim, this);
+    }
+
+    @Override
+    protected void endClaim(ClaimId claim, boolean sessionEnded) {
+        Request request = Objects.requireNonNull(requests.remove(claim));
+        Resource resource = Objects.requireNonNull(resources.get(request.name()));
+        resource.waiters.remove(request.order());
+        if (resource.holders.remove(claim)) {
+            resource.used -= request.weight();
+        }
+        if (resource.waiters.isEmpty() && resource.holders.isEmpty()) {
+            resources.remove(request.name());
+        }
+        changed.add(request.name());
+        state.unregisterClaim(claim);
+    }
+
+    @Override
+    protected boolean isWaiting(ClaimId claim) {
+        return requests.require(claim).token() == 0;
+    }
+
+    @Override
+    protected boolean isHeld(ClaimId claim, long item, long token) {
+        return token != 0 && requests.require(claim).token() == token;
+    }
+
+    @Override
+    protected void onSuspicionChanged(ClaimId claim) {
+        changed.add(requests.require(claim).name());
+    }
+
+    @Override
+    protected @Nullable Kind kindOf(String name) {
+        Resource resource = resources.get(name);
+        return resource == null ? null : resource.kind;
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return tables;
+    }
+
+    @Override
+    protected void reindex() {
+        resources.clear();
+        requests.rows().forEach(row -> index(row.key(), row.value()));
+    }
+}

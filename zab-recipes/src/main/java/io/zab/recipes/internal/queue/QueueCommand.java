@@ -1,0 +1,32 @@
+package io.zab.recipes.internal.queue;
+
+import io.zab.Tag;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.queue.QueueOptions;
+
+/** The commands of the queues. */
+public sealed interface QueueCommand {
+    /** The replicated form of {@link QueueOptions}. */
+    record Bounds(int maxMessages, long maxBytes, int maxAttempts) {}
+
+    @Tag(1)
+    record Offer(String queue, Bounds bounds, int priority, long delayNanos, byte[] value) implements QueueCommand {}
+
+    @Tag(2)
+    record Take(ClaimId claim, String queue, Bounds bounds, long leaseNanos, boolean queues) implements QueueCommand {}
+
+    @Tag(3)
+    record Ack(long id, long token) implements QueueCommand {}
+
+    @Tag(4)
+    record Nack(long id, long token, long delayNanos) implements QueueCommand {}
+
+    @Tag(5)
+    record Extend(long id, long token, long leaseNanos) implements QueueCommand {}
+
+    @Tag(6)
+    record Redrive(String queue, long id) implements QueueCommand {}
+
+    @Tag(7)
+    record Discard(String queue, long id) implements QueueCommand {}
+}

@@ -1,0 +1,266 @@
+package io.zab.recipes.internal.queue;
+
+import io.zab.Codec;
+import io.zab.NotAppliedException;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Limits;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.Lease;
+import io.zab.recipes.internal.client.Outbox;
+import io.zab.recipes.internal.client.Wait;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.queue.DeadLetter;
+import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.QueueStats;
+import io.zab.recipes.queue.WorkQueue;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One queue with its codec and options. Any thread. */
+public final class QueueHandle<T> implements WorkQueue<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    /** Gives consumers with a newer codec a chance before the attempts are used up. */
+    private static final Duration UNDECODABLE_DELAY = Duration.ofSeconds(1);
+
+    private final Client client;
+    private final QueueState queues;
+    private final String name;
+    private final Codec<T> codec;
+    private final QueueCommand.Bounds bounds;
+
+    public QueueHandle(Client client, QueueState queues, String name, Codec<T> codec, QueueOptions options) {
+        Checks.require(Checks.name("name", name));
+        this.client = client;
+        this.queues = queues;
+        this.name = name;
+        this.codec = Objects.requireNonNull(codec, "codec");
+        this.bounds = new QueueCommand.Bounds(options.maxMessages(), options.maxBytes(), options.maxAttempts());
+    }
+
+    @Override
+    public CompletableFuture<Long> offer(T value) {
+        return offer(value, 0, Duration.ZERO);
+    }
+
+    @Override
+    public CompletableFuture<Long> offer(T value, int priority, Duration delay) {
+        Objects.requireNonNull(value, "value");
+        long delayNanos = Checks.nanos(delay);
+        byte[] bytes;
+        try {
+            bytes = codec.encode(value);
+        } catch (IOException | RuntimeException e) {
+            return CompletableFuture.failedFuture(new NotAppliedException(
+                            "Not applied: the codec of " + Kind.QUEUE.named(name) + " cannot encode the message: " + e)
+                    .initCause(e));
+        }
+        Refusal refusal = Checks.first(Checks.value(bytes), Checks.delay("delay", delayNanos));
+        return client.submit(
+                refusal, queues, new QueueCommand.Offer(name, bounds, priority, delayNanos, bytes), Long.class::cast);
+    }
+
+    @Override
+    public CompletableFuture<Optional<Delivery<T>>> take(Duration lease, Duration wait) {
+        Take take = new Take(Checks.nanos(lease), Checks.nanos(wait));
+        Refusal refusal = Checks.lease(take.leaseNanos);
+        return refusal != null ? CompletableFuture.failedFuture(refusal.toException()) : take.start();
+    }
+
+    @Override
+    public CompletableFuture<List<DeadLetter<T>>> deadLetters(long afterId, int max) {
+        Refusal refusal = Checks.range("max", max, 1, Limits.PAGE_ENTRIES);
+        if (refusal != null) {
+            return CompletableFuture.failedFuture(refusal.toException());
+        }
+        return client.read(
+                Kind.QUEUE,
+                name,
+                () -> queues.deadLetters(name, afterId, max).entrySet().stream()
+                        .<DeadLetter<T>>map(dead -> new Dead(dead.getKey(), dead.getValue()))
+                        .toList());
+    }
+
+    @Override
+    public CompletableFuture<Boolean> redrive(long id) {
+        return submit(null, new QueueCommand.Redrive(name, id));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> discard(long id) {
+        return submit(null, new QueueCommand.Discard(name, id));
+    }
+
+    @Override
+    public CompletableFuture<QueueStats> stats() {
+        return client.read(Kind.QUEUE, name, () -> queues.stats(name));
+    }
+
+    private CompletableFuture<Boolean> submit(@Nullable Refusal refusal, QueueCommand command) {
+        return client.submit(refusal, queues, command, Boolean.class::cast);
+    }
+
+    private final class Take extends Wait<Optional<Delivery<T>>> {
+        private final long leaseNanos;
+
+        Take(long leaseNanos, long waitNanos) {
+            super(QueueHandle.this.client, waitNanos);
+            this.leaseNanos = leaseNanos;
+        }
+
+        @Override
+        protected byte[] command(ClaimId claim) {
+            return queues.encode(new QueueCommand.Take(claim, name, bounds, leaseNanos, queues()));
+        }
+
+        @Override
+        protected void check() {
+            ClaimId claim = claimId();
+            long id = queues.messageOf(claim);
+            if (id != 0 && decide()) {
+                Message message = Objects.requireNonNull(queues.messages().get(id));
+                Lease lease = lease();
+                // From here on the message's token, not this process, tracks the delivery.
+                client.claims().forget(this);
+                deliver(() -> handOver(claim, lease, id, message));
+            }
+        }
+
+        private void handOver(ClaimId claim, Lease lease, long id, Message message) {
+            T value;
+            try {
+                value = codec.decode(message.value());
+            } catch (Throwable t) {
+                LOG.warn(
+                        "Cannot decode message {} of {} in attempt {}; it is returned to the queue",
+                        id,
+                        Kind.QUEUE.named(name),
+                        message.attempts(),
+                        t);
+                var unused = QueueHandle.this.submit(
+                        null, new QueueCommand.Nack(id, message.token(), UNDECODABLE_DELAY.toNanos()));
+                continueWaiting();
+                return;
+            }
+            if (!lease.isValid()) {
+                future.completeExceptionally(lostBeforeDelivery());
+            } else if (future.complete(Optional.of(new Leased(id, message.attempts(), message.token(), value)))) {
+                return;
+            }
+            synchronized (client) {
+                client.claims().withdraw(claim, Outbox.Waiter.NONE);
+            }
+        }
+
+        @Override
+        protected Optional<Delivery<T>> timedOut() {
+            return Optional.empty();
+        }
+    }
+
+    private final class Leased implements Delivery<T> {
+        private final long id;
+        private final int attempt;
+        private final long token;
+        private final T value;
+
+        Leased(long id, int attempt, long token, T value) {
+            this.id = id;
+            this.attempt = attempt;
+            this.token = token;
+            this.value = value;
+        }
+
+        @Override
+        public T value() {
+            return value;
+        }
+
+        @Override
+        public long id() {
+            return id;
+        }
+
+        @Override
+        public int attempt() {
+            return attempt;
+        }
+
+        @Override
+        public long token() {
+            return token;
+        }
+
+        @Override
+        public CompletableFuture<Boolean> ack() {
+            return submit(null, new QueueCommand.Ack(id, token));
+        }
+
+        @Override
+        public CompletableFuture<Boolean> nack(Duration delay) {
+            long nanos = Checks.nanos(delay);
+            return submit(Checks.delay("delay", nanos), new QueueCommand.Nack(id, token, nanos));
+        }
+
+        @Override
+        public CompletableFuture<Boolean> extend(Duration lease) {
+            long nanos = Checks.nanos(lease);
+            return submit(Checks.lease(nanos), new QueueCommand.Extend(id, token, nanos));
+        }
+
+        @Override
+        public String toString() {
+            return "Delivery[id=" + id + ", attempt=" + attempt + "]";
+        }
+    }
+
+    private final class Dead implements DeadLetter<T> {
+        private final long id;
+        private final Message message;
+
+        Dead(long id, Message message) {
+            this.id = id;
+            this.message = message;
+        }
+
+        @Override
+        public long id() {
+            return id;
+        }
+
+        @Override
+        public int attempts() {
+            return message.attempts();
+        }
+
+        @Override
+        public T value() {
+            try {
+                return codec.decode(message.value());
+            } catch (IOException e) {
+                throw new UncheckedIOException("Cannot decode dead letter " + id + " of " + Kind.QUEUE.named(name), e);
+            }
+        }
+
+        @Override
+        public byte[] bytes() {
+            return message.value().clone();
+        }
+
+        @Override
+        public String toString() {
+            return "DeadLetter[id=" + id + ", attempts=" + attempts() + "]";
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.zab.recipes.internal.queue;
+
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.queue.QueueStats;
+import java.util.Comparator;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The index of one queue: what is delivered next, who is waiting, and how full it is. */
+final class QueueIndex {
+    private record Position(int priority, long id) {
+        static final Comparator<Position> ORDER =
+                Comparator.comparingInt(Position::priority).reversed().thenComparingLong(Position::id);
+    }
+
+    /** The waiting takes, by the zxid of their command. */
+    final TreeMap<Long, ClaimId> waiters = new TreeMap<>();
+
+    final TreeSet<Long> dead = new TreeSet<>();
+    private final TreeSet<Position> ready = new TreeSet<>(Position.ORDER);
+    private int delayed;
+    private int leased;
+    private long bytes;
+
+    void add(long id, Message message) {
+        bytes += message.value().length;
+        switch (message.status()) {
+            case DELAYED -> delayed++;
+            case READY -> ready.add(new Position(message.priority(), id));
+            case LEASED -> leased++;
+            case DEAD -> dead.add(id);
+        }
+    }
+
+    void remove(long id, Message message) {
+        bytes -= message.value().length;
+        switch (message.status()) {
+            case DELAYED -> delayed--;
+            case READY -> ready.remove(new Position(message.priority(), id));
+            case LEASED -> leased--;
+            case DEAD -> dead.remove(id);
+        }
+    }
+
+    boolean hasReady() {
+        return !ready.isEmpty();
+    }
+
+    long nextReady() {
+        return ready.first().id();
+    }
+
+    int messages() {
+        return delayed + ready.size() + leased + dead.size();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    QueueStats stats() {
+        return new QueueStats(delayed, ready.size(), leased, dead.size(), bytes);
+    }
+}

@@ -1,0 +1,332 @@
+package io.zab.recipes.internal.queue;
+
+import io.zab.Codec;
+import io.zab.recipes.internal.queue.Message.Status;
+import io.zab.recipes.internal.queue.QueueCommand.Bounds;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.state.Part;
+import io.zab.recipes.internal.state.PersistentMap;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.queue.QueueStats;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated state of the queues. A queue exists only while it has a message or a waiting take. A message has a timer
+ * while it is delayed or leased.
+ */
+public final class QueueState extends Part<QueueCommand> {
+    /**
+     * @param order the zxid of the take
+     * @param message the id of the message that it holds; 0 while it waits
+     */
+    record Taker(String queue, long order, long leaseNanos, long message) {}
+
+    private final Table<String, Bounds> queues =
+            new Table<>(Codec.strings(), Codec.records(Bounds.class), (name, bounds) -> Table.charge(name));
+    private final Table<Long, Message> messages = new Table<>(
+            Codec.longs(),
+            Codec.records(Message.class),
+            (id, message) -> Table.charge(message.queue()) + message.value().length);
+    private final Table<ClaimId, Taker> takers =
+            new Table<>(ClaimId.CODEC, Codec.records(Taker.class), (claim, taker) -> Table.charge(taker.queue()));
+    private final List<Table<?, ?>> tables = List.of(queues, messages, takers);
+    private final Map<String, QueueIndex> indexes = new HashMap<>();
+    private final Set<String> changed = new LinkedHashSet<>();
+
+    public QueueState(ReplicatedState state) {
+        super(state, 3, Codec.records(QueueCommand.class));
+    }
+
+    // ---- Queries
+
+    /** Returns all messages by id. */
+    public PersistentMap<Long, Message> messages() {
+        return messages.rows();
+    }
+
+    /** Returns the id of the message that an existing take holds; 0 while it waits. */
+    long messageOf(ClaimId claim) {
+        return takers.require(claim).message();
+    }
+
+    QueueStats stats(String queue) {
+        return indexes.getOrDefault(queue, new QueueIndex()).stats();
+    }
+
+    Map<Long, Message> deadLetters(String queue, long afterId, int max) {
+        Map<Long, Message> page = new LinkedHashMap<>();
+        Iterator<Long> ids = indexes.getOrDefault(queue, new QueueIndex())
+                .dead
+                .tailSet(afterId, false)
+                .iterator();
+        while (page.size() < max && ids.hasNext()) {
+            long id = ids.next();
+            page.put(id, messages.require(id));
+        }
+        return page;
+    }
+
+    // ---- Commands
+
+    @Override
+    protected Object apply(QueueCommand command) {
+        if (command instanceof QueueCommand.Offer offer) {
+            return offer(offer);
+        } else if (command instanceof QueueCommand.Take take) {
+            return take(take);
+        } else if (command instanceof QueueCommand.Ack ack) {
+            return ifLeased(ack.id(), ack.token(), null, message -> replace(ack.id(), null));
+        } else if (command instanceof QueueCommand.Nack nack) {
+            return ifLeased(
+                    nack.id(),
+                    nack.token(),
+                    Checks.delay("delay", nack.delayNanos()),
+                    message -> requeue(nack.id(), message.attempts(), nack.delayNanos()));
+        } else if (command instanceof QueueCommand.Extend extend) {
+            return ifLeased(
+                    extend.id(),
+                    extend.token(),
+                    Checks.lease(extend.leaseNanos()),
+                    message -> state.timers().start(this, extend.id(), extend.leaseNanos()));
+        } else if (command instanceof QueueCommand.Redrive redrive) {
+            return ifDead(redrive.queue(), redrive.id(), () -> requeue(redrive.id(), 0, 0));
+        }
+        QueueCommand.Discard discard = (QueueCommand.Discard) command;
+        return ifDead(discard.queue(), discard.id(), () -> replace(discard.id(), null));
+    }
+
+    private Object offer(QueueCommand.Offer offer) {
+        Refusal refusal = Checks.first(
+                state.checkName(Kind.QUEUE, offer.queue()),
+                checkBounds(offer.queue(), offer.bounds()),
+                Checks.value(offer.value()),
+                Checks.delay("delay", offer.delayNanos()),
+                checkCapacity(offer),
+                state.checkMemory(2 * Table.charge(offer.queue()) + offer.value().length));
+        if (refusal != null) {
+            return refusal;
+        }
+        create(offer.queue(), offer.bounds());
+        long id = state.zxid();
+        Status status = offer.delayNanos() > 0 ? Status.DELAYED : Status.READY;
+        replace(id, new Message(offer.queue(), offer.priority(), offer.value(), status, 0, 0, ClaimId.NONE));
+        if (status == Status.DELAYED) {
+            state.timers().start(this, id, offer.delayNanos());
+        }
+        return id;
+    }
+
+    private @Nullable Refusal checkBounds(String queue, Bounds bounds) {
+        Bounds fixed = queues.get(queue);
+        if (fixed != null && !fixed.equals(bounds)) {
+            return Refusal.conflict(Kind.QUEUE.named(queue) + " is in use with " + fixed + ", not " + bounds
+                    + ". Use the same QueueOptions on every node");
+        }
+        return Checks.first(
+                Checks.range("maxMessages", bounds.maxMessages(), 1, Integer.MAX_VALUE),
+                Checks.range("maxBytes", bounds.maxBytes(), 1, Long.MAX_VALUE),
+                Checks.range("maxAttempts", bounds.maxAttempts(), 1, Integer.MAX_VALUE));
+    }
+
+    private @Nullable Refusal checkCapacity(QueueCommand.Offer offer) {
+        QueueIndex index = indexes.get(offer.queue());
+        int count = index == null ? 0 : index.messages();
+        long bytes = index == null ? 0 : index.bytes();
+        return count < offer.bounds().maxMessages()
+                        && bytes + offer.value().length <= offer.bounds().maxBytes()
+                ? null
+                : Refusal.limit(Kind.QUEUE.named(offer.queue()) + " is full: it holds " + count + " of "
+                        + offer.bounds().maxMessages()
+                        + " messages and " + bytes + " of " + offer.bounds().maxBytes()
+                        + " bytes, and this message has "
+                        + offer.value().length + " bytes. Wait for the consumers, or discard dead letters");
+    }
+
+    private Object take(QueueCommand.Take take) {
+        QueueIndex index = indexes.get(take.queue());
+        boolean available = index != null && index.hasReady();
+        Refusal refusal = Checks.first(
+                // A full cluster must still hand out its messages, or it could never free their memory.
+                state.checkClaim(
+                        take.claim(),
+                        Kind.QUEUE,
+                        take.queue(),
+                        !available || !state.sessions().isEligible(take.claim())),
+                checkBounds(take.queue(), take.bounds()),
+                Checks.lease(take.leaseNanos()));
+        if (refusal != null) {
+            return refusal;
+        }
+        if (!take.queues() && !available) {
+            return false;
+        }
+        if (!take.queues() && !state.sessions().isEligible(take.claim())) {
+            return Refusal.SESSION_SUSPECTED;
+        }
+        create(take.queue(), take.bounds()).waiters.put(state.zxid(), take.claim());
+        takers.put(take.claim(), new Taker(take.queue(), state.zxid(), take.leaseNanos(), 0));
+        state.registerClaim(take.claim(), this);
+        changed.add(take.queue());
+        return true;
+    }
+
+    private Object ifLeased(long id, long token, @Nullable Refusal refusal, Consumer<Message> action) {
+        Message message = messages.get(id);
+        if (refusal != null) {
+            return refusal;
+        }
+        if (message == null || message.status() != Status.LEASED || message.token() != token) {
+            return false;
+        }
+        action.accept(message);
+        return true;
+    }
+
+    private boolean ifDead(String queue, long id, Runnable action) {
+        Message message = messages.get(id);
+        boolean dead = message != null
+                && message.status() == Status.DEAD
+                && message.queue().equals(queue);
+        if (dead) {
+            action.run();
+        }
+        return dead;
+    }
+
+    // ---- Transitions
+
+    private QueueIndex create(String queue, Bounds bounds) {
+        if (queues.get(queue) == null) {
+            queues.put(queue, bounds);
+        }
+        return index(queue);
+    }
+
+    private QueueIndex index(String queue) {
+        return indexes.computeIfAbsent(queue, any -> new QueueIndex());
+    }
+
+    /** Replaces or deletes a message. Its timer and its take, if it has them, end. */
+    private void replace(long id, @Nullable Message next) {
+        Message old = messages.get(id);
+        if (old != null) {
+            index(old.queue()).remove(id, old);
+            changed.add(old.queue());
+            state.timers().cancel(this, id);
+            if (takers.remove(old.taker()) != null) {
+                state.unregisterClaim(old.taker());
+            }
+        }
+        if (next == null) {
+            messages.remove(id);
+        } else {
+            messages.put(id, next);
+            index(next.queue()).add(id, next);
+            changed.add(next.queue());
+        }
+    }
+
+    private void requeue(long id, int attempts, long delayNanos) {
+        Message message = messages.require(id);
+        Status status = attempts >= queues.require(message.queue()).maxAttempts()
+                ? Status.DEAD
+                : delayNanos > 0 ? Status.DELAYED : Status.READY;
+        replace(id, message.unleased(status, attempts));
+        if (status == Status.DELAYED) {
+            state.timers().start(this, id, delayNanos);
+        }
+    }
+
+    /** A delay or a lease has run out. */
+    @Override
+    protected void onTimer(long id) {
+        requeue(id, messages.require(id).attempts(), 0);
+    }
+
+    @Override
+    protected void endClaim(ClaimId claim, boolean sessionEnded) {
+        Taker taker = takers.require(claim);
+        if (taker.message() == 0) {
+            takers.remove(claim);
+            index(taker.queue()).waiters.remove(taker.order());
+            changed.add(taker.queue());
+            state.unregisterClaim(claim);
+        } else {
+            // A client withdraws only a take whose message its consumer never saw.
+            requeue(taker.message(), messages.require(taker.message()).attempts() - (sessionEnded ? 0 : 1), 0);
+        }
+    }
+
+    @Override
+    protected void finishRecord() {
+        if (!changed.isEmpty()) {
+            List.copyOf(changed).forEach(this::deliver);
+            changed.clear();
+        }
+    }
+
+    private void deliver(String queue) {
+        QueueIndex index = index(queue);
+        Iterator<ClaimId> waiters = index.waiters.values().iterator();
+        while (index.hasReady() && waiters.hasNext()) {
+            ClaimId claim = waiters.next();
+            if (state.sessions().isEligible(claim)) {
+                waiters.remove();
+                long id = index.nextReady();
+                Taker taker = takers.require(claim);
+                replace(id, messages.require(id).leasedTo(claim, state.zxid()));
+                takers.put(claim, new Taker(queue, taker.order(), taker.leaseNanos(), id));
+                state.timers().start(this, id, taker.leaseNanos());
+                state.markChanged(claim);
+            }
+        }
+        if (index.messages() == 0 && index.waiters.isEmpty()) {
+            indexes.remove(queue);
+            queues.remove(queue);
+        }
+    }
+
+    @Override
+    protected boolean isWaiting(ClaimId claim) {
+        return messageOf(claim) == 0;
+    }
+
+    @Override
+    protected void onSuspicionChanged(ClaimId claim) {
+        changed.add(takers.require(claim).queue());
+    }
+
+    @Override
+    protected @Nullable Kind kindOf(String name) {
+        return indexes.containsKey(name) ? Kind.QUEUE : null;
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return tables;
+    }
+
+    @Override
+    protected void reindex() {
+        indexes.clear();
+        messages.rows().forEach(row -> index(row.value().queue()).add(row.key(), row.value()));
+        for (PersistentMap.Node<ClaimId, Taker> row : takers.rows()) {
+            if (row.value().message() == 0) {
+                index(row.value().queue()).waiters.put(row.value().order(), row.key());
+            }
+            state.registerClaim(row.key(), this);
+        }
+    }
+}

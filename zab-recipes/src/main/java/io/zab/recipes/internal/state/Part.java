@@ -1,0 +1,106 @@
+package io.zab.recipes.internal.state;
+
+import io.zab.Codec;
+import io.zab.recipes.Limits;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One recipe's share of the replicated state. Its methods must be deterministic and must not throw for any command. A
+ * command that is refused changes nothing.
+ *
+ * @param <C> the sealed interface of its commands
+ */
+public abstract class Part<C> {
+    protected final ReplicatedState state;
+    private final int code;
+    private final Codec<C> commands;
+
+    /** @param code the first byte of this part's records; never to be changed or reused */
+    protected Part(ReplicatedState state, int code, Codec<C> commands) {
+        this.state = state;
+        this.code = code;
+        this.commands = commands;
+    }
+
+    final int code() {
+        return code;
+    }
+
+    /** Encodes a command as a record of this part. Any thread. */
+    public final byte[] encode(C command) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(96);
+        bytes.write(code);
+        try {
+            commands.write(command, new DataOutputStream(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    final Object decodeAndApply(byte[] record) {
+        ByteArrayInputStream in = new ByteArrayInputStream(record, 1, record.length - 1);
+        C command;
+        try {
+            command = commands.read(new DataInputStream(in));
+        } catch (IOException e) {
+            return ReplicatedState.MALFORMED;
+        }
+        return in.available() == 0 ? apply(command) : ReplicatedState.MALFORMED;
+    }
+
+    /** Returns the result for the proposer: a {@link Refusal}, a {@code Boolean} or a {@code Long}. */
+    protected abstract Object apply(C command);
+
+    /** Returns its tables, in snapshot order. */
+    protected abstract List<Table<?, ?>> tables();
+
+    /** Rebuilds the indexes from the tables, and registers the claims again. */
+    protected void reindex() {}
+
+    /** Returns the memory that counts against {@link Limits#TOTAL_BYTES}. */
+    protected long bytes() {
+        long bytes = 0;
+        for (Table<?, ?> table : tables()) {
+            bytes += table.bytes();
+        }
+        return bytes;
+    }
+
+    /** Returns what this part uses the name for; null if it does not use it. */
+    protected @Nullable Kind kindOf(String name) {
+        return null;
+    }
+
+    /** Ends one of this part's claims, because its client withdrew it or its session ended. */
+    protected void endClaim(ClaimId claim, boolean sessionEnded) {}
+
+    /** Returns whether one of this part's claims is still waiting. */
+    protected boolean isWaiting(ClaimId claim) {
+        return false;
+    }
+
+    /** Returns whether one of this part's claims has the given token; {@code item} is 0 unless it is a work item. */
+    protected boolean isHeld(ClaimId claim, long item, long token) {
+        return false;
+    }
+
+    /** The session of one of this part's claims has become suspected, or has refuted the suspicion. */
+    protected void onSuspicionChanged(ClaimId claim) {}
+
+    /** A session has ended, after all its claims. */
+    protected void onSessionEnded(long session) {}
+
+    /** One of this part's timers has fired. */
+    protected void onTimer(long id) {}
+
+    /** Runs at the end of every record. Grants are computed here, once. */
+    protected void finishRecord() {}
+}

@@ -1,0 +1,226 @@
+package io.zab.recipes.internal.state;
+
+import io.zab.Snapshot;
+import io.zab.Transaction;
+import io.zab.recipes.Limits;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The recipes' state machine. It routes a record to a {@link Part} by its first byte, and keeps what the parts share: the
+ * namespace, the memory budget and the index of claims. Not thread-safe.
+ */
+public final class ReplicatedState {
+    static final Refusal MALFORMED = Refusal.invalid("the command is malformed");
+    private static final int SNAPSHOT_VERSION = 1;
+
+    private final List<Part<?>> parts = new ArrayList<>();
+    private final Timers timers = new Timers(this);
+    private final Sessions sessions = new Sessions(this);
+    private final Map<Long, TreeMap<ClaimId, Part<?>>> claimsBySession = new HashMap<>();
+    private final List<ClaimId> changedClaims = new ArrayList<>();
+    private long zxid;
+    private int proposer;
+    private long leaderTimeMillis;
+
+    public ReplicatedState() {
+        add(timers);
+        add(sessions);
+    }
+
+    /** Adds a part. Parts must be added in the order of their codes, from 0. */
+    public <P extends Part<?>> P add(P part) {
+        if (part.code() != parts.size()) {
+            throw new IllegalArgumentException("Part " + part.code() + " was added at position " + parts.size());
+        }
+        parts.add(part);
+        return part;
+    }
+
+    public Timers timers() {
+        return timers;
+    }
+
+    public Sessions sessions() {
+        return sessions;
+    }
+
+    List<Part<?>> parts() {
+        return parts;
+    }
+
+    // ---- Records
+
+    public Object apply(byte[] record, Transaction transaction) {
+        zxid = transaction.zxid().value();
+        proposer = transaction.proposer().value();
+        leaderTimeMillis = transaction.leaderTime().toEpochMilli();
+        changedClaims.clear();
+        if (record.length == 0 || record[0] < 0 || record[0] >= parts.size()) {
+            return MALFORMED;
+        }
+        Object result = parts.get(record[0]).decodeAndApply(record);
+        parts.forEach(Part::finishRecord);
+        return result;
+    }
+
+    /** Returns the zxid of the record being applied, or of the last one. */
+    public long zxid() {
+        return zxid;
+    }
+
+    /** Returns the peer that proposed the record being applied. */
+    public int proposer() {
+        return proposer;
+    }
+
+    public long leaderTimeMillis() {
+        return leaderTimeMillis;
+    }
+
+    // ---- Names and memory
+
+    /** Checks that a name is valid and not used by another kind of recipe. */
+    public @Nullable Refusal checkName(Kind kind, String name) {
+        Refusal invalid = Checks.name("name", name);
+        if (invalid != null) {
+            return invalid;
+        }
+        for (Part<?> part : parts) {
+            Kind used = part.kindOf(name);
+            if (used != null && used != kind) {
+                return Refusal.conflict(kind.named(name) + " has the name of " + used.named(name)
+                        + ", which is in use. Choose another name");
+            }
+        }
+        return null;
+    }
+
+    public long usedBytes() {
+        long bytes = 0;
+        for (Part<?> part : parts) {
+            bytes += part.bytes();
+        }
+        return bytes;
+    }
+
+    public @Nullable Refusal checkMemory(long moreBytes) {
+        long used = usedBytes();
+        return moreBytes <= 0 || used + moreBytes <= Limits.TOTAL_BYTES
+                ? null
+                : Refusal.limit(
+                        "the recipes use " + used + " bytes, this needs " + moreBytes + " more, and the limit is "
+                                + Limits.TOTAL_BYTES + ". Consume messages or delete keys, then try again");
+    }
+
+    // ---- Claims
+
+    /** Checks that the proposer may add this claim on this name. */
+    public @Nullable Refusal checkClaim(ClaimId claim, Kind kind, String name) {
+        return checkClaim(claim, kind, name, true);
+    }
+
+    /** @param needsMemory false if the claim may exceed the memory budget, because it serves to free memory */
+    public @Nullable Refusal checkClaim(ClaimId claim, Kind kind, String name, boolean needsMemory) {
+        if (!sessions.belongsToProposer(claim.session())) {
+            return Refusal.SESSION_ENDED;
+        }
+        Map<ClaimId, Part<?>> claims = claimsOf(claim.session());
+        if (claims.containsKey(claim)) {
+            return Refusal.invalid("request " + claim.request() + " of this session exists already");
+        }
+        if (claims.size() >= Limits.CLAIMS_PER_SESSION) {
+            return tooManyClaims();
+        }
+        return Checks.first(checkName(kind, name), checkMemory(needsMemory ? 2 * Table.charge(name) : 0));
+    }
+
+    public static Refusal tooManyClaims() {
+        return Refusal.limit("this node has " + Limits.CLAIMS_PER_SESSION
+                + " holds, waits and deliveries, which is the limit. Release or acknowledge some first");
+    }
+
+    public void registerClaim(ClaimId claim, Part<?> part) {
+        claimsBySession.computeIfAbsent(claim.session(), any -> new TreeMap<>()).put(claim, part);
+    }
+
+    public void unregisterClaim(ClaimId claim) {
+        claimsBySession.computeIfPresent(claim.session(), (session, claims) -> {
+            claims.remove(claim);
+            return claims.isEmpty() ? null : claims;
+        });
+        markChanged(claim);
+    }
+
+    /** Returns the claims of a session in request order, each with its part. */
+    Map<ClaimId, Part<?>> claimsOf(long session) {
+        Map<ClaimId, Part<?>> claims = claimsBySession.get(session);
+        return claims == null ? Map.of() : claims;
+    }
+
+    public boolean hasClaim(ClaimId claim) {
+        return claimsOf(claim.session()).containsKey(claim);
+    }
+
+    /** See {@link Part#isHeld}. */
+    public boolean isHeld(ClaimId claim, long item, long token) {
+        Part<?> part = claimsOf(claim.session()).get(claim);
+        return part != null && part.isHeld(claim, item, token);
+    }
+
+    /** Notes that the claim's client should look at it again. */
+    public void markChanged(ClaimId claim) {
+        changedClaims.add(claim);
+    }
+
+    /** Returns the claims that the last record changed. */
+    public List<ClaimId> changedClaims() {
+        return changedClaims;
+    }
+
+    // ---- Snapshots
+
+    /** Returns a view of the state. It copies one reference per table. */
+    public Snapshot snapshot() {
+        long at = zxid;
+        List<Snapshot> views = tables().stream().map(Table::snapshot).toList();
+        return out -> {
+            out.writeInt(SNAPSHOT_VERSION);
+            out.writeLong(at);
+            for (Snapshot view : views) {
+                view.writeTo(out);
+            }
+        };
+    }
+
+    /** Reads a snapshot without touching the state, so it needs no lock. Returns the action that installs it. */
+    public Runnable read(DataInput in) throws IOException {
+        int version = in.readInt();
+        if (version != SNAPSHOT_VERSION) {
+            throw new IOException("the recipes' snapshot has version " + version + ", and this node reads only version "
+                    + SNAPSHOT_VERSION + ". Upgrade zab-recipes");
+        }
+        long at = in.readLong();
+        List<Runnable> installs = new ArrayList<>();
+        for (Table<?, ?> table : tables()) {
+            installs.add(table.read(in));
+        }
+        return () -> {
+            zxid = at;
+            installs.forEach(Runnable::run);
+            claimsBySession.clear();
+            changedClaims.clear();
+            parts.forEach(Part::reindex);
+        };
+    }
+
+    private List<Table<?, ?>> tables() {
+        return parts.stream().flatMap(part -> part.tables().stream()).toList();
+    }
+}

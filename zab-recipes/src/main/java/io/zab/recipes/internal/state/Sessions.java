@@ -1,0 +1,183 @@
+package io.zab.recipes.internal.state;
+
+import io.zab.Codec;
+import io.zab.PeerId;
+import io.zab.Tag;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The member sessions. A session is named by the zxid of the record that opened it.
+ *
+ * <p>A holder renews its lease with a linearizable read that shows its session open and not suspected, so renewal writes
+ * nothing. A suspicion starts a timer of 1.25 leases, and the session ends unless its holder refutes it first. Every
+ * successful renewal began before the suspicion was applied anywhere, so the lease runs out before the timer fires, as long
+ * as clock rates differ by at most a factor of 1.25.
+ */
+public final class Sessions extends Part<Sessions.Command> {
+    /** In {@link Command.Suspect}: the sessions of all peers. */
+    public static final int ALL_PEERS = 0;
+
+    public sealed interface Command {
+        /** Opens a session for the proposer, unless it has one with this nonce. */
+        @Tag(1)
+        record Open(long nonce, long leaseNanos, boolean fastRelease) implements Command {}
+
+        @Tag(2)
+        record Suspect(int peer) implements Command {}
+
+        @Tag(3)
+        record Refute(long session, long suspicion) implements Command {}
+
+        @Tag(4)
+        record Close(long session) implements Command {}
+
+        /** Ends a peer's sessions that opted in to fast release and were opened at or before a zxid. */
+        @Tag(5)
+        record ReleaseGone(int peer, long openedThrough) implements Command {}
+
+        /** Ends a claim: releases a hold or cancels a wait. */
+        @Tag(6)
+        record Withdraw(ClaimId claim) implements Command {}
+    }
+
+    /** @param suspicion the zxid of the record that suspected it; 0 if it is not suspected */
+    public record Session(long id, int peer, long nonce, long leaseNanos, boolean fastRelease, long suspicion) {
+        public boolean isSuspected() {
+            return suspicion != 0;
+        }
+
+        Session withSuspicion(long zxid) {
+            return new Session(id, peer, nonce, leaseNanos, fastRelease, zxid);
+        }
+    }
+
+    private final Table<Long, Session> sessions =
+            new Table<>(Codec.longs(), Codec.records(Session.class), (id, session) -> Table.ROW_BYTES);
+    private final List<Table<?, ?>> tables = List.of(sessions);
+
+    Sessions(ReplicatedState state) {
+        super(state, 1, Codec.records(Command.class));
+    }
+
+    public @Nullable Session get(long id) {
+        return sessions.get(id);
+    }
+
+    /** Returns the matching sessions, oldest first. */
+    public List<Session> matching(Predicate<Session> condition) {
+        List<Session> found = new ArrayList<>();
+        for (PersistentMap.Node<Long, Session> row : sessions.rows()) {
+            if (condition.test(row.value())) {
+                found.add(row.value());
+            }
+        }
+        return found;
+    }
+
+    /** Returns the peer of a claim that exists. */
+    public PeerId peerOf(ClaimId claim) {
+        return PeerId.of(sessions.require(claim.session()).peer());
+    }
+
+    /** Returns whether the claim may be granted something: its session is open and not suspected. */
+    public boolean isEligible(ClaimId claim) {
+        Session session = sessions.get(claim.session());
+        return session != null && !session.isSuspected();
+    }
+
+    public boolean belongsToProposer(long id) {
+        Session session = sessions.get(id);
+        return session != null && session.peer() == state.proposer();
+    }
+
+    @Override
+    protected Object apply(Command command) {
+        if (command instanceof Command.Withdraw withdraw) {
+            Part<?> part = state.claimsOf(withdraw.claim().session()).get(withdraw.claim());
+            if (part != null && belongsToProposer(withdraw.claim().session())) {
+                part.endClaim(withdraw.claim(), false);
+            }
+        } else if (command instanceof Command.Open open) {
+            return open(open);
+        } else if (command instanceof Command.Suspect suspect) {
+            matching(session -> suspect.peer() == ALL_PEERS || session.peer() == suspect.peer())
+                    .forEach(this::suspect);
+        } else if (command instanceof Command.Refute refute && belongsToProposer(refute.session())) {
+            refute(sessions.require(refute.session()), refute.suspicion());
+        } else if (command instanceof Command.Close close && belongsToProposer(close.session())) {
+            end(close.session());
+        } else if (command instanceof Command.ReleaseGone gone) {
+            releasedBy(gone).forEach(session -> end(session.id()));
+        }
+        return true;
+    }
+
+    /** Returns the sessions that this command would end. */
+    public List<Session> releasedBy(Command.ReleaseGone gone) {
+        return matching(session ->
+                session.peer() == gone.peer() && session.fastRelease() && session.id() <= gone.openedThrough());
+    }
+
+    private Object open(Command.Open open) {
+        Refusal refusal = Checks.lease(open.leaseNanos());
+        if (refusal != null) {
+            return refusal;
+        }
+        List<Session> older = matching(session -> session.peer() == state.proposer());
+        if (older.stream().anyMatch(session -> session.nonce() == open.nonce())) {
+            return true;
+        }
+        // The older sessions are not ended: code that still uses their holds gets the rest of the lease to stop.
+        for (Session session : older) {
+            suspect(session);
+            new TreeMap<>(state.claimsOf(session.id())).forEach((claim, part) -> {
+                if (part.isWaiting(claim)) {
+                    part.endClaim(claim, true);
+                }
+            });
+        }
+        long id = state.zxid();
+        sessions.put(id, new Session(id, state.proposer(), open.nonce(), open.leaseNanos(), open.fastRelease(), 0));
+        return true;
+    }
+
+    private void suspect(Session session) {
+        if (!session.isSuspected()) {
+            state.timers().start(this, session.id(), session.leaseNanos() + session.leaseNanos() / 4);
+            setSuspicion(session, state.zxid());
+        }
+    }
+
+    private void refute(Session session, long suspicion) {
+        if (session.isSuspected() && session.suspicion() == suspicion) {
+            state.timers().cancel(this, session.id());
+            setSuspicion(session, 0);
+        }
+    }
+
+    private void setSuspicion(Session session, long zxid) {
+        sessions.put(session.id(), session.withSuspicion(zxid));
+        state.claimsOf(session.id()).forEach((claim, part) -> part.onSuspicionChanged(claim));
+    }
+
+    @Override
+    protected void onTimer(long session) {
+        end(session);
+    }
+
+    private void end(long session) {
+        sessions.remove(session);
+        state.timers().cancel(this, session);
+        new TreeMap<>(state.claimsOf(session)).forEach((claim, part) -> part.endClaim(claim, true));
+        state.parts().forEach(part -> part.onSessionEnded(session));
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return tables;
+    }
+}

@@ -1,0 +1,95 @@
+package io.zab.recipes.internal.state;
+
+import io.zab.Codec;
+import io.zab.Snapshot;
+import java.io.DataInput;
+import java.io.IOException;
+import java.util.function.ToLongBiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A sorted table of immutable rows. All replicated state lives in tables; everything else is an index that can be rebuilt
+ * from them. A table also sums the memory that its rows are charged for.
+ */
+public final class Table<K extends Comparable<K>, V> {
+    /** The charge for a row apart from its text and value. It includes the row's index entries. */
+    public static final int ROW_BYTES = 320;
+
+    private final Codec<K> keys;
+    private final Codec<V> values;
+    private final ToLongBiFunction<K, V> charge;
+    private PersistentMap<K, V> rows = PersistentMap.empty();
+    private long bytes;
+
+    public Table(Codec<K> keys, Codec<V> values, ToLongBiFunction<K, V> charge) {
+        this.keys = keys;
+        this.values = values;
+        this.charge = charge;
+    }
+
+    /** Returns the charge for a row that holds this text. */
+    public static long charge(String text) {
+        return ROW_BYTES + 2L * text.length();
+    }
+
+    public @Nullable V get(K key) {
+        return rows.get(key);
+    }
+
+    /** Returns a row that an index refers to. */
+    public V require(K key) {
+        V value = rows.get(key);
+        if (value == null) {
+            throw new IllegalStateException("An index refers to the missing row " + key);
+        }
+        return value;
+    }
+
+    public void put(K key, V value) {
+        V old = rows.get(key);
+        bytes += charge.applyAsLong(key, value) - (old == null ? 0 : charge.applyAsLong(key, old));
+        rows = rows.put(key, value);
+    }
+
+    /** Returns the removed row; null if there was none. */
+    public @Nullable V remove(K key) {
+        V old = rows.get(key);
+        if (old != null) {
+            bytes -= charge.applyAsLong(key, old);
+            rows = rows.remove(key);
+        }
+        return old;
+    }
+
+    /** Returns the current rows. Later changes to the table do not affect them. */
+    public PersistentMap<K, V> rows() {
+        return rows;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+
+    Snapshot snapshot() {
+        PersistentMap<K, V> view = rows;
+        return out -> {
+            out.writeInt(view.size());
+            for (PersistentMap.Node<K, V> row : view) {
+                keys.write(row.key(), out);
+                values.write(row.value(), out);
+            }
+        };
+    }
+
+    /** Reads a snapshot without changing the table, and returns the action that installs it. */
+    Runnable read(DataInput in) throws IOException {
+        Table<K, V> read = new Table<>(keys, values, charge);
+        for (int left = in.readInt(); left > 0; left--) {
+            read.put(keys.read(in), values.read(in));
+        }
+        return () -> {
+            rows = read.rows;
+            bytes = read.bytes;
+        };
+    }
+}

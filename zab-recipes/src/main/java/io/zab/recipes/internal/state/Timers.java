@@ -1,0 +1,142 @@
+package io.zab.recipes.internal.state;
+
+import io.zab.Codec;
+import io.zab.Zxid;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * The cluster clock and its timers. Cluster time, in nanoseconds, advances only through the leader's ticks.
+ *
+ * <p>A new timer has only a delay. The first tick from a leader that had applied the timer's record sets its deadline, and
+ * the first tick at or past the deadline fires it. Cluster time never outruns the fastest node clock, so no timer fires
+ * early.
+ */
+public final class Timers extends Part<Timers.Tick> {
+    private static final long UNSET = -1;
+    /** Keeps {@code time + delay} from overflowing. */
+    private static final long TIME_MAX = Long.MAX_VALUE / 2;
+
+    /**
+     * Advances cluster time.
+     *
+     * @param epoch the epoch of the leader that read its clock; the tick counts only if it is committed in that epoch
+     * @param time the cluster time
+     * @param seen the zxid that the leader had applied before it read its clock
+     */
+    public record Tick(long epoch, long time, long seen) {}
+
+    private record Key(int part, long id) implements Comparable<Key> {
+        @Override
+        public int compareTo(Key other) {
+            return part != other.part ? Integer.compare(part, other.part) : Long.compare(id, other.id);
+        }
+    }
+
+    private record Timer(long createdAt, long delay, long deadline) {}
+
+    private record Slot(long position, Key key) {
+        static final Comparator<Slot> ORDER =
+                Comparator.comparingLong(Slot::position).thenComparing(Slot::key);
+    }
+
+    private final Table<Key, Timer> timers =
+            new Table<>(Codec.records(Key.class), Codec.records(Timer.class), (key, timer) -> Table.ROW_BYTES / 2);
+    /** One row at most: the zxid of the last tick, and its time. */
+    private final Table<Long, Long> clock = new Table<>(Codec.longs(), Codec.longs(), (zxid, time) -> 0);
+
+    private final List<Table<?, ?>> tables = List.of(timers, clock);
+    /** By the zxid that created them. */
+    private final TreeSet<Slot> unstarted = new TreeSet<>(Slot.ORDER);
+    /** By deadline. */
+    private final TreeSet<Slot> running = new TreeSet<>(Slot.ORDER);
+
+    Timers(ReplicatedState state) {
+        super(state, 0, Codec.records(Tick.class));
+    }
+
+    /** Starts a timer, or replaces the one with this id. */
+    public void start(Part<?> part, long id, long delayNanos) {
+        cancel(part, id);
+        put(new Key(part.code(), id), new Timer(state.zxid(), delayNanos, UNSET));
+    }
+
+    public void cancel(Part<?> part, long id) {
+        remove(new Key(part.code(), id));
+    }
+
+    private void put(Key key, Timer timer) {
+        timers.put(key, timer);
+        index(key, timer);
+    }
+
+    private void index(Key key, Timer timer) {
+        (timer.deadline() == UNSET ? unstarted : running).add(slot(key, timer));
+    }
+
+    private void remove(Key key) {
+        Timer timer = timers.remove(key);
+        if (timer != null) {
+            (timer.deadline() == UNSET ? unstarted : running).remove(slot(key, timer));
+        }
+    }
+
+    private static Slot slot(Key key, Timer timer) {
+        return new Slot(timer.deadline() == UNSET ? timer.createdAt() : timer.deadline(), key);
+    }
+
+    @Override
+    protected Object apply(Tick tick) {
+        // The core resends requests to later leaders, whose clocks have another base.
+        if (tick.epoch() != new Zxid(state.zxid()).epoch()) {
+            return false;
+        }
+        long time = Math.max(time(), Math.min(tick.time(), TIME_MAX));
+        clock.remove(lastTick());
+        clock.put(state.zxid(), time);
+        while (!unstarted.isEmpty() && unstarted.first().position() <= tick.seen()) {
+            Key key = unstarted.first().key();
+            Timer timer = timers.require(key);
+            remove(key);
+            put(key, new Timer(timer.createdAt(), timer.delay(), time + timer.delay()));
+        }
+        while (!running.isEmpty() && running.first().position() <= time) {
+            Key key = running.first().key();
+            remove(key);
+            state.parts().get(key.part()).onTimer(key.id());
+        }
+        return true;
+    }
+
+    /** Returns the time of the last tick. */
+    public long time() {
+        PersistentMap.Node<Long, Long> last = clock.rows().first();
+        return last == null ? 0 : last.value();
+    }
+
+    /** Returns the zxid of the last tick; 0 if there was none. */
+    public long lastTick() {
+        PersistentMap.Node<Long, Long> last = clock.rows().first();
+        return last == null ? 0 : last.key();
+    }
+
+    /** Returns the cluster time from which a tick would start or fire a timer; {@link Long#MAX_VALUE} without timers. */
+    public long nextDue() {
+        return !unstarted.isEmpty()
+                ? 0
+                : running.isEmpty() ? Long.MAX_VALUE : running.first().position();
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return tables;
+    }
+
+    @Override
+    protected void reindex() {
+        unstarted.clear();
+        running.clear();
+        timers.rows().forEach(row -> index(row.key(), row.value()));
+    }
+}

@@ -1,0 +1,66 @@
+package io.zab.recipes.internal.work;
+
+import io.zab.recipes.internal.state.ClaimId;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The index of one work group. It is kept up to date per item, so that planning does not scan the items. */
+final class GroupIndex {
+    /** The index of one worker. */
+    static final class Member {
+        final TreeSet<Long> owned = new TreeSet<>();
+        final TreeSet<Long> incoming = new TreeSet<>();
+        final TreeSet<Planner.Piece> movable = new TreeSet<>();
+        /** The weight that it will have when the moves in flight are complete. */
+        long weight;
+    }
+
+    final TreeMap<String, Long> items = new TreeMap<>();
+    final TreeMap<ClaimId, Member> workers = new TreeMap<>();
+    final TreeSet<Planner.Piece> placeable = new TreeSet<>();
+    int movesInFlight;
+
+    Member worker(ClaimId claim) {
+        return Objects.requireNonNull(workers.get(claim));
+    }
+
+    void add(long id, Item item) {
+        items.put(item.name(), id);
+        update(id, item, true);
+    }
+
+    void remove(long id, Item item) {
+        items.remove(item.name());
+        update(id, item, false);
+    }
+
+    private void update(long id, Item item, boolean add) {
+        Planner.Piece piece = new Planner.Piece(item.weight(), id, item.token(), item.avoid());
+        int sign = add ? 1 : -1;
+        if (item.owner().isNone()) {
+            toggle(placeable, piece, add && !item.waiting());
+            return;
+        }
+        Member owner = worker(item.owner());
+        toggle(owner.owned, id, add);
+        toggle(owner.movable, piece, add && !item.waiting() && !item.revoked());
+        if (!item.revoked()) {
+            owner.weight += (long) sign * item.weight();
+        } else if (!item.target().isNone()) {
+            Member target = worker(item.target());
+            toggle(target.incoming, id, add);
+            target.weight += (long) sign * item.weight();
+            movesInFlight += sign;
+        }
+    }
+
+    private static <T> void toggle(Set<T> set, T element, boolean present) {
+        if (present) {
+            set.add(element);
+        } else {
+            set.remove(element);
+        }
+    }
+}

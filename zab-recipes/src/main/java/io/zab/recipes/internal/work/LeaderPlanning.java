@@ -1,0 +1,154 @@
+package io.zab.recipes.internal.work;
+
+import io.zab.MountHost;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.Observer;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Sessions;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Runs the {@link Planner} on the cluster's leader whenever a group changes, with one plan per group in flight. */
+final class LeaderPlanning implements Observer {
+    /** Keeps one record, and the time for which the client's monitor is held, short. */
+    private static final int MOVES_PER_PLAN = 512;
+
+    private static final int PLAN_HEADER_BYTES = 16;
+    /** Leaves most of the control lane to releases and session upkeep. */
+    private static final int PLANS_IN_FLIGHT_MAX = 64;
+
+    private final Client client;
+    private final WorkState work;
+    private final Set<String> dirty = new LinkedHashSet<>();
+    private final Set<String> inFlight = new HashSet<>();
+    /** By group: since when planning has waited for refutations. */
+    private final Map<String, Long> deferredSince = new HashMap<>();
+
+    private boolean scheduled;
+
+    LeaderPlanning(Client client, WorkState work) {
+        this.client = client;
+        this.work = work;
+    }
+
+    @Override
+    public void afterRecord() {
+        work.changedGroups().forEach(this::replan);
+    }
+
+    @Override
+    public void onLeading() {
+        deferredSince.clear();
+        work.indexes().keySet().forEach(this::replan);
+    }
+
+    private void replan(String group) {
+        if (!client.isLeading()) {
+            return;
+        }
+        dirty.add(group);
+        if (!scheduled) {
+            scheduled = true;
+            client.scheduler().after(0, this::planDirty);
+        }
+    }
+
+    private void planDirty() {
+        scheduled = false;
+        for (String group : List.copyOf(dirty)) {
+            if (!inFlight.contains(group) && inFlight.size() < PLANS_IN_FLIGHT_MAX) {
+                dirty.remove(group);
+                plan(group);
+            }
+        }
+    }
+
+    private void plan(String group) {
+        GroupIndex index = work.indexes().get(group);
+        if (index == null || !client.isLeading()) {
+            deferredSince.remove(group);
+            return;
+        }
+        if (awaitsRefutations(group, index)) {
+            return;
+        }
+        int limit = Math.min(
+                MOVES_PER_PLAN,
+                (client.settings().payloadBytesMax() - PLAN_HEADER_BYTES) / WorkCommand.Move.ENCODED_BYTES);
+        // While a worker is suspected, the mean is unknown and its items may be about to move, so balancing waits.
+        boolean settled = index.workers.keySet().stream()
+                .allMatch(claim -> client.state().sessions().isEligible(claim)
+                        && !work.worker(claim).draining());
+        int movesInFlight = settled ? index.movesInFlight : Planner.MOVES_IN_FLIGHT_MAX;
+        List<WorkCommand.Move> moves = Planner.plan(candidates(group, index), index.placeable, movesInFlight, limit);
+        if (moves.isEmpty()) {
+            return;
+        }
+        inFlight.add(group);
+        client.port()
+                .propose(
+                        work.encode(new WorkCommand.Plan(moves)),
+                        MountHost.Lane.CONTROL,
+                        client.settings().proposeTimeout(),
+                        (result, failure) -> client.scheduler().after(failure == null ? 0 : heartbeatNanos(), () -> {
+                            inFlight.remove(group);
+                            replan(group);
+                        }));
+    }
+
+    private long heartbeatNanos() {
+        return client.settings().timeouts().heartbeat().toNanos();
+    }
+
+    /**
+     * A new leader suspects every session. Without this wait, the first worker to refute would get all unowned items. The
+     * wait covers only workers that can be expected to refute, and ends after half a follower timeout.
+     */
+    private boolean awaitsRefutations(String group, GroupIndex index) {
+        if (index.workers.keySet().stream().noneMatch(this::isExpectedToRefute)) {
+            deferredSince.remove(group);
+            return false;
+        }
+        long now = client.scheduler().now();
+        long limit = client.settings().timeouts().followerTimeout().toNanos() / 2;
+        if (deferredSince.putIfAbsent(group, now) == null) {
+            client.scheduler().at(now + limit, () -> replan(group));
+        }
+        return now - deferredSince.getOrDefault(group, now) < limit;
+    }
+
+    private boolean isExpectedToRefute(ClaimId claim) {
+        Sessions sessions = client.state().sessions();
+        if (sessions.isEligible(claim)) {
+            return false;
+        }
+        int peer = sessions.peerOf(claim).value();
+        boolean replaced = !sessions.matching(session -> session.peer() == peer && session.id() > claim.session())
+                .isEmpty();
+        return !replaced
+                && (peer == client.settings().self().value() || client.port().isReachable(peer));
+    }
+
+    private List<Planner.Candidate> candidates(String group, GroupIndex index) {
+        List<Planner.Candidate> candidates = new ArrayList<>();
+        index.workers.forEach((claim, member) -> {
+            if (work.acceptsItems(claim)) {
+                WorkState.Member worker = work.worker(claim);
+                boolean onLeader = client.state()
+                        .sessions()
+                        .peerOf(claim)
+                        .equals(client.settings().self());
+                int outside = Math.max(
+                        worker.load(), onLeader ? work.settingsOf(group).leaderReserve() : 0);
+                candidates.add(new Planner.Candidate(
+                        claim, worker.key(), worker.capacity(), member.weight + outside, member.movable));
+            }
+        });
+        return candidates;
+    }
+}

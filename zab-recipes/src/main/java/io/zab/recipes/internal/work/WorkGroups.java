@@ -1,0 +1,101 @@
+package io.zab.recipes.internal.work;
+
+import io.zab.NodeClosedException;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.Observer;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.work.Assignment;
+import io.zab.recipes.work.WorkGroup;
+import io.zab.recipes.work.WorkHandler;
+import io.zab.recipes.work.WorkOptions;
+import io.zab.recipes.work.Worker;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** The work group handles and the workers of one node. */
+public final class WorkGroups implements Observer {
+    private final Client client;
+    private final WorkState work;
+    private final Map<Long, WorkerClient> workers = new LinkedHashMap<>();
+    private long created;
+
+    public WorkGroups(Client client, WorkState work) {
+        this.client = client;
+        this.work = work;
+        client.observe(this);
+        client.observe(new LeaderPlanning(client, work));
+    }
+
+    static WorkCommand.Settings settings(WorkOptions options) {
+        return new WorkCommand.Settings(
+                options.leaderReserve(), options.restTime().toNanos());
+    }
+
+    public WorkGroup handle(String name, WorkOptions options) {
+        Checks.require(Checks.name("name", name));
+        return new Handle(name, Objects.requireNonNull(options, "options"));
+    }
+
+    @Override
+    public void afterRecord() {
+        for (WorkState.OwnerChange change : work.ownerChanges()) {
+            if (client.claims().find(change.owner()) instanceof WorkerClient worker) {
+                worker.reconcile(change.item());
+            }
+        }
+    }
+
+    /** A worker that is waiting to join again is not among the claims, which learn of the close by themselves. */
+    @Override
+    public void onClose(NodeClosedException closed) {
+        List.copyOf(workers.values()).forEach(worker -> worker.onClose(closed));
+    }
+
+    private final class Handle implements WorkGroup {
+        private final String name;
+        private final WorkOptions options;
+
+        Handle(String name, WorkOptions options) {
+            this.name = name;
+            this.options = options;
+        }
+
+        @Override
+        public CompletableFuture<Void> put(String item, int weight) {
+            Refusal refusal = Checks.first(
+                    Checks.name("item", item), Checks.range("the weight", weight, 1, WorkState.WEIGHT_MAX));
+            return client.submit(
+                    refusal, work, new WorkCommand.Put(name, settings(options), item, weight), Client::noResult);
+        }
+
+        @Override
+        public CompletableFuture<Void> remove(String item) {
+            return client.submit(Checks.name("item", item), work, new WorkCommand.Remove(name, item), Client::noResult);
+        }
+
+        @Override
+        public CompletableFuture<List<Assignment>> assignment() {
+            return client.read(Kind.WORK_GROUP, name, () -> work.assignment(name));
+        }
+
+        @Override
+        public Worker join(int capacity, WorkHandler handler) {
+            Objects.requireNonNull(handler, "handler");
+            Checks.require(Checks.range("the capacity", capacity, 1, WorkState.WEIGHT_MAX));
+            synchronized (client) {
+                client.requireOpen();
+                long key = (client.settings().processId() + ++created) | Long.MIN_VALUE; // Never 0.
+                WorkerClient worker = new WorkerClient(
+                        client, work, name, options, key, capacity, handler, () -> workers.remove(key));
+                workers.put(key, worker);
+                client.claims().add(worker);
+                return worker;
+            }
+        }
+    }
+}

@@ -1,0 +1,384 @@
+package io.zab.recipes.internal.work;
+
+import io.zab.Codec;
+import io.zab.recipes.Limits;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.state.Part;
+import io.zab.recipes.internal.state.PersistentMap;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.internal.work.WorkCommand.Settings;
+import io.zab.recipes.work.Assignment;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated work groups. A group exists only while it has an item or a worker. An owned item passes to another worker
+ * only when its owner releases it, or when the owner's session ends.
+ */
+public final class WorkState extends Part<WorkCommand> {
+    static final int WEIGHT_MAX = 1_000_000;
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    record Member(String group, long key, int capacity, int load, boolean draining) {}
+
+    /** An item that a worker has gained, lost or must stop. */
+    record OwnerChange(ClaimId owner, String item) {}
+
+    private final Table<String, Settings> groups =
+            new Table<>(Codec.strings(), Codec.records(Settings.class), (name, settings) -> Table.charge(name));
+    private final Table<ClaimId, Member> workers =
+            new Table<>(ClaimId.CODEC, Codec.records(Member.class), (claim, worker) -> Table.charge(worker.group()));
+    private final Table<Long, Item> items =
+            new Table<>(Codec.longs(), Codec.records(Item.class), (id, item) -> charge(item.group(), item.name()));
+    private final List<Table<?, ?>> tables = List.of(groups, workers, items);
+    private final Map<String, GroupIndex> indexes = new TreeMap<>();
+    private final Set<String> changedGroups = new LinkedHashSet<>();
+    private final List<OwnerChange> ownerChanges = new ArrayList<>();
+    private long changedAt;
+
+    public WorkState(ReplicatedState state) {
+        super(state, 5, Codec.records(WorkCommand.class));
+    }
+
+    private static long charge(String group, String item) {
+        return Table.charge(group) + Table.charge(item);
+    }
+
+    // ---- Queries
+
+    /** Returns all items by id. */
+    public PersistentMap<Long, Item> items() {
+        return items.rows();
+    }
+
+    Map<String, GroupIndex> indexes() {
+        return indexes;
+    }
+
+    Settings settingsOf(String group) {
+        return groups.require(group);
+    }
+
+    Member worker(ClaimId claim) {
+        return workers.require(claim);
+    }
+
+    /** Returns the groups that the last record changed. */
+    Set<String> changedGroups() {
+        return changedAt == state.zxid() ? changedGroups : Set.of();
+    }
+
+    /** Returns what the last record changed for the owners of items. */
+    List<OwnerChange> ownerChanges() {
+        return changedAt == state.zxid() ? ownerChanges : List.of();
+    }
+
+    boolean acceptsItems(ClaimId claim) {
+        Member worker = workers.get(claim);
+        return worker != null && !worker.draining() && state.sessions().isEligible(claim);
+    }
+
+    List<Assignment> assignment(String group) {
+        return indexes.getOrDefault(group, new GroupIndex()).items.values().stream()
+                .map(items::require)
+                .filter(item -> !item.removed())
+                .map(item -> new Assignment(
+                        item.name(),
+                        item.weight(),
+                        item.owner().isNone()
+                                ? Optional.empty()
+                                : Optional.of(state.sessions().peerOf(item.owner())),
+                        item.token()))
+                .toList();
+    }
+
+    /** Returns the id of an item; 0 if there is none. */
+    long idOf(String group, String item) {
+        GroupIndex index = indexes.get(group);
+        return index == null ? 0 : index.items.getOrDefault(item, 0L);
+    }
+
+    // ---- Commands
+
+    @Override
+    protected Object apply(WorkCommand command) {
+        if (command instanceof WorkCommand.Put put) {
+            return put(put);
+        } else if (command instanceof WorkCommand.Join join) {
+            return join(join);
+        } else if (command instanceof WorkCommand.Remove remove) {
+            long id = idOf(remove.group(), remove.item());
+            if (id != 0) {
+                replace(
+                        id,
+                        items.require(id).owner().isNone()
+                                ? null
+                                : items.require(id).markedRemoved());
+            }
+        } else if (command instanceof WorkCommand.Report report) {
+            report(report);
+        } else if (command instanceof WorkCommand.Release release) {
+            Item item = items.get(release.item());
+            if (item != null
+                    && item.token() == release.token()
+                    && state.sessions().belongsToProposer(item.owner().session())) {
+                free(release.item(), release.failed());
+            }
+        } else if (command instanceof WorkCommand.Plan plan) {
+            plan.moves().forEach(this::move);
+        }
+        return true;
+    }
+
+    private Object put(WorkCommand.Put put) {
+        long id = idOf(put.group(), put.item());
+        Refusal refusal = Checks.first(
+                state.checkName(Kind.WORK_GROUP, put.group()),
+                checkSettings(put.group(), put.settings()),
+                Checks.name("item", put.item()),
+                Checks.range("the weight", put.weight(), 1, WEIGHT_MAX),
+                id == 0 ? checkRoom(put) : null);
+        if (refusal != null) {
+            return refusal;
+        }
+        create(put.group(), put.settings());
+        if (id == 0) {
+            replace(state.zxid(), Item.added(put.group(), put.item(), put.weight()));
+        } else {
+            replace(id, items.require(id).putAgain(put.weight()));
+        }
+        return true;
+    }
+
+    private @Nullable Refusal checkRoom(WorkCommand.Put put) {
+        GroupIndex index = indexes.get(put.group());
+        return index != null && index.items.size() >= Limits.GROUP_ITEMS
+                ? Refusal.limit(Kind.WORK_GROUP.named(put.group()) + " has " + Limits.GROUP_ITEMS
+                        + " items, which is the limit. Remove items, or use another group")
+                : state.checkMemory(Table.charge(put.group()) + charge(put.group(), put.item()));
+    }
+
+    private @Nullable Refusal checkSettings(String group, Settings settings) {
+        Settings fixed = groups.get(group);
+        if (fixed != null && !fixed.equals(settings)) {
+            return Refusal.conflict(Kind.WORK_GROUP.named(group) + " is in use with a leader reserve of "
+                    + fixed.leaderReserve() + " and a rest time of " + Duration.ofNanos(fixed.restNanos())
+                    + ". Use the same WorkOptions on every node");
+        }
+        return Checks.first(
+                Checks.range("leaderReserve", settings.leaderReserve(), 0, Integer.MAX_VALUE),
+                Checks.delay("rest time", settings.restNanos()));
+    }
+
+    private Object join(WorkCommand.Join join) {
+        Refusal refusal = Checks.first(
+                state.checkClaim(join.claim(), Kind.WORK_GROUP, join.group()),
+                checkSettings(join.group(), join.settings()),
+                Checks.range("the capacity", join.capacity(), 1, WEIGHT_MAX),
+                Checks.range("the load", join.load(), 0, Integer.MAX_VALUE));
+        if (refusal != null) {
+            return refusal;
+        }
+        create(join.group(), join.settings());
+        workers.put(join.claim(), new Member(join.group(), join.key(), join.capacity(), join.load(), false));
+        indexWorker(join.claim(), join.group());
+        markChanged(join.group());
+        state.markChanged(join.claim());
+        return true;
+    }
+
+    private void report(WorkCommand.Report report) {
+        Member worker = workers.get(report.claim());
+        if (worker != null
+                && report.load() >= 0
+                && state.sessions().belongsToProposer(report.claim().session())) {
+            workers.put(
+                    report.claim(),
+                    new Member(
+                            worker.group(),
+                            worker.key(),
+                            worker.capacity(),
+                            report.load(),
+                            worker.draining() || report.draining()));
+            markChanged(worker.group());
+        }
+    }
+
+    private void move(WorkCommand.Move move) {
+        Item item = items.get(move.item());
+        if (item == null
+                || item.token() != move.token()
+                || item.token() == state.zxid()
+                || item.revoked()
+                || item.owner().equals(move.target())) {
+            return;
+        }
+        if (!acceptsItems(move.target())
+                || !workers.require(move.target()).group().equals(item.group())) {
+            return;
+        }
+        if (item.owner().isNone()) {
+            grant(move.item(), move.target(), false);
+        } else {
+            replace(move.item(), item.revokedFor(move.target()));
+        }
+    }
+
+    // ---- Transitions
+
+    private void create(String group, Settings settings) {
+        if (groups.get(group) == null) {
+            groups.put(group, settings);
+        }
+    }
+
+    private GroupIndex index(String group) {
+        return indexes.computeIfAbsent(group, any -> new GroupIndex());
+    }
+
+    private void indexWorker(ClaimId claim, String group) {
+        index(group).workers.put(claim, new GroupIndex.Member());
+        state.registerClaim(claim, this);
+    }
+
+    private void markChanged(String group) {
+        if (changedAt != state.zxid()) {
+            changedAt = state.zxid();
+            changedGroups.clear();
+            ownerChanges.clear();
+        }
+        changedGroups.add(group);
+    }
+
+    /** Replaces or deletes an item. */
+    private void replace(long id, @Nullable Item next) {
+        Item old = items.get(id);
+        if (old != null) {
+            index(old.group()).remove(id, old);
+            notifyOwner(old);
+        }
+        if (next == null || !next.waiting()) {
+            state.timers().cancel(this, id);
+        }
+        if (next == null) {
+            items.remove(id);
+        } else {
+            items.put(id, next);
+            index(next.group()).add(id, next);
+            notifyOwner(next);
+        }
+    }
+
+    private void notifyOwner(Item item) {
+        markChanged(item.group());
+        if (!item.owner().isNone()) {
+            ownerChanges.add(new OwnerChange(item.owner(), item.name()));
+        }
+    }
+
+    private void grant(long id, ClaimId worker, boolean movedForBalance) {
+        Item item = items.require(id);
+        long rest = movedForBalance ? settingsOf(item.group()).restNanos() : 0;
+        replace(id, item.grantedTo(worker, state.zxid(), rest > 0));
+        if (rest > 0) {
+            state.timers().start(this, id, rest);
+        }
+    }
+
+    /** The owner has stopped the item, or can no longer be running it. */
+    private void free(long id, boolean failed) {
+        Item item = items.require(id);
+        ClaimId rejoined = rejoined(item.owner());
+        if (item.removed()) {
+            replace(id, null);
+        } else if (acceptsItems(item.target())) {
+            grant(id, item.target(), true);
+        } else if (failed) {
+            replace(id, item.unowned(workers.require(item.owner()).key()));
+            state.timers().start(this, id, RETRY_NANOS);
+        } else if (!rejoined.isNone()) {
+            grant(id, rejoined, false);
+        } else {
+            replace(id, item.unowned(0));
+        }
+    }
+
+    /** Returns the same worker in a later session of its process, if it accepts items. */
+    private ClaimId rejoined(ClaimId claim) {
+        Member worker = workers.require(claim);
+        for (ClaimId later : index(worker.group()).workers.tailMap(claim, false).keySet()) {
+            if (workers.require(later).key() == worker.key() && acceptsItems(later)) {
+                return later;
+            }
+        }
+        return ClaimId.NONE;
+    }
+
+    @Override
+    protected void endClaim(ClaimId claim, boolean sessionEnded) {
+        String group = workers.require(claim).group();
+        GroupIndex.Member member = index(group).worker(claim);
+        List.copyOf(member.incoming).forEach(id -> replace(id, items.require(id).revokedFor(ClaimId.NONE)));
+        List.copyOf(member.owned).forEach(id -> free(id, false));
+        index(group).workers.remove(claim);
+        workers.remove(claim);
+        state.unregisterClaim(claim);
+        markChanged(group);
+    }
+
+    @Override
+    protected void onTimer(long id) {
+        replace(id, items.require(id).afterWaiting());
+    }
+
+    @Override
+    protected void finishRecord() {
+        for (String group : changedGroups()) {
+            if (index(group).items.isEmpty() && index(group).workers.isEmpty()) {
+                indexes.remove(group);
+                groups.remove(group);
+            }
+        }
+    }
+
+    @Override
+    protected boolean isHeld(ClaimId claim, long id, long token) {
+        Item item = items.get(id);
+        return item != null && item.owner().equals(claim) && item.token() == token;
+    }
+
+    @Override
+    protected void onSuspicionChanged(ClaimId claim) {
+        markChanged(workers.require(claim).group());
+    }
+
+    @Override
+    protected @Nullable Kind kindOf(String name) {
+        return indexes.containsKey(name) ? Kind.WORK_GROUP : null;
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return tables;
+    }
+
+    @Override
+    protected void reindex() {
+        indexes.clear();
+        changedAt = -1;
+        workers.rows().forEach(row -> indexWorker(row.key(), row.value().group()));
+        items.rows().forEach(row -> index(row.value().group()).add(row.key(), row.value()));
+    }
+}

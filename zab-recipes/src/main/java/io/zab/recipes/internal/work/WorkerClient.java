@@ -1,0 +1,268 @@
+package io.zab.recipes.internal.work;
+
+import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
+import io.zab.PayloadTooLargeException;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.NameConflictException;
+import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.client.Claim;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.Outbox;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.work.WorkHandler;
+import io.zab.recipes.work.WorkOptions;
+import io.zab.recipes.work.Worker;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One worker of this process. It starts and stops items so that they match the replicated state, and joins again in each
+ * new session. Methods other than those of {@link Worker} run under the client's monitor.
+ */
+final class WorkerClient extends Claim implements Worker {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final long REJOIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long REPORT_GAP_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** A load is reported when it differs from the last report by a fifth. */
+    private static final int REPORT_CHANGE_DIVISOR = 5;
+
+    final WorkHandler handler;
+    final Duration stopTimeout;
+    private final WorkState work;
+    private final String group;
+    private final WorkCommand.Settings settings;
+    private final long key;
+    private final int capacity;
+    private final Runnable onEnd;
+    private final CompletableFuture<Void> joined = new CompletableFuture<>();
+    private final CompletableFuture<Void> drained = new CompletableFuture<>();
+    /** A finished run stays until its release is applied, so that the same grant is not started twice. */
+    private final Map<String, ItemRun> runs = new LinkedHashMap<>();
+    /** Releases of items of a lost session. They wait until the worker has joined again, so that the items return to it. */
+    private final List<Runnable> heldReleases = new ArrayList<>();
+
+    private int unfinished;
+    private boolean member;
+    private boolean everJoined;
+    private boolean draining;
+    private boolean ended;
+    private int load;
+    private int reportedLoad;
+    private boolean reportBlocked;
+
+    WorkerClient(
+            Client client,
+            WorkState work,
+            String group,
+            WorkOptions options,
+            long key,
+            int capacity,
+            WorkHandler handler,
+            Runnable onEnd) {
+        super(client);
+        this.work = work;
+        this.group = group;
+        this.settings = WorkGroups.settings(options);
+        this.stopTimeout = options.stopTimeout();
+        this.key = key;
+        this.capacity = capacity;
+        this.handler = handler;
+        this.onEnd = onEnd;
+    }
+
+    String label() {
+        return Kind.WORK_GROUP.named(group);
+    }
+
+    // ---- Membership
+
+    @Override
+    protected byte[] command(ClaimId claim) {
+        reportedLoad = load;
+        return work.encode(new WorkCommand.Join(claim, group, settings, key, capacity, load));
+    }
+
+    @Override
+    protected void refresh() {
+        member = true;
+        if (!everJoined) {
+            everJoined = true;
+            client.port().dispatch(() -> joined.complete(null));
+        }
+        sendHeldReleases();
+        Set<String> names = new LinkedHashSet<>(runs.keySet());
+        for (long id : Objects.requireNonNull(work.indexes().get(group)).worker(claimId()).owned) {
+            names.add(Objects.requireNonNull(work.items().get(id)).name());
+        }
+        names.forEach(this::reconcile);
+    }
+
+    @Override
+    protected void fail(Throwable failure) {
+        member = false;
+        boolean rejected = !everJoined
+                && (failure instanceof NameConflictException
+                        || failure instanceof LimitExceededException
+                        || failure instanceof PayloadTooLargeException);
+        if (rejected || (failure instanceof NotAppliedException && !client.isClosed())) {
+            LOG.warn("Cannot join {}{}: {}", label(), rejected ? "" : " yet", failure.getMessage());
+        }
+        if (rejected || client.isClosed()) {
+            beginDrain(failure);
+        } else if (!draining) {
+            client.scheduler()
+                    .after(
+                            failure instanceof SessionLostException
+                                    ? 0
+                                    : everJoined && failure instanceof NameConflictException
+                                            ? REPORT_GAP_NANOS
+                                            : REJOIN_NANOS,
+                            () -> {
+                                if (!draining) {
+                                    client.claims().add(this);
+                                }
+                            });
+        }
+        List.copyOf(runs.values()).forEach(ItemRun::lose);
+        leaveIfDrained();
+    }
+
+    void onClose(NodeClosedException closed) {
+        fail(closed);
+    }
+
+    // ---- Items
+
+    /** Starts, stops or forgets one item, as the replicated state demands. */
+    void reconcile(String name) {
+        long id = work.idOf(group, name);
+        Item item = work.items().get(id);
+        Item own = member && item != null && item.owner().equals(claimId()) ? item : null;
+        ItemRun run = runs.get(name);
+        if (run != null && (own == null || own.token() != run.hold.token())) {
+            if (!run.isFinished() || run.isStarting()) {
+                run.lose(); // This method is called again when the run has ended.
+                return;
+            }
+            runs.remove(name);
+            run = null;
+        }
+        if (own == null) {
+            return;
+        }
+        boolean wanted = !own.revoked() && !draining;
+        if (run == null) {
+            run = new ItemRun(client, this, lease(), id, own);
+            runs.put(name, run);
+            unfinished++;
+            if (wanted) {
+                run.start();
+            }
+        }
+        if (!wanted) {
+            run.stop();
+        }
+    }
+
+    void onFinished(ItemRun run, WorkCommand.Release release, Outbox.Waiter waiter) {
+        unfinished--;
+        heldReleases.add(() -> client.outbox().send(work.encode(release), waiter));
+        if (member || draining) {
+            sendHeldReleases();
+        }
+        reconcile(run.item());
+        leaveIfDrained();
+    }
+
+    private void sendHeldReleases() {
+        List<Runnable> releases = List.copyOf(heldReleases);
+        heldReleases.clear();
+        releases.forEach(Runnable::run);
+    }
+
+    // ---- Worker
+
+    @Override
+    public CompletableFuture<Void> joined() {
+        return joined;
+    }
+
+    @Override
+    public void reportLoad(int current) {
+        Checks.require(Checks.range("the load", current, 0, Integer.MAX_VALUE));
+        synchronized (client) {
+            load = current;
+            reportIfChanged();
+        }
+    }
+
+    private void reportIfChanged() {
+        long change = Math.abs((long) load - reportedLoad);
+        if (reportBlocked || claimId().isNone() || change == 0 || change * REPORT_CHANGE_DIVISOR < reportedLoad) {
+            return;
+        }
+        report();
+        reportBlocked = true;
+        client.scheduler().after(REPORT_GAP_NANOS, () -> {
+            reportBlocked = false;
+            reportIfChanged();
+        });
+    }
+
+    private void report() {
+        reportedLoad = load;
+        client.outbox().send(work.encode(new WorkCommand.Report(claimId(), load, draining)), Outbox.Waiter.NONE);
+    }
+
+    @Override
+    public CompletableFuture<Void> drain() {
+        synchronized (client) {
+            if (!draining) {
+                beginDrain(new CancellationException("The worker was drained before it had joined"));
+                List.copyOf(runs.values()).forEach(ItemRun::stop);
+                leaveIfDrained();
+            }
+        }
+        return drained;
+    }
+
+    private void beginDrain(Throwable whyNotJoined) {
+        draining = true;
+        if (!everJoined) {
+            client.port().dispatch(() -> joined.completeExceptionally(whyNotJoined));
+        }
+        if (!claimId().isNone()) {
+            report();
+        }
+        sendHeldReleases();
+    }
+
+    private void leaveIfDrained() {
+        if (draining && unfinished == 0 && !ended) {
+            ended = true;
+            member = false;
+            onEnd.run();
+            client.claims().withdraw(this, failure -> client.port().dispatch(() -> drained.complete(null)));
+        }
+    }
+
+    @Override
+    public void close() {
+        var unused = drain();
+    }
+}

@@ -1,0 +1,23 @@
+package io.zab.recipes.latch;
+
+import io.zab.ZabNode;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Opens when enough distinct participants have counted down, and stays open until it is deleted. */
+public interface Latch {
+    /** Counts a participant. Each participant counts once, so it is safe to repeat. It fails like {@link ZabNode#propose}. */
+    CompletableFuture<Void> countDown(String participant);
+
+    /**
+     * Waits until the latch is open, and completes with false if it is not open after {@code wait}. A wait shorter than a
+     * second is extended, up to a second, until the cluster has answered.
+     */
+    CompletableFuture<Boolean> await(Duration wait);
+
+    /** Reads how many participants are still missing. */
+    CompletableFuture<Integer> remaining();
+
+    /** Forgets all participants, which closes the latch and frees its name. Completes with false if it had none. */
+    CompletableFuture<Boolean> delete();
+}

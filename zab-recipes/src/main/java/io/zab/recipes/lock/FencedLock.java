@@ -1,0 +1,48 @@
+package io.zab.recipes.lock;
+
+import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
+import io.zab.recipes.Hold;
+import io.zab.recipes.SessionLostException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
+
+/**
+ * A cluster-wide lock whose holds carry a fencing token.
+ *
+ * <p>Requests are granted in log order. The waiters of a node that seems to have failed are passed over, but keep their
+ * place. A hold is not reentrant: a second request waits for the first hold, even on the same thread.
+ *
+ * <p>A request fails with {@link SessionLostException} if the node loses its session, with {@link NodeClosedException} if
+ * the node closes, and with another {@link NotAppliedException} if it is rejected or the node has no session within its
+ * propose timeout. A failed, cancelled or timed-out request never leaves the lock held.
+ */
+public interface FencedLock {
+    /** Requests the lock. Cancelling the future withdraws the request. */
+    CompletableFuture<Hold> acquire();
+
+    /**
+     * Requests the lock and gives up after {@code wait}. A wait of zero makes one attempt without queueing. A wait shorter
+     * than a second is extended, up to a second, until the cluster has answered the first attempt.
+     *
+     * @return completes with the hold, or empty if the lock was not granted in time
+     */
+    CompletableFuture<Optional<Hold>> tryAcquire(Duration wait);
+
+    /**
+     * Blocks until the lock is granted. It throws the failures described above directly.
+     *
+     * @throws InterruptedException if the thread is interrupted; the request is withdrawn
+     */
+    Hold acquireBlocking() throws InterruptedException;
+
+    /**
+     * Returns a reentrant view in which a thread owns the lock. All views of one name on one node share that ownership.
+     *
+     * <p>The view has no conditions and exposes no token. If the hold was lost, {@code unlock()} gives up ownership and
+     * then throws {@link SessionLostException}.
+     */
+    Lock asLock();
+}

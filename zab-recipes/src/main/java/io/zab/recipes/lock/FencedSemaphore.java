@@ -1,0 +1,26 @@
+package io.zab.recipes.lock;
+
+import io.zab.recipes.Hold;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A cluster-wide semaphore. Requests are granted in log order, so a large request is not overtaken by smaller ones.
+ * Waiting and failures are as in {@link FencedLock}. Asking for fewer than 1 or more than all permits fails with {@link
+ * IllegalArgumentException}.
+ */
+public interface FencedSemaphore {
+    /** Requests permits. Releasing the hold returns all of them. Cancelling the future withdraws the request. */
+    CompletableFuture<Hold> acquire(int permits);
+
+    /** Requests permits and gives up after {@code wait}, like {@link FencedLock#tryAcquire}. */
+    CompletableFuture<Optional<Hold>> tryAcquire(int permits, Duration wait);
+
+    /**
+     * Blocks until the permits are granted.
+     *
+     * @throws InterruptedException if the thread is interrupted; the request is withdrawn
+     */
+    Hold acquireBlocking(int permits) throws InterruptedException;
+}

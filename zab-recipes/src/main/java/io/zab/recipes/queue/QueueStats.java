@@ -1,0 +1,12 @@
+package io.zab.recipes.queue;
+
+/**
+ * The number of messages in each state.
+ *
+ * @param delayed waiting for their delay to pass
+ * @param ready waiting for a consumer
+ * @param leased delivered and not yet acknowledged
+ * @param dead dead letters
+ * @param bytes the encoded size of all of them
+ */
+public record QueueStats(int delayed, int ready, int leased, int dead, long bytes) {}

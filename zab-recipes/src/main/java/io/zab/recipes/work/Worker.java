@@ -1,0 +1,33 @@
+package io.zab.recipes.work;
+
+import io.zab.recipes.NameConflictException;
+import java.util.concurrent.CompletableFuture;
+
+/** One member of a {@link WorkGroup}. */
+public interface Worker extends AutoCloseable {
+    /**
+     * Returns a future that completes when the worker has first joined. It fails if the group rejects the worker, for
+     * example with a {@link NameConflictException}, or if the worker or the node ends first.
+     */
+    CompletableFuture<Void> joined();
+
+    /**
+     * Reports load from outside this group, in units of item weight. It is written to the log only if it has changed by at
+     * least 20%, and at most every 10 seconds, so it may be called often.
+     *
+     * @throws IllegalArgumentException if the load is negative
+     */
+    void reportLoad(int load);
+
+    /**
+     * Stops all items, hands them to the other workers, and leaves the group. Call it before closing the node. Further calls
+     * return the same future.
+     *
+     * @return completes when every item is stopped and released, or stopped after the session was lost
+     */
+    CompletableFuture<Void> drain();
+
+    /** Like {@link #drain()}; it does not wait. */
+    @Override
+    void close();
+}

@@ -1,0 +1,34 @@
+/** Coordination recipes on a zab cluster. Start with {@link io.zab.recipes.Coordination}. */
+module io.zab.recipes {
+    requires transitive io.zab;
+    requires org.slf4j;
+    requires static org.jspecify;
+
+    exports io.zab.recipes;
+    exports io.zab.recipes.barrier;
+    exports io.zab.recipes.config;
+    exports io.zab.recipes.counter;
+    exports io.zab.recipes.election;
+    exports io.zab.recipes.latch;
+    exports io.zab.recipes.lock;
+    exports io.zab.recipes.queue;
+    exports io.zab.recipes.work;
+
+    // Codec.records reads these packages' commands and rows by reflection.
+    opens io.zab.recipes.internal.barrier to
+            io.zab;
+    opens io.zab.recipes.internal.config to
+            io.zab;
+    opens io.zab.recipes.internal.counter to
+            io.zab;
+    opens io.zab.recipes.internal.latch to
+            io.zab;
+    opens io.zab.recipes.internal.lock to
+            io.zab;
+    opens io.zab.recipes.internal.queue to
+            io.zab;
+    opens io.zab.recipes.internal.state to
+            io.zab;
+    opens io.zab.recipes.internal.work to
+            io.zab;
+}
