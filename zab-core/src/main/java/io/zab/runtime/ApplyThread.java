@@ -32,6 +32,8 @@ final class ApplyThread implements Runnable {
         default void onAnnouncement(PeerId peer, ByteBuffer payload) {}
 
         default void onRegistration(PeerId peer) {}
+
+        default void onRestore() {}
     }
 
     /** Thrown between two transactions to leave a long batch when the node closes. */
@@ -190,6 +192,7 @@ final class ApplyThread implements Runnable {
             return;
         }
         applier.restored(header);
+        announcements.onRestore();
         board.applied(header.zxid());
         snapshots.restored();
         PeerEntry own = applier.own();

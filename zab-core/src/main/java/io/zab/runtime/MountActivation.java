@@ -57,6 +57,11 @@ final class MountActivation {
         mounts.values().forEach(mount -> mount.announced.remove(peer));
     }
 
+    /** Forgets all announcements, because the snapshot may cover registration records that would have erased them. */
+    void onRestore() {
+        mounts.values().forEach(mount -> mount.announced.clear());
+    }
+
     void onActive(MountVersion active) {
         Progress mount = mounts.get(active.id());
         if (mount != null) {

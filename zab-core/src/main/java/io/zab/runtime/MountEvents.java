@@ -34,7 +34,7 @@ final class MountEvents {
         for (MountSpec mount : mounts) {
             try {
                 event.accept(mount.listener());
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 log.warn("the listener of " + mount.descriptor().label() + " threw an exception", e);
             }
         }

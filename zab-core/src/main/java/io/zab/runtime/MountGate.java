@@ -72,6 +72,11 @@ final class MountGate implements ApplyThread.Announcements {
         update(state -> state.onRegistration(peer));
     }
 
+    @Override
+    public void onRestore() {
+        update(MountActivation::onRestore);
+    }
+
     void onActive(MountVersion active) {
         activeVersions.put(active.id(), active.version());
         update(state -> state.onActive(active));

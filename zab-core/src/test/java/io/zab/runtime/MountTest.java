@@ -3,6 +3,7 @@ package io.zab.runtime;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.zab.Codec;
 import io.zab.DeadlinePassedException;
@@ -12,6 +13,7 @@ import io.zab.MountListener;
 import io.zab.NodeClosedException;
 import io.zab.NodeListener;
 import io.zab.OverloadedException;
+import io.zab.Role;
 import io.zab.Snapshot;
 import io.zab.Storage;
 import io.zab.Tag;
@@ -210,6 +212,54 @@ class MountTest {
         assertThat(sums.get(behind).<Integer>readLocal(sum -> sum.restores).get())
                 .isPositive();
         assertThat(cluster.journal(behind).lines()).hasSize(60);
+    }
+
+    /** The snapshot hides the registration record that would have erased the downgraded node's announcement. */
+    @Test
+    void nodeThatCatchesUpBySnapshotForgetsEarlierAnnouncements() throws Exception {
+        start(1, 1);
+        cluster.start(2, builder -> builder.snapshotEvery(10, 1 << 20).segmentBytes(64 << 10));
+        start(3, 1);
+        awaitOnlyAnnouncementMissing(1, 2);
+
+        cluster.network.cut(1, 2);
+        cluster.network.cut(1, 3);
+        cluster.close(3);
+        cluster.start(3, builder -> builder.snapshotEvery(10, 1 << 20).segmentBytes(64 << 10));
+        cluster.node(3).propose(new byte[1], WAIT).get();
+        cluster.close(2);
+        start(2, 1);
+        for (int i = 0; i < 60; i++) {
+            cluster.node(2).propose(new byte[20_000], WAIT).get();
+        }
+        cluster.network.heal();
+
+        awaitOnlyAnnouncementMissing(1, 3);
+        assertThat(cluster.node(3).status().failure()).isNull();
+    }
+
+    private void awaitOnlyAnnouncementMissing(int observer, int peer) {
+        cluster.await(
+                "node " + observer + " to miss only the announcement of node " + peer,
+                () -> String.valueOf(catchThrowable(() -> cluster.node(observer).awaitMountsActive(Duration.ZERO)))
+                        .contains("peers [" + peer + "] have not announced"));
+    }
+
+    @Test
+    void errorInAMountListenerDoesNotAbortClose(@TempDir Path directory) {
+        MountListener failing = new MountListener() {
+            @Override
+            public void onClosing() {
+                throw new AssertionError("expected by the test");
+            }
+        };
+        ZabNode node = single(directory)
+                .mount(Mount.withListener(1, "sum", 1, CODEC, new Sum(), failing))
+                .start();
+
+        node.close();
+
+        assertThat(node.status().role()).isEqualTo(Role.STOPPED);
     }
 
     private static ZabNodeBuilder single(Path directory) {
