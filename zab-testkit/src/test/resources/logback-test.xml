@@ -8,6 +8,4 @@
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>
-    <!-- What a power loss leaves is told at every recovery, of which a simulation has thousands. -->
-    <logger name="io.zab.storage" level="ERROR"/>
 </configuration>

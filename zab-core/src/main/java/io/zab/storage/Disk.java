@@ -58,6 +58,11 @@ public interface Disk extends AutoCloseable {
     /** Records that a notable code path was taken. The simulator uses this to measure coverage. */
     default void mark(StorageMark mark) {}
 
+    /** Returns whether faults are injected on purpose. Recovery then logs its findings only at TRACE level. */
+    default boolean isSimulated() {
+        return false;
+    }
+
     /** Describes the location, for use in messages. */
     String describe();
 

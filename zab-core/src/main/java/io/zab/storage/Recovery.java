@@ -91,7 +91,7 @@ final class Recovery {
             MetaFile.Found found = MetaFile.read(metaFile);
             SnapshotHeader snapshot = readBase(found.meta());
             LogScan scan = LogScan.read(disk, found.meta(), new LogSummary(snapshot));
-            found.notes().forEach(note -> LOG.warn("{}: {}", disk.describe(), note));
+            found.notes().forEach(note -> warn("{}: {}", disk.describe(), note));
             try {
                 return putInOrder(identity, metaFile, found.meta(), snapshot, scan);
             } catch (IOException | RuntimeException e) {
@@ -144,7 +144,7 @@ final class Recovery {
                             + " check the disk, permissions and free space, then start again",
                     e);
         }
-        LOG.warn(
+        warn(
                 "{}: {}. All files were moved to {}; none was deleted. This peer starts with an empty"
                         + " directory and a new storage id. It is a learner until it has caught up from a leader that"
                         + " was elected without it, and then becomes a voting member automatically. After that, the"
@@ -316,7 +316,7 @@ final class Recovery {
         LogScan.Torn torn = scan.torn();
         if (torn != null) {
             disk.mark(StorageMark.TORN_TAIL_CUT);
-            LOG.info(
+            info(
                     "{}: truncated a torn tail from {} at offset {} ({}); the log ends at {}, durable up to {}",
                     disk.describe(),
                     torn.file(),
@@ -339,5 +339,21 @@ final class Recovery {
         syncs.addAndGet(2);
         log.replaceBehind(copies);
         return again;
+    }
+
+    private void warn(String format, Object... arguments) {
+        if (disk.isSimulated()) {
+            LOG.trace(format, arguments);
+        } else {
+            LOG.warn(format, arguments);
+        }
+    }
+
+    private void info(String format, Object... arguments) {
+        if (disk.isSimulated()) {
+            LOG.trace(format, arguments);
+        } else {
+            LOG.info(format, arguments);
+        }
     }
 }

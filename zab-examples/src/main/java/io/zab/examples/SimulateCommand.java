@@ -90,10 +90,6 @@ final class SimulateCommand extends Command {
 
     @Override
     int run() throws Exception {
-        if (log == null) {
-            // The simulator corrupts disks constantly, and the library would log a warning each time.
-            Logging.level(Level.ERROR);
-        }
         return replay == null ? runSeeds() : again(plan(replay));
     }
 

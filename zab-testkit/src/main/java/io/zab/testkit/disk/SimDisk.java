@@ -81,6 +81,11 @@ public final class SimDisk implements Disk {
         marks.accept(mark);
     }
 
+    @Override
+    public boolean isSimulated() {
+        return true;
+    }
+
     // ---- Fault injection
 
     /** Returns the number of changes made so far. */
