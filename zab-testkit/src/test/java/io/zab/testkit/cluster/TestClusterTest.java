@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.NodeStatus;
+import io.zab.Reason;
 import io.zab.Role;
 import io.zab.Timeouts;
 import io.zab.ZabNodeBuilder;
@@ -89,6 +90,9 @@ class TestClusterTest {
             for (int other : cluster.others(leader)) {
                 cluster.await(() -> cluster.get(other).peersGone.contains(leader));
             }
+            assertThat(cluster.others(leader))
+                    .flatMap(other -> cluster.node(other).status().roleChanges())
+                    .noneMatch(change -> change.reason() == Reason.HANDED_OVER);
             cluster.restart(leader);
             assertThat(cluster.get(leader)).isNotSameAs(killed);
             assertTotals(cluster, 5);
