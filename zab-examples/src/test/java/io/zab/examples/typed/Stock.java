@@ -1,0 +1,54 @@
+package io.zab.examples.typed;
+
+import io.zab.Codec;
+import io.zab.Snapshot;
+import io.zab.Transaction;
+import io.zab.TypedStateMachine;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Counts the items in a warehouse. A command's result says whether it was accepted. */
+final class Stock implements TypedStateMachine<Command, Boolean> {
+    private record Line(String item, long count) {}
+
+    private record State(List<Line> lines) {}
+
+    private static final Codec<State> STATE = Codec.records(State.class);
+
+    private final Map<String, Long> counts = new TreeMap<>();
+
+    long count(String item) {
+        return counts.getOrDefault(item, 0L);
+    }
+
+    @Override
+    public Boolean apply(Command command, Transaction transaction) {
+        if (command instanceof Command.Add add && add.count() > 0) {
+            counts.put(add.item(), count(add.item()) + add.count());
+        } else if (command instanceof Command.Take take && take.count() > 0 && take.count() <= count(take.item())) {
+            counts.put(take.item(), count(take.item()) - take.count());
+        } else if (command instanceof Command.Discard discard) {
+            counts.remove(discard.item());
+        } else {
+            return false; // reject a command in the result; an exception would stop the node
+        }
+        return true;
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        State view = new State(counts.entrySet().stream()
+                .map(entry -> new Line(entry.getKey(), entry.getValue()))
+                .toList());
+        return out -> STATE.write(view, out);
+    }
+
+    @Override
+    public void restore(DataInputStream in) throws IOException {
+        counts.clear();
+        STATE.read(in).lines().forEach(line -> counts.put(line.item(), line.count()));
+    }
+}
