@@ -10,6 +10,7 @@ import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
 import io.zab.ZabNode;
+import io.zab.testkit.sim.Fault;
 import io.zab.transport.InMemoryNetwork;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -60,10 +61,11 @@ class SimulationLoggingTest {
         Simulation.builder()
                 .peers(3)
                 .steps(1500)
+                .faults(Fault.KILL, Fault.DAMAGE)
                 .stateMachine(Stateless::new)
                 .requests(random -> new byte[1])
                 .build()
-                .run(4);
+                .run(3);
 
         assertThat(events.list).extracting(ILoggingEvent::getLevel).containsOnly(Level.TRACE);
         assertThat(events.list).anyMatch(event -> event.getFormattedMessage().contains("quarantine/"));

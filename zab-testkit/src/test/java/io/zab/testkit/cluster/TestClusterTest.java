@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -306,6 +307,7 @@ class TestClusterTest {
     }
 
     @Test
+    @Tag("long")
     void largestClusterStarts() {
         try (TestCluster<Sum> cluster = TestCluster.start(15, Sum::addTo)) {
             assertThat(cluster.get(15).add(5)).isEqualTo(5);
