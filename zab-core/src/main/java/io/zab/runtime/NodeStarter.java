@@ -189,6 +189,9 @@ public final class NodeStarter {
             threads.awaitEnd(System.nanoTime());
             mountEvents.start();
             mountEvents.publish(MountListener::onClosed);
+            if (t instanceof StartException rejectedByMount) {
+                throw rejectedByMount;
+            }
             throw new StartException("Cannot start the threads of " + board.named() + ": " + t, t);
         }
         return node;

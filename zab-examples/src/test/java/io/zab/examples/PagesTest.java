@@ -33,11 +33,13 @@ class PagesTest {
             for (Matcher example = JAVA.matcher(read(page)); example.find(); ) {
                 String code = example.group(1);
                 shown.add(code);
-                // The excerpt is either top-level code or class members, which the source indents.
-                String within = code.replaceAll("(?m)^(?=.)", "    ");
+                // The source may indent the excerpt, as class members or as the body of a method.
+                List<String> forms = Stream.of(0, 4, 8, 12)
+                        .map(indent -> code.replaceAll("(?m)^(?=.)", " ".repeat(indent)))
+                        .toList();
                 assertThat(sources)
                         .as("a source must contain this example from " + page + ":\n" + code)
-                        .anyMatch(source -> source.contains(code) || source.contains(within));
+                        .anyMatch(source -> forms.stream().anyMatch(source::contains));
             }
         }
         assertThat(shown).isNotEmpty();

@@ -1,0 +1,284 @@
+package io.zab.recipes.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.DeadlinePassedException;
+import io.zab.MountHost;
+import io.zab.OverloadedException;
+import io.zab.PeerId;
+import io.zab.ResultLostException;
+import io.zab.Timeouts;
+import io.zab.Transaction;
+import io.zab.Zxid;
+import io.zab.recipes.internal.client.Port;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Three engines on one ideal log, with one thread and a clock that the test advances. Node 1 leads at first. The lease is
+ * 3 s, the follower timeout 1 s and the propose timeout 10 s. Nothing happens between calls of {@link #run}.
+ */
+public final class ScriptedCluster {
+    public static final Duration LEASE = Duration.ofSeconds(3);
+    private static final long STEP_NANOS = 10_000_000;
+
+    private record Request(byte[] record, long deadline, Port.Completion completion) {}
+
+    private record Committed(Transaction transaction, Node proposer, Request request) {}
+
+    private record Read(int point, Request request) {}
+
+    private final List<Committed> log = new ArrayList<>();
+    private final Map<Integer, Node> nodes = new TreeMap<>();
+    private final boolean fastRelease;
+    private long now;
+    private long epoch;
+    private long counter;
+    private int leader;
+    private long processes;
+
+    public final class Node implements Port {
+        public final Engine zab = new Engine(this);
+        /** False: it neither sends nor receives. */
+        public boolean connected = true;
+        /** True: it sends, but applies nothing. */
+        public boolean stalled;
+        /** True: its callbacks wait. */
+        public boolean callbacksBlocked;
+        /** So many of its next proposals are rejected as not applied. */
+        public int rejections;
+
+        private final int id;
+        private final Deque<Request> proposals = new ArrayDeque<>();
+        private final Deque<Request> barriers = new ArrayDeque<>();
+        private final Deque<Read> reads = new ArrayDeque<>();
+        private final Deque<Runnable> callbacks = new ArrayDeque<>();
+        private int applied;
+
+        private Node(int id) {
+            this.id = id;
+            zab.client()
+                    .start(new Settings(
+                            PeerId.of(id),
+                            ++processes << 32,
+                            LEASE,
+                            fastRelease,
+                            Timeouts.defaults(),
+                            Duration.ofSeconds(10),
+                            1 << 20));
+        }
+
+        @Override
+        public long nanoTime() {
+            return Long.MAX_VALUE - 1_000_000_000 + now; // It wraps, as System.nanoTime may.
+        }
+
+        @Override
+        public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
+            proposals.add(new Request(record, now + deadline.toNanos(), completion));
+        }
+
+        @Override
+        public void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion) {
+            barriers.add(new Request(new byte[0], now + deadline.toNanos(), completion));
+        }
+
+        @Override
+        public void dispatch(Runnable task) {
+            callbacks.add(task);
+        }
+
+        @Override
+        public void wakeUp() {}
+
+        @Override
+        public boolean isActive() {
+            return true;
+        }
+
+        @Override
+        public boolean isReachable(int peer) {
+            return connected && node(peer).connected;
+        }
+
+        /** Returns whether it did anything. */
+        private boolean step() {
+            zab.client().poll();
+            if (!callbacksBlocked && !callbacks.isEmpty()) {
+                callbacks.remove().run();
+            } else if (rejections > 0 && !proposals.isEmpty()) {
+                rejections--;
+                complete(proposals.remove(), null, new OverloadedException("rejected by the test"));
+            } else if (!connected) {
+                return expire(proposals) | expire(barriers);
+            } else if (!proposals.isEmpty()) {
+                Request request = proposals.remove();
+                log.add(new Committed(
+                        new Transaction(
+                                Zxid.of(epoch, ++counter),
+                                PeerId.of(id),
+                                Instant.EPOCH,
+                                ByteBuffer.wrap(request.record())),
+                        this,
+                        request));
+            } else if (!barriers.isEmpty()) {
+                reads.add(new Read(log.size(), barriers.remove()));
+            } else if (!stalled && !reads.isEmpty() && reads.peek().point() <= applied) {
+                complete(reads.remove().request(), Zxid.NONE, null);
+            } else if (!stalled && applied < log.size()) {
+                Committed next = log.get(applied++);
+                Object result = zab.client().apply(next.request().record(), next.transaction());
+                if (equals(next.proposer())) {
+                    complete(next.request(), result, null);
+                }
+            } else {
+                return false;
+            }
+            return true;
+        }
+
+        private boolean expire(Deque<Request> requests) {
+            List<Request> late = requests.stream()
+                    .filter(request -> request.deadline() <= now)
+                    .toList();
+            requests.removeAll(late);
+            late.forEach(request -> complete(request, null, new DeadlinePassedException("no quorum")));
+            return !late.isEmpty();
+        }
+
+        private void complete(Request request, Object result, Throwable failure) {
+            synchronized (zab.client()) {
+                request.completion().complete(result, failure);
+            }
+        }
+
+        /** Answers the reads that have passed the leader, and does nothing else. */
+        public void completeReads() {
+            while (!reads.isEmpty()) {
+                complete(reads.remove().request(), Zxid.NONE, null);
+            }
+        }
+
+        /** Ends a stall by restoring the leader's snapshot, so that the results of its own commands are lost. */
+        public void catchUpBySnapshot() throws IOException {
+            Node source = node(leader);
+            zab.client().restore(new DataInputStream(new ByteArrayInputStream(source.snapshot())));
+            List<Committed> skipped = List.copyOf(log.subList(applied, source.applied));
+            applied = source.applied;
+            skipped.stream()
+                    .filter(each -> equals(each.proposer()))
+                    .forEach(each -> complete(each.request(), null, new ResultLostException("skipped")));
+            stalled = false;
+            run();
+        }
+
+        public byte[] snapshot() throws IOException {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            zab.client().snapshot().writeTo(new DataOutputStream(bytes));
+            return bytes.toByteArray();
+        }
+    }
+
+    public ScriptedCluster() {
+        this(false);
+    }
+
+    public ScriptedCluster(boolean fastRelease) {
+        this.fastRelease = fastRelease;
+        List.of(1, 2, 3).forEach(this::restart);
+        elect(1);
+    }
+
+    public Node node(int id) {
+        return nodes.get(id);
+    }
+
+    public Engine zab(int id) {
+        return node(id).zab;
+    }
+
+    /** Replaces a follower's process by a new one, which replays the log. */
+    public void restart(int id) {
+        nodes.put(id, new Node(id));
+        if (leader != 0) {
+            zab(leader).client().onFollowerSync(id);
+        }
+    }
+
+    /** Starts a new epoch. The old leader learns of it only if it is connected. */
+    public void elect(int id) {
+        if (leader != 0 && node(leader).connected) {
+            zab(leader).client().onNotLeading();
+        }
+        run();
+        leader = id;
+        epoch++;
+        counter = 0;
+        zab(id).client().onLeading(epoch);
+        run();
+    }
+
+    /** Runs until nothing is left to do at this instant. */
+    public void run() {
+        boolean busy = true;
+        while (busy) {
+            busy = false;
+            for (Node node : nodes.values()) {
+                busy |= node.step();
+            }
+        }
+    }
+
+    public void advance(Duration time) {
+        long until = now + time.toNanos();
+        run();
+        while (now < until) {
+            now = Math.min(until, now + STEP_NANOS);
+            run();
+        }
+    }
+
+    /** Moves the clock without running anything, as a pause of all processes would. */
+    public void jump(Duration time) {
+        now += time.toNanos();
+    }
+
+    /** Advances until the future is done, at most a minute, and returns the time that took. */
+    public Duration advanceUntil(CompletableFuture<?> future) {
+        long began = now;
+        run();
+        while (!future.isDone()) {
+            assertThat(now - began)
+                    .as("nanoseconds waited for a future")
+                    .isLessThan(Duration.ofMinutes(1).toNanos());
+            advance(Duration.ofNanos(STEP_NANOS));
+        }
+        return Duration.ofNanos(now - began);
+    }
+
+    public <T> T await(CompletableFuture<T> future) {
+        advanceUntil(future);
+        return future.join();
+    }
+
+    public int logSize() {
+        return log.size();
+    }
+
+    public long usedBytes() {
+        return zab(leader).client().state().usedBytes();
+    }
+}

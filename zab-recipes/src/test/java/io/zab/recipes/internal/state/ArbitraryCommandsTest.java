@@ -1,0 +1,187 @@
+package io.zab.recipes.internal.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.PeerId;
+import io.zab.Transaction;
+import io.zab.Zxid;
+import io.zab.recipes.internal.ScriptedCluster;
+import io.zab.recipes.internal.barrier.BarrierState;
+import io.zab.recipes.internal.config.ConfigCommand;
+import io.zab.recipes.internal.counter.CounterState;
+import io.zab.recipes.internal.latch.LatchState;
+import io.zab.recipes.internal.lock.LockState;
+import io.zab.recipes.internal.queue.QueueCommand;
+import io.zab.recipes.internal.queue.QueueState;
+import io.zab.recipes.internal.work.WorkCommand;
+import io.zab.recipes.internal.work.WorkState;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** No command from any node makes the state machine throw, and a restored state behaves like the original. */
+class ArbitraryCommandsTest {
+    /** The command types, by the code of their part. */
+    private static final List<Class<?>> COMMANDS = List.of(
+            Timers.Tick.class,
+            Sessions.Command.class,
+            LockState.Acquire.class,
+            QueueCommand.class,
+            ConfigCommand.class,
+            WorkCommand.class,
+            CounterState.Command.class,
+            LatchState.Command.class,
+            BarrierState.Command.class);
+
+    private final ScriptedCluster engines = new ScriptedCluster();
+    private Random random;
+    private long counter;
+    private int peer;
+    private ReplicatedState live;
+
+    @Test
+    void arbitraryCommandsNeverThrowAndRefusalsChangeNothing() throws Exception {
+        Set<Class<?>> accepted = new HashSet<>();
+        for (int seed = 0; seed < 40; seed++) {
+            random = new Random(seed);
+            counter = 0;
+            live = newState();
+            ReplicatedState restored = newState();
+            for (int i = 0; i < 500; i++) {
+                peer = 1 + random.nextInt(2);
+                int code = random.nextInt(COMMANDS.size());
+                Object command = arbitrary(COMMANDS.get(code), "");
+                byte[] record = record(code, command);
+                Transaction transaction =
+                        new Transaction(Zxid.of(1, ++counter), PeerId.of(peer), Instant.EPOCH, ByteBuffer.wrap(record));
+                byte[] before = tables(live);
+                Object result = live.apply(record, transaction);
+                String where = "seed " + seed + ", " + command;
+                assertThat(restored.apply(record, transaction)).as(where).isEqualTo(result);
+                assertThat(Arrays.equals(tables(restored), tables(live)))
+                        .as(where)
+                        .isTrue();
+                if (result instanceof Refusal) {
+                    assertThat(Arrays.equals(tables(live), before)).as(where).isTrue();
+                } else if (!Arrays.equals(tables(live), before)) {
+                    accepted.add(command.getClass());
+                }
+                if (i % 7 == 0) {
+                    restored.read(new DataInputStream(new ByteArrayInputStream(snapshot(live))))
+                            .run();
+                }
+            }
+        }
+        assertThat(accepted).as("kinds of command that changed the state").hasSizeGreaterThan(20);
+    }
+
+    private ReplicatedState newState() {
+        engines.restart(2);
+        return engines.zab(2).client().state();
+    }
+
+    private static byte[] snapshot(ReplicatedState state) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        state.snapshot().writeTo(new DataOutputStream(bytes));
+        return bytes.toByteArray();
+    }
+
+    /** The snapshot without its version and zxid. */
+    private static byte[] tables(ReplicatedState state) throws IOException {
+        byte[] snapshot = snapshot(state);
+        return Arrays.copyOfRange(snapshot, Integer.BYTES + Long.BYTES, snapshot.length);
+    }
+
+    @SuppressWarnings("unchecked")
+    private byte[] record(int code, Object command) {
+        byte[] record = ((Part<Object>) live.parts().get(code)).encode(command);
+        return switch (random.nextInt(30)) {
+            case 0 -> Arrays.copyOf(record, random.nextInt(record.length + 2));
+            case 1 -> {
+                record[random.nextInt(record.length)] = (byte) random.nextInt();
+                yield record;
+            }
+            default -> record;
+        };
+    }
+
+    /** Prefers values that exist in the state, so that commands get past the first check. */
+    private Object arbitrary(Type type, String name) throws ReflectiveOperationException {
+        if (type instanceof ParameterizedType list) {
+            List<Object> elements = new ArrayList<>();
+            for (int left = random.nextInt(4); left > 0; left--) {
+                elements.add(arbitrary(list.getActualTypeArguments()[0], name));
+            }
+            return elements;
+        }
+        Class<?> plain = (Class<?>) type;
+        boolean odd = random.nextInt(25) == 0;
+        if (plain.isSealed() && plain.isInterface()) {
+            return arbitrary(pick(plain.getPermittedSubclasses()), name);
+        } else if (plain.isRecord()) {
+            RecordComponent[] components = plain.getRecordComponents();
+            Object[] values = new Object[components.length];
+            for (int i = 0; i < values.length; i++) {
+                values[i] = arbitrary(components[i].getGenericType(), components[i].getName());
+            }
+            Constructor<?> constructor = plain.getDeclaredConstructors()[0];
+            constructor.setAccessible(true);
+            return constructor.newInstance(values);
+        } else if (plain.isEnum()) {
+            return pick(plain.getEnumConstants());
+        } else if (plain == long.class) {
+            return odd ? pick(-1L, 0L, Long.MIN_VALUE, Long.MAX_VALUE) : arbitraryLong(name);
+        } else if (plain == int.class) {
+            return odd
+                    ? pick(-1, 0, Integer.MIN_VALUE, Integer.MAX_VALUE)
+                    : name.startsWith("max") ? 2 : 1 + random.nextInt(2);
+        } else if (plain == String.class) {
+            return odd ? pick("", "x".repeat(600), "name") : name + random.nextInt(2);
+        }
+        return plain == boolean.class ? random.nextBoolean() : new byte[random.nextInt(3)];
+    }
+
+    private long arbitraryLong(String name) {
+        List<Sessions.Session> own = live.sessions().matching(session -> session.peer() == peer);
+        Sessions.Session session = own.isEmpty() ? null : own.get(own.size() - 1);
+        List<Long> known = new ArrayList<>(List.of(0L));
+        ((QueueState) live.parts().get(3))
+                .messages()
+                .forEach(row -> known.add(name.equals("token") ? row.value().token() : row.key()));
+        ((WorkState) live.parts().get(5))
+                .items()
+                .forEach(row -> known.add(name.equals("token") ? row.value().token() : row.key()));
+        return switch (name) {
+            case "epoch" -> 1;
+            case "time" -> counter;
+            case "seen" -> live.zxid();
+            case "session" -> session == null ? 0 : session.id();
+            case "suspicion" -> session == null ? 0 : session.suspicion();
+            case "request" -> random.nextInt(4);
+            case "nonce", "key" -> random.nextInt(3);
+            case "maxBytes", "restNanos", "leaseNanos" -> 30;
+            case "delayNanos", "delta", "expected", "value" -> random.nextInt(3);
+            default -> known.get(random.nextInt(known.size()));
+        };
+    }
+
+    @SafeVarargs
+    private <T> T pick(T... choices) {
+        return choices[random.nextInt(choices.length)];
+    }
+}
