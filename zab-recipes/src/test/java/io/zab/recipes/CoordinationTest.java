@@ -109,7 +109,7 @@ class CoordinationTest {
 
             first.close();
             assertThat(List.of(events.take(), events.take())).containsExactly("1 stops", "2 leads");
-            run.apply(3);
+            var unused = run.apply(3);
             cluster.stop(2);
             assertThat(List.of(events.take(), events.take())).containsExactly("2 stops", "3 leads");
         }
