@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples in the README and the tutorial. */
+/** Runs the examples in the tutorial. */
 @Timeout(60)
 class CounterTest {
     @Test

@@ -1,0 +1,99 @@
+package io.zab.examples.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.PeerId;
+import io.zab.ZabNodeBuilder;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.CoordinationOptions;
+import io.zab.recipes.Hold;
+import io.zab.recipes.election.Candidacy;
+import io.zab.recipes.election.Leader;
+import io.zab.testkit.cluster.TestCluster;
+import io.zab.testkit.cluster.ZabCluster;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs the examples in the pages on locks, elections and sessions. */
+@Timeout(120)
+@ZabCluster(nodes = 1, factory = "withOptions")
+class LocksPageTest {
+    private final FencedLedger ledger = new FencedLedger();
+    private final BlockingQueue<Long> reminders = new LinkedBlockingQueue<>();
+
+    static Coordination withOptions(ZabNodeBuilder builder) {
+        Coordination zab = Coordination.create(
+                CoordinationOptions.defaults().lease(Duration.ofSeconds(10)).releaseOnDisconnect(true));
+        builder.mount(zab.mount());
+        return zab;
+    }
+
+    @Test
+    void locksAndSemaphoresProtectTheLedger(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        lock(zab);
+        tryLock(zab);
+        shared(zab);
+        assertThat(ledger.entries()).containsExactly("invoice 17", "report", "export");
+        assertThatThrownBy(() -> ledger.write("from an earlier holder", 1)).hasMessageContaining("another holder");
+    }
+
+    private void lock(Coordination zab) throws InterruptedException {
+        try (Hold hold = zab.lock("billing").acquireBlocking()) {
+            ledger.write("invoice 17", hold.token());
+        }
+    }
+
+    private void tryLock(Coordination zab) throws Exception {
+        Optional<Hold> granted =
+                zab.lock("billing").tryAcquire(Duration.ofSeconds(30)).get();
+        if (granted.isPresent()) {
+            try (Hold hold = granted.get()) {
+                writeReport(hold);
+            }
+        }
+    }
+
+    private void writeReport(Hold hold) {
+        ledger.write("report", hold.token());
+    }
+
+    private void shared(Coordination zab) throws InterruptedException {
+        try (Hold reading = zab.readWriteLock("catalogue").read().acquireBlocking();
+                Hold slots = zab.semaphore("exports", 10).acquireBlocking(3)) { // 3 of 10 permits
+            export(reading, slots);
+        }
+    }
+
+    private void export(Hold reading, Hold slots) {
+        assertThat(reading.isValid()).isTrue();
+        ledger.write("export", slots.token());
+    }
+
+    @Test
+    void electedNodeRunsTheTask(TestCluster<Coordination> cluster) throws Exception {
+        try (Candidacy unused = elect(cluster.get(1))) {
+            long token = reminders.take();
+            assertThat(cluster.get(1).election("mailer").leader().get()).hasValue(new Leader(PeerId.of(1), token));
+        }
+    }
+
+    private Candidacy elect(Coordination zab) {
+        Candidacy mailer = zab.election("mailer").run(hold -> {
+            while (hold.isValid()) {
+                sendReminders(hold.token());
+                Thread.sleep(60_000); // interrupted when the leadership ends
+            }
+        });
+        return mailer;
+    }
+
+    private void sendReminders(long token) {
+        reminders.add(token);
+    }
+}
