@@ -140,7 +140,8 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         private void handOver(ClaimId claim, Lease lease, long id, Message message) {
             T value;
             try {
-                value = codec.decode(message.value());
+                // A codec may keep the array, and the consumer may then change it.
+                value = codec.decode(message.value().clone());
             } catch (Throwable t) {
                 LOG.warn(
                         "Cannot decode message {} of {} in attempt {}; it is returned to the queue",
@@ -148,8 +149,10 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                         Kind.QUEUE.named(name),
                         message.attempts(),
                         t);
-                var unused = QueueHandle.this.submit(
-                        null, new QueueCommand.Nack(id, message.token(), UNDECODABLE_DELAY.toNanos()));
+                QueueCommand nack = new QueueCommand.Nack(id, message.token(), UNDECODABLE_DELAY.toNanos());
+                synchronized (client) {
+                    client.outbox().send(queues.encode(nack), Outbox.Waiter.NONE);
+                }
                 continueWaiting();
                 return;
             }
@@ -247,9 +250,12 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         @Override
         public T value() {
             try {
-                return codec.decode(message.value());
-            } catch (IOException e) {
-                throw new UncheckedIOException("Cannot decode dead letter " + id + " of " + Kind.QUEUE.named(name), e);
+                return codec.decode(bytes());
+            } catch (IOException | RuntimeException e) {
+                throw new UncheckedIOException(
+                        "Cannot decode dead letter " + id + " of " + Kind.QUEUE.named(name) + ": " + e
+                                + ". Use bytes() instead",
+                        e instanceof IOException io ? io : new IOException(e));
             }
         }
 

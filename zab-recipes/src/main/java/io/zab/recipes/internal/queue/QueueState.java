@@ -157,13 +157,11 @@ public final class QueueState extends Part<QueueCommand> {
     private Object take(QueueCommand.Take take) {
         QueueIndex index = indexes.get(take.queue());
         boolean available = index != null && index.hasReady();
+        // A full cluster must still hand out its messages, also delayed and leased ones, or it could never free their
+        // memory. The limit on claims per session bounds the excess.
+        boolean needsMemory = take.queues() && (index == null || index.messages() == 0);
         Refusal refusal = Checks.first(
-                // A full cluster must still hand out its messages, or it could never free their memory.
-                state.checkClaim(
-                        take.claim(),
-                        Kind.QUEUE,
-                        take.queue(),
-                        !available || !state.sessions().isEligible(take.claim())),
+                state.checkClaim(take.claim(), Kind.QUEUE, take.queue(), needsMemory),
                 checkBounds(take.queue(), take.bounds()),
                 Checks.lease(take.leaseNanos()));
         if (refusal != null) {
