@@ -76,8 +76,8 @@ public interface ConfigStore {
     Watch watch(String prefix, Watcher watcher);
 
     /**
-     * Watches a prefix from a known revision on. If the change log no longer reaches back that far, the watcher gets {@link
-     * Watcher#onReset} instead.
+     * Watches a prefix from a known revision on. If the change log no longer reaches back that far, or the cluster has
+     * not reached that revision, the watcher gets {@link Watcher#onReset} instead.
      *
      * @param afterRevision the last revision that the watcher has seen, such as an earlier {@link Watch#revision()}
      * @throws NodeClosedException if the node is closed
@@ -86,7 +86,8 @@ public interface ConfigStore {
 
     /**
      * Keeps an ephemeral key in the store while this node is alive, for service discovery. The key is deleted when the
-     * node's session ends, and written again in each new session.
+     * node's session ends, and written again in each new session. Within a session, it is not written again if another
+     * writer replaces or deletes it.
      *
      * @throws IllegalArgumentException if the key is empty
      * @throws LimitExceededException if the key or the value is too large

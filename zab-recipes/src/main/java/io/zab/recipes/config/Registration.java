@@ -10,7 +10,7 @@ public interface Registration extends AutoCloseable {
      */
     CompletableFuture<Long> registered();
 
-    /** Deletes the key, without waiting, unless another writer has replaced it. Further calls change nothing. */
+    /** Deletes the key, without waiting, unless any other write has replaced it. Further calls change nothing. */
     @Override
     void close();
 }

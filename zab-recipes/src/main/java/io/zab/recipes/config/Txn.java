@@ -36,7 +36,7 @@ public interface Txn {
     Txn delete(String key);
 
     /**
-     * Proposes the transaction.
+     * Proposes the transaction. One with an ephemeral write first waits for a session, so later calls may overtake it.
      *
      * @return completes with the result. Fails like {@link ConfigStore#put}; with an ephemeral write also with {@link
      *     SessionLostException}, in which case nothing was written

@@ -61,18 +61,25 @@ public final class TypedConfig<T> {
      * @throws UncheckedIOException if the codec cannot encode the value
      */
     public Registration register(String key, T value) {
-        try {
-            return store.register(key, codec.encode(Objects.requireNonNull(value, "value")));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return store.register(key, encode(value));
     }
 
     private <R> CompletableFuture<R> withEncoded(T value, Function<byte[], CompletableFuture<R>> write) {
         try {
-            return write.apply(codec.encode(Objects.requireNonNull(value, "value")));
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(new UncheckedIOException(e));
+            return write.apply(encode(value));
+        } catch (UncheckedIOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private byte[] encode(T value) {
+        Objects.requireNonNull(value, "value");
+        try {
+            return codec.encode(value);
+        } catch (IOException | RuntimeException e) {
+            throw new UncheckedIOException(
+                    "Not applied: the codec cannot encode the value: " + e,
+                    e instanceof IOException io ? io : new IOException(e));
         }
     }
 

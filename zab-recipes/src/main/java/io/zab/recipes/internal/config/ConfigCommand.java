@@ -33,7 +33,11 @@ public sealed interface ConfigCommand {
     @Tag(2)
     record Rollback(String key, long toRevision, long expectedRevision) implements ConfigCommand {}
 
-    /** Deletes a key only if this session owns it. */
+    /** Deletes a key only if this registration of the proposer wrote its current version. */
     @Tag(3)
-    record Unregister(String key, long session) implements ConfigCommand {}
+    record Unregister(String key, long registration) implements ConfigCommand {}
+
+    /** Writes an ephemeral key and marks the version with the registration. Its result is the new revision. */
+    @Tag(4)
+    record Register(long session, long registration, String key, byte[] value) implements ConfigCommand {}
 }

@@ -85,38 +85,52 @@ public final class ConfigState extends Part<ConfigCommand> {
     @Override
     protected Object apply(ConfigCommand command) {
         if (command instanceof ConfigCommand.Commit commit) {
-            return commit(commit);
+            return commit(commit.session(), 0, commit.operations());
+        } else if (command instanceof ConfigCommand.Register register) {
+            return commit(
+                    register.session(),
+                    register.registration(),
+                    List.of(new Operation.Put(register.key(), register.value(), true)));
         } else if (command instanceof ConfigCommand.Rollback rollback) {
             return rollback(rollback);
         }
         ConfigCommand.Unregister unregister = (ConfigCommand.Unregister) command;
-        boolean owned = unregister.session() != 0 && current(unregister.key()).session() == unregister.session();
+        Version version = current(unregister.key());
+        boolean owned = version.session() != 0
+                && version.author() == state.proposer()
+                && version.registration() == unregister.registration();
         if (owned) {
             writes.put(unregister.key(), Version.deletion(state.zxid()));
         }
         return owned;
     }
 
-    private Object commit(ConfigCommand.Commit commit) {
-        Refusal refusal = check(commit.operations());
+    private Object commit(long session, long registration, List<Operation> operations) {
+        Refusal refusal = check(operations);
         if (refusal != null) {
             return refusal;
         }
-        if (commit.session() != 0 && !state.sessions().belongsToProposer(commit.session())) {
+        if (session != 0 && !state.sessions().belongsToProposer(session)) {
             return Refusal.SESSION_ENDED;
         }
-        for (Operation operation : commit.operations()) {
+        for (Operation operation : operations) {
             if (!holds(operation)) {
                 return false;
             }
         }
-        for (Operation operation : commit.operations()) {
+        for (Operation operation : operations) {
             if (operation instanceof Operation.Put put) {
-                long session = put.ephemeral() ? commit.session() : 0;
+                long owner = put.ephemeral() ? session : 0;
                 writes.put(
                         put.key(),
                         new Version(
-                                true, put.value(), state.zxid(), state.proposer(), state.leaderTimeMillis(), session));
+                                true,
+                                put.value(),
+                                state.zxid(),
+                                state.proposer(),
+                                state.leaderTimeMillis(),
+                                owner,
+                                registration));
             } else if (operation instanceof Operation.Delete delete
                     && current(delete.key()).present()) {
                 writes.put(delete.key(), Version.deletion(state.zxid()));
@@ -156,11 +170,12 @@ public final class ConfigState extends Part<ConfigCommand> {
         KeyHistory history = keys.get(rollback.key());
         for (Version version : history == null ? List.<Version>of() : history.versions()) {
             if (version.present() && version.revision() == rollback.toRevision()) {
-                return commit(new ConfigCommand.Commit(
+                return commit(
+                        0,
                         0,
                         List.of(
                                 new Operation.IfRevision(rollback.key(), rollback.expectedRevision()),
-                                new Operation.Put(rollback.key(), version.value(), false))));
+                                new Operation.Put(rollback.key(), version.value(), false)));
             }
         }
         return new Refusal(

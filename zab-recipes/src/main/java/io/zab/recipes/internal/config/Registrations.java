@@ -29,6 +29,7 @@ final class Registrations implements Observer {
     private final Client client;
     private final ConfigState store;
     private final Set<Key> keys = new LinkedHashSet<>();
+    private long count;
 
     Registrations(Client client, ConfigState store) {
         this.client = client;
@@ -39,7 +40,8 @@ final class Registrations implements Observer {
     Registration add(String key, byte[] value) {
         synchronized (client) {
             client.requireOpen();
-            Key added = new Key(key, value);
+            // The random process id tells this registration from those of the peer's earlier processes.
+            Key added = new Key(client.settings().processId() + ++count, key, value);
             keys.add(added);
             added.write();
             return added;
@@ -57,62 +59,64 @@ final class Registrations implements Observer {
     }
 
     private final class Key implements Registration {
+        private final long id;
         private final String key;
         private final byte[] value;
         private final CompletableFuture<Long> registered = new CompletableFuture<>();
-        /** The sessions in which the last two writes were proposed. Either may own the key. */
-        private long session;
+        /** The session of the last successful write; 0 before the first one. */
+        private long writtenIn;
 
-        private long earlierSession;
+        private boolean proposed;
         private boolean writing;
-        private boolean written;
         private boolean warned;
 
-        Key(String key, byte[] value) {
+        Key(long id, String key, byte[] value) {
+            this.id = id;
             this.key = key;
             this.value = value;
         }
 
+        /** Writes the key, unless it has been written in the current session. */
         void write() {
-            if (writing || !keys.contains(this)) {
+            if (writing
+                    || !keys.contains(this)
+                    || (isWritten() && writtenIn == client.session().id())) {
                 return;
             }
             writing = true;
             SessionTask.run(client, this::propose, this::retry);
         }
 
-        private void propose(long current) {
+        private boolean isWritten() {
+            return writtenIn != 0;
+        }
+
+        private void propose(long session) {
             if (!keys.contains(this)) {
                 return;
             }
-            if (current != session) {
-                earlierSession = session;
-                session = current;
-            }
-            ConfigCommand command =
-                    new ConfigCommand.Commit(current, List.of(new ConfigCommand.Operation.Put(key, value, true)));
+            proposed = true;
+            ConfigCommand command = new ConfigCommand.Register(session, id, key, value);
             client.propose(store.encode(command), (result, failure) -> {
                 if (result instanceof Long revision) {
-                    onWritten(revision);
+                    onWritten(session, revision);
                 } else {
                     retry(result instanceof Refusal refusal ? refusal.toException() : Objects.requireNonNull(failure));
                 }
             });
         }
 
-        private void onWritten(long revision) {
+        private void onWritten(long session, long revision) {
             writing = false;
-            written = true;
+            writtenIn = session;
             warned = false;
             client.port().dispatch(() -> registered.complete(revision));
-            if (client.session().id() != session) {
-                write();
-            }
+            write(); // The session may have changed meanwhile.
         }
 
         private void retry(Throwable failure) {
             writing = false;
-            if (!written
+            if (!isWritten()
                     && (failure instanceof LimitExceededException || failure instanceof PayloadTooLargeException)) {
                 LOG.warn("Cannot register key {}: {}", Checks.quote(key), failure.getMessage());
                 end(failure);
@@ -125,13 +129,17 @@ final class Registrations implements Observer {
             }
         }
 
-        /** Returns false if it had ended already. */
-        boolean end(Throwable why) {
-            boolean first = keys.remove(this);
-            if (first && !written) {
+        void end(Throwable why) {
+            if (!keys.remove(this)) {
+                return;
+            }
+            if (!isWritten()) {
                 client.port().dispatch(() -> registered.completeExceptionally(why));
             }
-            return first;
+            // A write whose outcome is unknown may have created the key too.
+            if (proposed) {
+                client.outbox().send(store.encode(new ConfigCommand.Unregister(key, id)), Outbox.Waiter.NONE);
+            }
         }
 
         @Override
@@ -142,16 +150,7 @@ final class Registrations implements Observer {
         @Override
         public void close() {
             synchronized (client) {
-                if (end(new CancellationException("The registration was closed before its key was written"))) {
-                    unregister(earlierSession);
-                    unregister(session);
-                }
-            }
-        }
-
-        private void unregister(long owner) {
-            if (owner != 0) {
-                client.outbox().send(store.encode(new ConfigCommand.Unregister(key, owner)), Outbox.Waiter.NONE);
+                end(new CancellationException("The registration was closed before its key was written"));
             }
         }
     }

@@ -34,11 +34,11 @@ final class StoredEntry implements Entry {
     public <T> T value(Codec<T> codec) {
         try {
             return codec.decode(value());
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             throw new UncheckedIOException(
                     "Cannot decode revision " + revision() + " of key " + Checks.quote(key) + ": " + e
                             + ". Read it with the codec that wrote it",
-                    e);
+                    e instanceof IOException io ? io : new IOException(e));
         }
     }
 

@@ -9,12 +9,14 @@ import java.util.Optional;
  *
  * @param present false for a deletion
  * @param session the owner of an ephemeral key; else 0
+ * @param registration the registration that wrote it, unique within its author; else 0
  */
-record Version(boolean present, byte[] value, long revision, int author, long timeMillis, long session) {
+record Version(
+        boolean present, byte[] value, long revision, int author, long timeMillis, long session, long registration) {
     static final Version ABSENT = deletion(0);
 
     static Version deletion(long revision) {
-        return new Version(false, new byte[0], revision, 0, 0, 0);
+        return new Version(false, new byte[0], revision, 0, 0, 0, 0);
     }
 
     long charge() {

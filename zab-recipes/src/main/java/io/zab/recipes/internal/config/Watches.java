@@ -45,13 +45,13 @@ final class Watches implements Observer {
         synchronized (client) {
             client.requireOpen();
             cursors.add(cursor);
-            if (afterRevision.isPresent()) {
-                cursor.revision = afterRevision.getAsLong();
-                cursor.wake();
-            } else {
+            cursor.revision = afterRevision.orElse(0);
+            cursor.needsReset = afterRevision.isEmpty();
+            if (cursor.needsReset || cursor.revision > client.state().zxid()) {
                 cursor.busy = true;
-                cursor.needsReset = true;
                 cursor.awaitCurrentState();
+            } else {
+                cursor.wake();
             }
         }
         return cursor;
@@ -104,6 +104,8 @@ final class Watches implements Observer {
             }
             client.port().readBarrier(MountHost.Lane.DIRECT, client.settings().proposeTimeout(), (reached, failure) -> {
                 if (failure == null) {
+                    // Waiting for a revision that the cluster has not reached would skip the changes before it.
+                    needsReset |= revision > client.state().zxid();
                     busy = false;
                     wake();
                 } else {

@@ -1,0 +1,209 @@
+package io.zab.recipes.config;
+
+import static io.zab.recipes.config.Values.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.recipes.Hold;
+import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.ScriptedCluster;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Ephemeral keys, registrations and guarded writes under scripted faults. Node 2 owns them and node 1 watches. */
+class EphemeralKeyTest {
+    private static final Duration PAST_EXPIRY = ScriptedCluster.LEASE.multipliedBy(2);
+
+    private final ScriptedCluster cluster = new ScriptedCluster();
+    private final ConfigStore owner = cluster.zab(2).config();
+    private final ConfigStore other = cluster.zab(1).config();
+    private final RecordingWatcher watcher = new RecordingWatcher();
+
+    @BeforeEach
+    void watchEverything() {
+        other.watch("", 0, watcher);
+    }
+
+    private Registration register(ConfigStore store, String key, String value) {
+        Registration registration = store.register(key, bytes(value));
+        cluster.await(registration.registered());
+        return registration;
+    }
+
+    private void loseSession() {
+        cluster.node(2).connected = false;
+        cluster.advance(PAST_EXPIRY);
+        cluster.node(2).connected = true;
+        cluster.advance(PAST_EXPIRY);
+    }
+
+    @Test
+    void endOfASessionDeletesItsKeysInOneRevisionAlsoOnARestoredNode() throws Exception {
+        cluster.await(
+                owner.txn().putEphemeral("b", bytes("1")).put("c", bytes("2")).commit());
+        cluster.await(owner.txn().putEphemeral("a", bytes("3")).commit());
+        assertThat(cluster.await(other.list("", "", 9)))
+                .extracting(Entry::isEphemeral)
+                .containsExactly(true, true, false);
+        cluster.restart(3);
+        cluster.node(3).catchUpBySnapshot();
+
+        loseSession();
+
+        assertThat(watcher.calls).containsExactly("b:->1 c:->2", "a:->3", "a:3>- b:1>-");
+        assertThat(cluster.node(3).snapshot()).isEqualTo(cluster.node(1).snapshot());
+    }
+
+    @Test
+    void keyBelongsToTheSessionThatWroteItLast() {
+        cluster.await(owner.txn()
+                .putEphemeral("moved", bytes("1"))
+                .putEphemeral("kept", bytes("1"))
+                .commit());
+        cluster.await(other.txn().putEphemeral("moved", bytes("2")).commit());
+        cluster.await(owner.put("kept", bytes("2")));
+
+        loseSession();
+
+        assertThat(watcher.copy).containsOnlyKeys("kept", "moved");
+    }
+
+    @Test
+    void ephemeralWriteOfAnEndedSessionIsRefused() {
+        cluster.await(owner.txn().putEphemeral("a", bytes("1")).commit());
+        cluster.node(2).connected = false;
+        CompletableFuture<TxnResult> late =
+                owner.txn().putEphemeral("b", bytes("2")).put("c", bytes("3")).commit();
+
+        loseSession();
+
+        assertThatThrownBy(late::join).hasCauseInstanceOf(SessionLostException.class);
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>-");
+    }
+
+    @Test
+    void guardedWriteThatArrivesAfterTheLockMovedChangesNothing() {
+        Hold hold = cluster.await(cluster.zab(2).lock("guard").acquire());
+        cluster.node(2).connected = false;
+        CompletableFuture<TxnResult> guarded =
+                owner.txn().ifHeld(hold).put("a", bytes("1")).commit();
+        CompletableFuture<Long> plain = owner.put("b", bytes("2"));
+
+        cluster.await(cluster.zab(3).lock("guard").acquire());
+        cluster.node(2).connected = true;
+
+        assertThat(cluster.await(guarded).succeeded()).isFalse();
+        assertThat(cluster.await(plain)).isPositive();
+        assertThat(watcher.calls).containsExactly("b:->2");
+    }
+
+    @Test
+    void registrationIsWrittenAgainInEachNewSession() {
+        register(owner, "a", "1");
+
+        loseSession();
+        loseSession();
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>-", "a:->1", "a:1>-", "a:->1");
+    }
+
+    @Test
+    void registrationOfARestartedProcessOutlivesTheOldSession() {
+        register(owner, "a", "old");
+        cluster.restart(2);
+
+        register(cluster.zab(2).config(), "a", "new");
+        cluster.advance(PAST_EXPIRY);
+
+        assertThat(watcher.calls).containsExactly("a:->old", "a:old>new");
+    }
+
+    @Test
+    void rejectedRegistrationIsRetried() {
+        register(owner, "a", "1");
+        cluster.node(2).rejections = 2;
+
+        Registration registration = owner.register("b", bytes("2"));
+
+        assertThat(cluster.advanceUntil(registration.registered())).isEqualTo(Duration.ofSeconds(2));
+        assertThat(watcher.calls).containsExactly("a:->1", "b:->2");
+    }
+
+    @Test
+    void pendingRetryDoesNotRepeatTheWriteOfANewSession() {
+        register(owner, "a", "1");
+        cluster.node(2).connected = false;
+        Registration registration = owner.register("b", bytes("2"));
+        cluster.advance(PAST_EXPIRY);
+
+        cluster.node(2).connected = true;
+        cluster.await(registration.registered());
+        cluster.advance(PAST_EXPIRY);
+
+        assertThat(cluster.await(other.history("b"))).hasSize(1);
+    }
+
+    @Test
+    void closedRegistrationIsDeletedAndNotWrittenAgain() {
+        Registration registration = register(owner, "a", "1");
+        cluster.node(2).rejections = 1;
+
+        registration.close();
+        registration.close();
+        cluster.advance(Duration.ofSeconds(1));
+        assertThat(watcher.copy).isEmpty();
+        loseSession();
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>-");
+    }
+
+    @Test
+    void registrationClosedBeforeItsWriteCompletesLeavesNoKey() {
+        Registration withoutSession = owner.register("a", bytes("1"));
+        withoutSession.close();
+        cluster.run();
+        Registration proposed = owner.register("b", bytes("2"));
+        proposed.close();
+        cluster.run();
+
+        assertThat(withoutSession.registered()).isCancelled();
+        assertThat(proposed.registered()).isCancelled();
+        assertThat(watcher.calls).containsExactly("b:->2", "b:2>-");
+    }
+
+    @Test
+    void closeKeepsAKeyThatAnotherNodeHasReplaced() {
+        Registration replaced = register(owner, "a", "1");
+        register(other, "a", "2");
+
+        replaced.close();
+        cluster.run();
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>2");
+    }
+
+    @Test
+    void closeKeepsAKeyThatANewerRegistrationOfTheSameNodeHasReplaced() {
+        Registration replaced = register(owner, "a", "1");
+        register(owner, "a", "2");
+
+        replaced.close();
+        cluster.run();
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>2");
+    }
+
+    @Test
+    void retriedCloseDoesNotDeleteALaterRegistration() {
+        Registration closed = register(owner, "a", "1");
+        cluster.node(2).rejections = 1;
+
+        closed.close();
+        register(owner, "a", "2");
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(watcher.calls).containsExactly("a:->1", "a:1>2");
+    }
+}
