@@ -174,6 +174,10 @@ final class Broadcast {
                     Reason.DISK_STALLED,
                     "disk stalled: no pending operation completed in " + stalled / 1_000_000 + " ms");
         }
+        String applyStall = context.applyHealth.transferReason();
+        if (applyStall != null) {
+            leaderTransfer.beginToHealthyTarget(applyStall);
+        }
         Transition handedOver = leaderTransfer.advance();
         if (!handedOver.stays()) {
             return handedOver;

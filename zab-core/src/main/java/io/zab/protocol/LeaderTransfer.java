@@ -89,6 +89,14 @@ final class LeaderTransfer {
         }
     }
 
+    /** Like {@link #beginToBestTarget}, but only to a follower whose state machine has not been stalled recently. */
+    void beginToHealthyTarget(String why) {
+        FollowerProgress best = target == null ? bestTarget() : null;
+        if (best != null && context.links.applyRank(best.peer) > ApplyHealth.RECOVERED) {
+            begin(best, Reason.HANDED_OVER, why);
+        }
+    }
+
     private void begin(FollowerProgress to, Reason reason, String why) {
         target = to;
         this.reason = reason;
@@ -99,14 +107,13 @@ final class LeaderTransfer {
     }
 
     /**
-     * The best suitable follower, or null. Prefers one that is not restoring a snapshot, then the longest log, then the
+     * The best suitable follower, or null. Prefers one whose state machine is healthy, then the longest log, then the
      * fastest disk.
      */
     private @Nullable FollowerProgress bestTarget() {
         return sessions.all().stream()
                 .filter(session -> session != sessions.own() && unsuitableReason(session.peer, session) == null)
-                .max(Comparator.<FollowerProgress, Boolean>comparing(
-                                session -> !context.links.isRestoring(session.peer))
+                .max(Comparator.<FollowerProgress>comparingInt(session -> context.links.applyRank(session.peer))
                         .thenComparing(session -> session.match)
                         .thenComparing(session -> -session.diskWaitNanos)
                         .thenComparing(session -> session.peer))

@@ -34,9 +34,6 @@ final class Links {
         }
     }
 
-    /** The priority that a peer announces while its application restores a snapshot. */
-    static final int RESTORING = Integer.MIN_VALUE;
-
     private final TreeMap<PeerId, Link> links = new TreeMap<>();
     private final PeerId self;
     private final long timeoutNanos;
@@ -73,10 +70,16 @@ final class Links {
         return null;
     }
 
-    /** Whether that peer's application is restoring a snapshot. As leader it could not answer requests yet. */
-    boolean isRestoring(PeerId peer) {
+    /**
+     * Ranks a peer's state machine: {@link ApplyHealth#BLOCKED}, {@link ApplyHealth#RECOVERED}, or one above that if it
+     * is healthy.
+     */
+    int applyRank(PeerId peer) {
         Link link = links.get(peer);
-        return link != null && link.latest != null && link.latest.own().priority() == RESTORING;
+        int healthy = ApplyHealth.RECOVERED + 1;
+        return link == null || link.latest == null
+                ? healthy
+                : Math.min(healthy, link.latest.own().priority());
     }
 
     Collection<Link> all() {

@@ -306,6 +306,16 @@ public final class Peer {
         }
     }
 
+    /**
+     * Reports for how long the application's current call has been running; 0 if it is idle or making progress. A driver
+     * that reports a stall must keep reporting, at least once per heartbeat interval.
+     */
+    public void applyStalled(long nanos) {
+        if (context.applyHealth.report(nanos) && role.role() != Role.STOPPED) {
+            context.notifyAll(role);
+        }
+    }
+
     /** Reports that the application has restored the snapshot at {@code zxid}. */
     public void restored(Zxid zxid, @Nullable PeerEntry own) {
         if (context.feed.onRestored(zxid)) {

@@ -37,6 +37,7 @@ final class PeerContext {
     final PendingLogReads logReads;
     final DurableGate gate;
     final ApplyFeed feed;
+    final ApplyHealth applyHealth;
     final Submissions submissions;
     final ReadBarriers barriers;
     final ElectionState election;
@@ -78,6 +79,7 @@ final class PeerContext {
         logReads = new PendingLogReads(effects, () -> now);
         gate = new DurableGate(this::release);
         feed = new ApplyFeed(this, recovered.snapshot(), recovered.range().base());
+        applyHealth = new ApplyHealth(this);
         submissions = new Submissions(this);
         barriers = new ReadBarriers(this);
         election = new ElectionState(this);
@@ -138,9 +140,9 @@ final class PeerContext {
         return Math.max(history.oldestPendingNanos(now), diskStalledNanos());
     }
 
-    /** This peer's rank in elections. While restoring a snapshot it cannot answer requests, so it loses ties. */
+    /** This peer's rank in elections. A peer that is restoring or stalled cannot answer requests, so it loses ties. */
     Credentials credentials() {
-        int priority = feed.isRestoring() ? Links.RESTORING : settings.priority();
+        int priority = feed.isRestoring() ? ApplyHealth.BLOCKED : applyHealth.priority();
         return new Credentials(history.durable(), priority, self);
     }
 

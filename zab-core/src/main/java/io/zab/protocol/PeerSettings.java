@@ -50,7 +50,12 @@ public record PeerSettings(
             Duration syncTimeout,
             Duration finalizeWait,
             Duration diskStall,
-            Duration handOver) {}
+            Duration handOver) {
+        /** The stall of the state machine after which a leader transfers leadership. */
+        public Duration applyStall() {
+            return diskStall.multipliedBy(3);
+        }
+    }
 
     /**
      * Size limits, in bytes except for the last two.

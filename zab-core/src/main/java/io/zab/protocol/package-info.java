@@ -66,6 +66,7 @@
  *   <li>{@code HistorySender}, {@code HistoryReceiver}: replicate a log from leader to follower, or in the other
  *       direction during an adoption.
  *   <li>{@code ApplyFeed}: the application's cursor over the log.
+ *   <li>{@code ApplyHealth}: whether the application is stalled, and the election priority that follows from it.
  *   <li>{@code PendingLogReads}: disk reads in flight.
  *   <li>{@code SnapshotPublisher}: publishes local snapshots and compacts the log.
  * </ul>

@@ -55,6 +55,7 @@ final class ApplyThread implements Runnable {
     private final Mailbox<Input> protocol;
     private final FatalErrorHandler fatalErrors;
     private final Announcements announcements;
+    private final ApplyProgress progress = new ApplyProgress();
     private final Applier.Sink sink;
     private volatile boolean closed;
 
@@ -87,8 +88,17 @@ final class ApplyThread implements Runnable {
         this.sink = new OwnSink();
     }
 
+    ApplyProgress progress() {
+        return progress;
+    }
+
     /** Queues the work of one protocol round. The caller must not modify the list afterwards. Protocol thread. */
     void hand(List<ApplyWork> round) {
+        for (ApplyWork each : round) {
+            if (each instanceof ApplyWork.Apply apply) {
+                progress.onQueued(apply.batch().count());
+            }
+        }
         work.put(round);
     }
 
@@ -130,6 +140,7 @@ final class ApplyThread implements Runnable {
     }
 
     private List<List<ApplyWork>> next() {
+        progress.onIdle();
         return unopened == null ? work.take() : work.take(unopenedUntilNanos);
     }
 
@@ -143,6 +154,7 @@ final class ApplyThread implements Runnable {
     }
 
     private void carryOut(ApplyWork next) {
+        progress.onBusy();
         if (next instanceof ApplyWork.Apply apply) {
             apply(apply.batch());
         } else if (next instanceof ApplyWork.Restore restore) {
@@ -169,6 +181,7 @@ final class ApplyThread implements Runnable {
         // Deliver finished reads first, because the batch may be slow or hang.
         reads.flush();
         applier.apply(batch, sink);
+        progress.onBatch(batch.count());
         board.applied(applier.applied());
         unreported = true;
         runReads();
@@ -180,6 +193,7 @@ final class ApplyThread implements Runnable {
 
     private void restore(SnapshotHeader header) {
         report();
+        progress.onIdle();
         try {
             runner.restore(header.zxid());
             unopened = null;
@@ -191,6 +205,7 @@ final class ApplyThread implements Runnable {
             unopenedUntilNanos = System.nanoTime() + LATER_SNAPSHOT_NANOS;
             return;
         }
+        progress.onBusy();
         applier.restored(header);
         announcements.onRestore();
         board.applied(header.zxid());
@@ -226,6 +241,7 @@ final class ApplyThread implements Runnable {
             startedNanos = System.nanoTime();
             completions.flushOverdue(startedNanos);
             Object result = runner.apply(mount, transaction);
+            progress.onTransaction(System.nanoTime() - startedNanos);
             mountResult = result;
             return mount == 0 && result instanceof byte[] bytes ? bytes : NO_RESULT;
         }

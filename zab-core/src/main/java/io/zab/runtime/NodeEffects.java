@@ -42,6 +42,7 @@ final class NodeEffects implements Effects {
     private final Callbacks callbacks;
     private final StatusBoard board;
     private final RequestExceptions exceptions;
+    private final LoadShedder shedder;
     private final StopSignal stop;
     private final NodeLog log;
 
@@ -64,6 +65,7 @@ final class NodeEffects implements Effects {
             Callbacks callbacks,
             StatusBoard board,
             RequestExceptions exceptions,
+            LoadShedder shedder,
             StopSignal stop,
             NodeLog log) {
         this.endpoint = endpoint;
@@ -74,6 +76,7 @@ final class NodeEffects implements Effects {
         this.callbacks = callbacks;
         this.board = board;
         this.exceptions = exceptions;
+        this.shedder = shedder;
         this.stop = stop;
         this.log = log;
     }
@@ -180,6 +183,9 @@ final class NodeEffects implements Effects {
     public void settle(Request request, Outcome outcome) {
         PendingProposal pending = (PendingProposal) request;
         long sequence = pending.sequence;
+        if (outcome instanceof Outcome.Unknown unknown && unknown.cause() == Outcome.Cause.DEADLINE) {
+            shedder.onExpired(System.nanoTime());
+        }
         if (inflight.settle(pending)) {
             done.add(pending);
         }

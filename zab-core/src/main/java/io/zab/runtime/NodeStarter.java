@@ -129,8 +129,9 @@ public final class NodeStarter {
                 stop,
                 mounts);
 
+        LoadShedder shedder = new LoadShedder(applyThread.progress(), permits);
         NodeEffects effects = new NodeEffects(
-                endpoint, logThread, applyThread, inflight, reads, callbacks, board, exceptions, stop, log);
+                endpoint, logThread, applyThread, inflight, reads, callbacks, board, exceptions, shedder, stop, log);
         firstWrites.effects(effects);
         Peer peer = new Peer(
                 config.peerSettings(boot), recovered, effects, new SplittableRandom(new SecureRandom().nextLong()));
@@ -155,12 +156,17 @@ public final class NodeStarter {
                 new DiskStallMonitor(
                         config.peerSettings(boot).timings().diskStall(),
                         config.timeouts().heartbeat()),
+                new ApplyStallMonitor(
+                        applyThread.progress(),
+                        config.peerSettings(boot).timings().applyStall(),
+                        config.timeouts().heartbeat(),
+                        warning -> log.limited("apply stall", warning)),
                 mounts,
                 mountEvents,
                 config.timeouts().heartbeat().toNanos());
         NodeThreads threads = new NodeThreads(protocol, logThread, applyThread, own, callbacks, snapshots, stop, log);
         RequestAdmission admission =
-                new RequestAdmission(mailbox, permits, stop, exceptions, threads, config.waitForRoom());
+                new RequestAdmission(mailbox, permits, shedder, stop, exceptions, threads, config.waitForRoom());
         Node node = new Node(
                 config,
                 mailbox,

@@ -39,6 +39,7 @@ final class ProtocolThread implements Runnable {
     private final long roundNanos;
     private final StopSignal stop;
     private final DiskStallMonitor disk;
+    private final ApplyStallMonitor stalls;
     private final MountGate mounts;
     private final MountEvents mountEvents;
 
@@ -61,9 +62,11 @@ final class ProtocolThread implements Runnable {
             StopSignal stop,
             NodeLog log,
             DiskStallMonitor disk,
+            ApplyStallMonitor stalls,
             MountGate mounts,
             MountEvents mountEvents,
             long heartbeatNanos) {
+        this.stalls = stalls;
         this.mounts = mounts;
         this.mountEvents = mountEvents;
         this.peer = peer;
@@ -120,6 +123,7 @@ final class ProtocolThread implements Runnable {
             }
         }
         mounts.advance(peer, effects, now);
+        peer.applyStalled(stalls.measure(now));
         peer.endOfInput();
         effects.flush();
         if (peer.hasLeft()) {
@@ -129,7 +133,7 @@ final class ProtocolThread implements Runnable {
         // Role changes and failover steps are published immediately.
         if (effects.hasEvents() || inputs.isEmpty() || now - statusNanos >= STATUS_NANOS) {
             statusNanos = now;
-            publish(disk.check(peer.status(), now), now);
+            publish(stalls.check(disk.check(peer.status(), now)), now);
         }
     }
 
@@ -159,7 +163,8 @@ final class ProtocolThread implements Runnable {
             log.ready(status, (now - unreadyNanos) / 1_000_000);
         }
         board.publish(status, now);
-        long leads = ready && status.role() == Role.LEADING ? status.epoch() : 0;
+        // A leader that is stalled for a while keeps its term, so that onLeading never repeats an epoch.
+        long leads = status.role() == Role.LEADING && (ready || status.epoch() == ledEpoch) ? status.epoch() : 0;
         boolean led = ledEpoch != 0;
         boolean leadershipChanged = leads != ledEpoch;
         ledEpoch = leads;

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestAdmission {
     private final Mailbox<Input> mailbox;
     private final Permits permits;
+    private final LoadShedder shedder;
     private final StopSignal stop;
     private final RequestExceptions exceptions;
     private final NodeThreads threads;
@@ -23,12 +24,14 @@ final class RequestAdmission {
     RequestAdmission(
             Mailbox<Input> mailbox,
             Permits permits,
+            LoadShedder shedder,
             StopSignal stop,
             RequestExceptions exceptions,
             NodeThreads threads,
             boolean waitForRoom) {
         this.mailbox = mailbox;
         this.permits = permits;
+        this.shedder = shedder;
         this.stop = stop;
         this.exceptions = exceptions;
         this.threads = threads;
@@ -59,6 +62,12 @@ final class RequestAdmission {
         }
         if (operation.lane() == Lane.CONTROL) {
             return admitControl(operation, prefix);
+        }
+        String tooSlow =
+                operation instanceof PendingProposal ? shedder.check(operation.deadline(), System.nanoTime()) : null;
+        if (tooSlow != null) {
+            return failed(new OverloadedException(
+                    RequestExceptions.NOT_APPLIED + tooSlow + ". Back off and retry, or use a longer deadline"));
         }
         if (!permits.tryTake(operation.size(), operation.isLocal())) {
             ZabException refusal = awaitCapacity(operation, prefix);

@@ -34,7 +34,7 @@ class RestoringTest {
     @Test
     void announcesLowestPriorityWhileRestoring() {
         peer.linkUp(1).round(1);
-        assertThat(priority()).isEqualTo(Links.RESTORING);
+        assertThat(priority()).isEqualTo(ApplyHealth.BLOCKED);
 
         peer.peer.restored(SNAPSHOT, null);
         peer.linkUp(3).round(1);

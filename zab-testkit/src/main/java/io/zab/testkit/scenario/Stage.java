@@ -76,6 +76,10 @@ final class Stage {
             case "write" -> world.write(actor(words));
             case "sync" -> world.sync(actor(words));
             case "stall" -> actor(words).stalled = true;
+            case "applystall" -> {
+                long nanos = words.number(1) * 1_000_000L;
+                actor(words).live().input(core -> core.peer().applyStalled(nanos));
+            }
             case "unstall" -> actor(words).stalled = false;
             case "settle" -> {
                 settle();

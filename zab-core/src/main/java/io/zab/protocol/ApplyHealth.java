@@ -1,0 +1,61 @@
+package io.zab.protocol;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks whether the application's state machine is stalled, as reported by the driver. Peers announce this through their
+ * election priority, which needs no new message and which older versions understand. It affects only liveness.
+ *
+ * <p>A peer keeps a low priority for a while after a stall. If one transaction is slow on every node, all nodes have a low
+ * priority by the time the leader looks for a successor, so the leadership stays where it is.
+ */
+final class ApplyHealth {
+    /** The priority of a peer whose state machine is stalled or restoring a snapshot. */
+    static final int BLOCKED = Integer.MIN_VALUE;
+
+    /** The priority of a peer whose state machine was stalled recently. Configured priorities rank above it. */
+    static final int RECOVERED = BLOCKED + 1;
+
+    /** In stall limits: how long a peer announces {@link #RECOVERED}. */
+    private static final int COOL_DOWN = 30;
+
+    private final PeerContext context;
+    private long stalledNanos;
+    private long lastStalledAt;
+    private int priority;
+
+    ApplyHealth(PeerContext context) {
+        this.context = context;
+        this.priority = configuredPriority();
+    }
+
+    private int configuredPriority() {
+        return Math.max(context.settings.priority(), RECOVERED + 1);
+    }
+
+    /** Records the driver's report, and returns whether the priority has changed. */
+    boolean report(long nanos) {
+        long limit = context.settings.timings().diskStall().toNanos();
+        int before = priority;
+        stalledNanos = nanos;
+        if (nanos >= limit) {
+            lastStalledAt = context.now;
+            priority = BLOCKED;
+        } else if (priority <= RECOVERED) {
+            priority = context.now - lastStalledAt < COOL_DOWN * limit ? RECOVERED : configuredPriority();
+        }
+        return priority != before;
+    }
+
+    int priority() {
+        return priority;
+    }
+
+    /** Returns why a leader should transfer leadership; null if it need not. */
+    @Nullable
+    String transferReason() {
+        return stalledNanos >= context.settings.timings().applyStall().toNanos()
+                ? "state machine stalled: one call has not returned for " + stalledNanos / 1_000_000 + " ms"
+                : null;
+    }
+}
