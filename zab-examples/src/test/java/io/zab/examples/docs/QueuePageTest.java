@@ -1,0 +1,90 @@
+package io.zab.examples.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.Codec;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.queue.DeadLetter;
+import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.QueueStats;
+import io.zab.recipes.queue.WorkQueue;
+import io.zab.testkit.cluster.TestCluster;
+import io.zab.testkit.cluster.ZabCluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs the examples in the page on queues. */
+@Timeout(120)
+@ZabCluster(nodes = 1)
+class QueuePageTest {
+    private final List<String> sent = new ArrayList<>();
+    private boolean mailServerUp = true;
+
+    @Test
+    void offeredMessageIsSentOnce(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+
+        WorkQueue<String> mails = zab.queue("mails", Codec.strings());
+        mails.offer("welcome ada").get();
+
+        Optional<Delivery<String>> next =
+                mails.take(Duration.ofMinutes(1), Duration.ofSeconds(30)).get();
+        if (next.isPresent()) {
+            send(next.get().value());
+            next.get().ack().get();
+        }
+
+        assertThat(sent).containsExactly("welcome ada");
+        assertThat(mails.stats().get().bytes()).isZero();
+    }
+
+    @Test
+    void failedMessageIsRedrivenAndSentBeforeADelayedOne(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        QueueOptions options = QueueOptions.defaults().maxMessages(5_000).maxAttempts(3);
+        WorkQueue<String> mails = zab.queue("mails", Codec.strings(), options);
+        mails.offer("password reset", 10, Duration.ZERO).get(); // ahead of priority 0
+        mails.offer("reminder", 0, Duration.ofHours(24)).get(); // not before tomorrow
+
+        next(mails).nack(Duration.ZERO).get();
+        next(mails).nack(Duration.ZERO).get();
+        mailServerUp = false;
+        handle(next(mails));
+        assertThat(mails.stats().get().dead()).isEqualTo(1);
+
+        for (DeadLetter<String> letter : mails.deadLetters(0, 100).get()) {
+            mails.redrive(letter.id()).get();
+        }
+
+        mailServerUp = true;
+        handle(next(mails));
+        assertThat(sent).containsExactly("password reset");
+        assertThat(mails.stats().get()).isEqualTo(new QueueStats(1, 0, 0, 0, 12));
+    }
+
+    private static Delivery<String> next(WorkQueue<String> mails) {
+        return mails.take(Duration.ofMinutes(1), Duration.ofMinutes(1)).join().orElseThrow();
+    }
+
+    private void handle(Delivery<String> mail) throws Exception {
+        try {
+            send(mail.value());
+            mail.ack().get();
+        } catch (IOException e) {
+            mail.nack(Duration.ofSeconds(10L * mail.attempt())).get();
+        }
+    }
+
+    private void send(String mail) throws IOException {
+        if (!mailServerUp) {
+            throw new IOException("the mail server is down");
+        }
+        sent.add(mail);
+    }
+}
