@@ -8,11 +8,11 @@ import java.util.concurrent.CompletableFuture;
 /** Lets callers pass in groups of a fixed size. It can be used again at once, and occupies no memory between uses. */
 public interface Barrier {
     /**
-     * Arrives, and waits for the other parties. A timeout, a cancellation or the end of the session withdraws the arrival,
-     * unless the barrier trips first. After a timeout, the future completes once the withdrawal is committed.
+     * Arrives, and waits for the other parties. A timeout, a cancellation or the end of the session withdraws the
+     * arrival, unless the barrier trips first. After a timeout, the future completes once the withdrawal is committed.
      *
-     * @return completes with the generation, or empty after a timeout. The generation is the same for all parties of one
-     *     trip and higher for each later trip; it is not consecutive. Fails like {@link FencedLock#acquire}
+     * @return completes with the generation, or empty after a timeout. The generation is the same for all parties of
+     *     one trip and higher for each later trip; it is not consecutive. Fails like {@link FencedLock#acquire}
      */
     CompletableFuture<OptionalLong> arrive(Duration wait);
 }

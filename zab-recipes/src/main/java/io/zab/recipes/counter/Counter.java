@@ -5,16 +5,16 @@ import io.zab.recipes.LimitExceededException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A linearizable 64-bit counter. It starts at 0, and occupies neither memory nor its name while it is 0. Writes fail like
- * {@link ZabNode#propose}.
+ * A linearizable 64-bit counter. It starts at 0, and occupies neither memory nor its name while it is 0. Writes fail
+ * like {@link ZabNode#propose}.
  */
 public interface Counter {
     /** Reads the value. */
     CompletableFuture<Long> get();
 
     /**
-     * Adds to the value and completes with the sum. An overflow fails with {@link LimitExceededException}. Repeating a call
-     * with an unknown outcome may add twice.
+     * Adds to the value and completes with the sum. An overflow fails with {@link LimitExceededException}. Repeating a
+     * call with an unknown outcome may add twice.
      */
     CompletableFuture<Long> addAndGet(long delta);
 

@@ -6,12 +6,16 @@ import java.util.concurrent.CompletableFuture;
 
 /** Opens when enough distinct participants have counted down, and stays open until it is deleted. */
 public interface Latch {
-    /** Counts a participant. Each participant counts once, so it is safe to repeat. It fails like {@link ZabNode#propose}. */
+    /**
+     * Counts a participant. Each participant counts once, so it is safe to repeat. It fails like
+     * {@link ZabNode#propose}.
+     */
     CompletableFuture<Void> countDown(String participant);
 
     /**
-     * Waits until the latch is open, and completes with false if it is not open after {@code wait}. A wait shorter than a
-     * second is extended, up to a second, until the cluster has answered.
+     * Waits until the latch is open, and completes with false if it is not open after {@code wait}. A wait shorter than
+     * a second is extended, up to a second, until the cluster has answered. A zero wait is a single read, and fails
+     * like one.
      */
     CompletableFuture<Boolean> await(Duration wait);
 

@@ -9,10 +9,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A set of long-running work items, such as shards or partitions, that the cluster spreads over its workers.
  *
- * <p>An item has at most one valid owner. Unowned items go, heaviest first, to the worker with the lowest resulting load
- * per capacity. A worker's load is the weight of its items plus its {@linkplain Worker#reportLoad reported load}. When a
- * worker fails, only its items move. An owned item moves only from a worker more than 10% above the mean, only if that
- * improves the balance, and only after its owner has stopped it. At most 16 such moves run at once.
+ * <p>An item has at most one valid owner. Unowned items go, heaviest first, to the worker with the lowest resulting
+ * load per capacity. A worker's load is the weight of its items plus its {@linkplain Worker#reportLoad reported load}.
+ * When a worker fails, only its items move. An owned item moves only from a worker more than 10% above the mean, only
+ * if that improves the balance, and only after its owner has stopped it. At most 16 such moves run at once.
  */
 public interface WorkGroup {
     /**

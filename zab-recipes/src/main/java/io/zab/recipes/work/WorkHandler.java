@@ -9,17 +9,18 @@ import java.util.concurrent.CompletionStage;
  */
 public interface WorkHandler {
     /**
-     * Starts working on an item, and returns promptly. If it throws, {@link #stop} is not called, and the item is placed
-     * again after a second, on another worker if there is one. Releasing the hold has the same effect.
+     * Starts working on an item, and returns promptly. If it throws, {@link #stop} is not called, and the item is
+     * placed again after a second, on another worker if there is one. Releasing the hold has the same effect.
      *
      * @param hold the ownership of the item; pass its token to whatever the work changes
      */
     void start(String item, Hold hold);
 
     /**
-     * Stops working on an item. When the item is moved, removed or drained, its hold stays valid until the returned stage
-     * completes or the {@linkplain WorkOptions#stopTimeout(Duration) stop timeout} passes. When the session is lost or the
-     * node closes, the hold is already invalid.
+     * Stops working on an item. When the item is moved, removed or drained, its hold stays valid until the returned
+     * stage completes or the {@linkplain WorkOptions#stopTimeout(Duration) stop timeout} passes. When the session is
+     * lost or the node closes, the hold is already invalid. After a timeout the item may be started again, here too,
+     * although the stage has not completed.
      *
      * @return completes, normally or not, when the work has stopped
      */

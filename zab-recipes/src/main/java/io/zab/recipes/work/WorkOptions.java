@@ -39,7 +39,11 @@ public final class WorkOptions {
         return leaderReserve;
     }
 
-    /** Sets how long an item stays on its worker after it was moved for balance. A failure or drain moves it anyway. */
+    /**
+     * Sets how long an item stays on its worker after it was moved for balance or placed again after a failed start. A
+     * failure or drain moves it anyway. A worker that fails to start a moved item is left out of balancing for the same
+     * time.
+     */
     public WorkOptions restTime(Duration time) {
         return new WorkOptions(leaderReserve, checked("restTime", time), stopTimeout);
     }
@@ -49,7 +53,9 @@ public final class WorkOptions {
         return restTime;
     }
 
-    /** Sets how long a worker waits for {@link WorkHandler#stop} before it invalidates the hold and releases the item. */
+    /**
+     * Sets how long a worker waits for {@link WorkHandler#stop} before it invalidates the hold and releases the item.
+     */
     public WorkOptions stopTimeout(Duration timeout) {
         return new WorkOptions(leaderReserve, restTime, checked("stopTimeout", timeout));
     }

@@ -1,5 +1,6 @@
 package io.zab.recipes.work;
 
+import io.zab.NodeClosedException;
 import io.zab.recipes.NameConflictException;
 import java.util.concurrent.CompletableFuture;
 
@@ -12,18 +13,19 @@ public interface Worker extends AutoCloseable {
     CompletableFuture<Void> joined();
 
     /**
-     * Reports load from outside this group, in units of item weight. It is written to the log only if it has changed by at
-     * least 20%, and at most every 10 seconds, so it may be called often.
+     * Reports load from outside this group, in units of item weight. It is written to the log only if it has changed by
+     * at least 20%, and at most every 10 seconds, so it may be called often. After a drain or a close it has no effect.
      *
      * @throws IllegalArgumentException if the load is negative
      */
     void reportLoad(int load);
 
     /**
-     * Stops all items, hands them to the other workers, and leaves the group. Call it before closing the node. Further calls
-     * return the same future.
+     * Stops all items, hands them to the other workers, and leaves the group. Call it before closing the node. Further
+     * calls return the same future.
      *
-     * @return completes when every item is stopped and released, or stopped after the session was lost
+     * @return completes when every item is stopped and released, or stopped after the session was lost. Fails with
+     *     {@link NodeClosedException} if the node closes first
      */
     CompletableFuture<Void> drain();
 

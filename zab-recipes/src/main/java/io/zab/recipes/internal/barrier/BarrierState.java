@@ -50,12 +50,19 @@ public final class BarrierState extends Part<BarrierState.Command> {
     @Override
     protected Object apply(Command command) {
         if (command instanceof Command.Leave leave) {
-            if (arrivals.get(leave.claim()) != null && isWaiting(leave.claim())) {
-                endClaim(leave.claim(), false);
-            }
+            leave(leave.claim());
             return true;
         }
-        Command.Arrive arrive = (Command.Arrive) command;
+        return arrive((Command.Arrive) command);
+    }
+
+    private void leave(ClaimId claim) {
+        if (arrivals.get(claim) != null && isWaiting(claim)) {
+            endClaim(claim, false);
+        }
+    }
+
+    private Object arrive(Command.Arrive arrive) {
         Refusal refusal = Checks.first(
                 Checks.range("the number of parties", arrive.parties(), 1, Limits.PARTIES),
                 state.checkClaim(arrive.claim(), Kind.BARRIER, arrive.name()),

@@ -76,11 +76,21 @@ public final class LatchState extends Part<LatchState.Command> {
 
     @Override
     protected Object apply(Command command) {
-        if (command instanceof Command.Delete delete) {
-            forgetParticipants(delete.name());
-            return latches.remove(delete.name()) != null;
+        return command instanceof Command.Delete delete
+                ? delete(delete.name())
+                : countDown((Command.CountDown) command);
+    }
+
+    private Object delete(String name) {
+        Refusal refusal = state.checkName(Kind.LATCH, name);
+        if (refusal != null) {
+            return refusal;
         }
-        Command.CountDown countDown = (Command.CountDown) command;
+        forgetParticipants(name);
+        return latches.remove(name) != null;
+    }
+
+    private Object countDown(Command.CountDown countDown) {
         String name = countDown.name();
         Refusal refusal =
                 Checks.first(check(name, countDown.count()), Checks.name("participant", countDown.participant()));

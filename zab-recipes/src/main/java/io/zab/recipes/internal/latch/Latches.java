@@ -12,8 +12,10 @@ import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.latch.Latch;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 public final class Latches implements Observer {
     private final Client client;
     private final LatchState latches;
-    private final Set<Waiter> waiters = new LinkedHashSet<>();
+    /** By latch name; no set is empty. */
+    private final Map<String, Set<Waiter>> waiters = new LinkedHashMap<>();
 
     public Latches(Client client, LatchState latches) {
         this.client = client;
@@ -39,21 +42,22 @@ public final class Latches implements Observer {
     public void afterRecord() {
         String opened = latches.justOpened();
         if (opened != null) {
-            waiters.stream()
-                    .filter(waiter -> waiter.latch.name.equals(opened))
-                    .toList()
-                    .forEach(Waiter::check);
+            List.copyOf(waiters.getOrDefault(opened, Set.of())).forEach(Waiter::check);
         }
     }
 
     @Override
     public void afterRestore() {
-        List.copyOf(waiters).forEach(Waiter::check);
+        allWaiters().forEach(Waiter::check);
     }
 
     @Override
     public void onClose(NodeClosedException closed) {
-        List.copyOf(waiters).forEach(waiter -> waiter.finish(null, closed));
+        allWaiters().forEach(waiter -> waiter.finish(null, closed));
+    }
+
+    private List<Waiter> allWaiters() {
+        return waiters.values().stream().flatMap(Set::stream).toList();
     }
 
     private final class Handle implements Latch {
@@ -100,7 +104,9 @@ public final class Latches implements Observer {
     private final class Waiter {
         private final Handle latch;
         private final long waitNanos;
+        /** Null unless it is waiting. */
         private Port.@Nullable Completion completion;
+
         private Scheduler.@Nullable Alarm alarm;
         /** Until the read barrier is passed, this node may still see an open latch that has since been deleted. */
         private boolean upToDate;
@@ -112,7 +118,7 @@ public final class Latches implements Observer {
 
         void begin(Port.Completion begun) {
             completion = begun;
-            waiters.add(this);
+            waiters.computeIfAbsent(latch.name, name -> new LinkedHashSet<>()).add(this);
             long deadline = client.scheduler().now() + waitNanos;
             if (waitNanos > 0) {
                 giveUpAt(deadline + Math.max(0, Wait.FIRST_ANSWER_NANOS - waitNanos));
@@ -123,7 +129,7 @@ public final class Latches implements Observer {
             client.port().readBarrier(MountHost.Lane.DIRECT, timeout, (reached, failure) -> {
                 if (failure != null) {
                     finish(null, failure);
-                } else if (waiters.contains(this)) {
+                } else if (completion != null) {
                     upToDate = true;
                     giveUpAt(deadline);
                     check();
@@ -146,12 +152,16 @@ public final class Latches implements Observer {
         }
 
         void finish(@Nullable Object result, @Nullable Throwable failure) {
-            if (waiters.remove(this) && completion != null) {
-                if (alarm != null) {
-                    alarm.cancel();
-                }
-                completion.complete(result, failure);
+            Port.Completion pending = completion;
+            if (pending == null) {
+                return;
             }
+            completion = null;
+            waiters.computeIfPresent(latch.name, (name, set) -> set.remove(this) && set.isEmpty() ? null : set);
+            if (alarm != null) {
+                alarm.cancel();
+            }
+            pending.complete(result, failure);
         }
     }
 }

@@ -8,8 +8,8 @@ import java.util.TreeSet;
 
 /** The index of one work group. It is kept up to date per item, so that planning does not scan the items. */
 final class GroupIndex {
-    /** The index of one worker. */
-    static final class Member {
+    /** The items of one worker. */
+    static final class Share {
         final TreeSet<Long> owned = new TreeSet<>();
         final TreeSet<Long> incoming = new TreeSet<>();
         final TreeSet<Planner.Piece> movable = new TreeSet<>();
@@ -18,11 +18,11 @@ final class GroupIndex {
     }
 
     final TreeMap<String, Long> items = new TreeMap<>();
-    final TreeMap<ClaimId, Member> workers = new TreeMap<>();
+    final TreeMap<ClaimId, Share> workers = new TreeMap<>();
     final TreeSet<Planner.Piece> placeable = new TreeSet<>();
     int movesInFlight;
 
-    Member worker(ClaimId claim) {
+    Share worker(ClaimId claim) {
         return Objects.requireNonNull(workers.get(claim));
     }
 
@@ -37,19 +37,19 @@ final class GroupIndex {
     }
 
     private void update(long id, Item item, boolean add) {
-        Planner.Piece piece = new Planner.Piece(item.weight(), id, item.token(), item.avoid());
+        Planner.Piece piece = new Planner.Piece(item.weight(), id, item.token(), item.failedOn());
         int sign = add ? 1 : -1;
         if (item.owner().isNone()) {
             toggle(placeable, piece, add && !item.waiting());
             return;
         }
-        Member owner = worker(item.owner());
+        Share owner = worker(item.owner());
         toggle(owner.owned, id, add);
         toggle(owner.movable, piece, add && !item.waiting() && !item.revoked());
         if (!item.revoked()) {
             owner.weight += (long) sign * item.weight();
         } else if (!item.target().isNone()) {
-            Member target = worker(item.target());
+            Share target = worker(item.target());
             toggle(target.incoming, id, add);
             target.weight += (long) sign * item.weight();
             movesInFlight += sign;

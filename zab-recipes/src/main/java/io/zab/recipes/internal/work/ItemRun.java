@@ -7,15 +7,13 @@ import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.state.Checks;
-import java.util.ArrayList;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One ownership of one item on one worker: start, stop, release, in that order. All methods run under the client's monitor;
- * the handler runs on the callback executor.
+ * One ownership of one item on one worker: start, stop, release, in that order. All methods run under the client's
+ * monitor; the handler runs on the callback executor.
  */
 final class ItemRun {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
@@ -23,51 +21,61 @@ final class ItemRun {
     private final Client client;
     private final WorkerClient worker;
     private final String item;
-    final SessionHold hold;
-    private final List<Outbox.Waiter> releaseWaiters = new ArrayList<>();
+    private final SessionHold hold;
+    private final Lease lease;
     private Scheduler.@Nullable Alarm stopTimeout;
-    private boolean starting;
-    /** Whether start has returned normally and stop has not been called. */
-    private boolean running;
+    /** Whether a call of the handler is queued or running. Neither a timeout nor a release ends it. */
+    private boolean calling;
+    /** Whether the handler is owed a stop: start has not thrown, and the handler has not released the hold itself. */
+    private boolean needsStop;
 
     private boolean stopWanted;
-    private boolean finished;
+    private boolean timedOut;
+    private boolean released;
+    private long declinedToken;
 
     ItemRun(Client client, WorkerClient worker, Lease lease, long id, Item granted) {
         this.client = client;
         this.worker = worker;
         this.item = granted.name();
+        this.lease = lease;
         this.hold = new SessionHold(client, lease, granted.owner(), id, granted.token(), this::onReleasedByHandler);
         client.beginManagedTask();
     }
 
-    boolean isFinished() {
-        return finished;
+    /** Returns whether the item is released and no call of the handler is left, so that another run may begin. */
+    boolean isOver() {
+        return released && !calling;
     }
 
-    /** Returns whether the handler's start method is still running, which a stop timeout does not end. */
-    boolean isStarting() {
-        return starting;
+    /** Returns whether this run has dealt with the grant, by running it or by declining it. */
+    boolean covers(Item granted) {
+        return granted.token() == hold.token() || granted.token() == declinedToken;
     }
 
-    String item() {
-        return item;
+    /** Hands a later grant of the item back if the handler hangs, because that grant could not be started. */
+    void declineIfHanging(long id, Item granted) {
+        if (timedOut) {
+            declinedToken = granted.token();
+            worker.release(new WorkCommand.Release(id, granted.token(), true), Outbox.Waiter.NONE);
+        }
     }
 
     void start() {
-        starting = true;
+        calling = true;
+        needsStop = true;
         client.port().dispatch(() -> {
             boolean valid = hold.isValid();
             boolean started = valid && callStart();
             synchronized (client) {
-                starting = false;
-                running = started;
+                calling = false;
                 if (!started) {
-                    finish(valid);
-                } else if (stopWanted) {
-                    callStop();
+                    needsStop = false;
+                    release(valid);
+                } else if (stopWanted && needsStop) {
+                    dispatchStop();
                 }
-                worker.reconcile(item);
+                reconcileIfOver();
             }
         });
     }
@@ -88,25 +96,17 @@ final class ItemRun {
 
     /** Stops the item while its hold is still valid, if it is. */
     void stop() {
-        if (stopWanted || finished) {
+        if (stopWanted || isOver()) {
             return;
         }
         stopWanted = true;
-        if (!starting && !running) {
-            finish(false);
+        if (!calling && !needsStop) {
+            release(false);
             return;
         }
-        stopTimeout = client.scheduler().after(worker.stopTimeout.toNanos(), () -> {
-            LOG.warn(
-                    "Item {} of {} did not stop within {}; its hold is invalidated",
-                    Checks.quote(item),
-                    worker.label(),
-                    worker.stopTimeout);
-            hold.lose();
-            finish(false);
-        });
-        if (running) {
-            callStop();
+        stopTimeout = client.scheduler().after(worker.stopTimeout.toNanos(), this::onStopTimeout);
+        if (!calling) {
+            dispatchStop();
         }
     }
 
@@ -115,13 +115,30 @@ final class ItemRun {
         stop();
     }
 
-    private void callStop() {
-        running = false;
+    private void onStopTimeout() {
+        LOG.warn(
+                "Item {} of {} did not stop within {}; its hold is invalidated",
+                Checks.quote(item),
+                worker.label(),
+                worker.stopTimeout);
+        timedOut = true;
+        hold.lose();
+        release(false);
+        worker.reconcile(item);
+    }
+
+    private void dispatchStop() {
+        calling = true;
+        needsStop = false;
         client.port().dispatch(() -> {
             try {
                 var unused = worker.handler.stop(item).whenComplete((value, failure) -> onStopped(failure));
             } catch (Throwable t) {
                 onStopped(t);
+            }
+            synchronized (client) {
+                calling = false;
+                reconcileIfOver();
             }
         });
     }
@@ -135,32 +152,41 @@ final class ItemRun {
                     failure);
         }
         synchronized (client) {
-            finish(false);
+            release(false);
         }
     }
 
     private void onReleasedByHandler(Outbox.Waiter waiter) {
-        if (finished) {
+        needsStop = false;
+        if (released) {
             waiter.done(null);
         } else {
-            releaseWaiters.add(waiter);
-            finish(!stopWanted);
+            release(!stopWanted && lease.isValid(), waiter);
         }
     }
 
-    private void finish(boolean failed) {
-        if (finished) {
+    private void release(boolean failed) {
+        release(failed, Outbox.Waiter.NONE);
+    }
+
+    private void release(boolean failed, Outbox.Waiter waiter) {
+        if (released) {
             return;
         }
-        finished = true;
-        if (stopTimeout != null) {
-            stopTimeout.cancel();
-        }
+        released = true;
         hold.invalidate();
         client.endManagedTask();
-        worker.onFinished(
-                this,
-                new WorkCommand.Release(hold.item(), hold.token(), failed),
-                failure -> releaseWaiters.forEach(waiter -> waiter.done(failure)));
+        worker.release(new WorkCommand.Release(hold.item(), hold.token(), failed), waiter);
+        worker.onRunReleased();
+        reconcileIfOver();
+    }
+
+    private void reconcileIfOver() {
+        if (isOver()) {
+            if (stopTimeout != null) {
+                stopTimeout.cancel();
+            }
+            worker.reconcile(item);
+        }
     }
 }

@@ -28,6 +28,8 @@ final class LeaderPlanning implements Observer {
     private final Set<String> inFlight = new HashSet<>();
     /** By group: since when planning has waited for refutations. */
     private final Map<String, Long> deferredSince = new HashMap<>();
+    /** The workers that are left out of balancing. */
+    private final Set<ClaimId> excluded = new HashSet<>();
 
     private boolean scheduled;
 
@@ -38,7 +40,24 @@ final class LeaderPlanning implements Observer {
 
     @Override
     public void afterRecord() {
+        if (client.isLeading() && !work.failedTarget().isNone()) {
+            exclude(work.failedTarget());
+        }
         work.changedGroups().forEach(this::replan);
+    }
+
+    /**
+     * Leaves a worker out of balancing for the rest time. A worker that cannot start items stays the least loaded one,
+     * so it would keep interrupting the items of the others.
+     */
+    private void exclude(ClaimId worker) {
+        String group = work.worker(worker).group();
+        if (excluded.add(worker)) {
+            client.scheduler().after(work.settingsOf(group).restNanos(), () -> {
+                excluded.remove(worker);
+                replan(group);
+            });
+        }
     }
 
     @Override
@@ -80,12 +99,7 @@ final class LeaderPlanning implements Observer {
         int limit = Math.min(
                 MOVES_PER_PLAN,
                 (client.settings().payloadBytesMax() - PLAN_HEADER_BYTES) / WorkCommand.Move.ENCODED_BYTES);
-        // While a worker is suspected, the mean is unknown and its items may be about to move, so balancing waits.
-        boolean settled = index.workers.keySet().stream()
-                .allMatch(claim -> client.state().sessions().isEligible(claim)
-                        && !work.worker(claim).draining());
-        int movesInFlight = settled ? index.movesInFlight : Planner.MOVES_IN_FLIGHT_MAX;
-        List<WorkCommand.Move> moves = Planner.plan(candidates(group, index), index.placeable, movesInFlight, limit);
+        List<WorkCommand.Move> moves = Planner.plan(candidates(index), index.placeable, index.movesInFlight, limit);
         if (moves.isEmpty()) {
             return;
         }
@@ -106,8 +120,8 @@ final class LeaderPlanning implements Observer {
     }
 
     /**
-     * A new leader suspects every session. Without this wait, the first worker to refute would get all unowned items. The
-     * wait covers only workers that can be expected to refute, and ends after half a follower timeout.
+     * A new leader suspects every session. Without this wait, the first worker to refute would get all unowned items.
+     * The wait covers only workers that can be expected to refute, and ends after half a follower timeout.
      */
     private boolean awaitsRefutations(String group, GroupIndex index) {
         if (index.workers.keySet().stream().noneMatch(this::isExpectedToRefute)) {
@@ -134,21 +148,31 @@ final class LeaderPlanning implements Observer {
                 && (peer == client.settings().self().value() || client.port().isReachable(peer));
     }
 
-    private List<Planner.Candidate> candidates(String group, GroupIndex index) {
+    private List<Planner.Candidate> candidates(GroupIndex index) {
+        // The items of a suspected or draining worker are about to move, so balancing waits until they have.
+        boolean settled = index.workers.keySet().stream().allMatch(work::acceptsItems);
+        // The items that a rejoined worker owns in its earlier sessions are about to return to it.
+        Map<Long, Long> weightByKey = new HashMap<>();
+        index.workers.forEach(
+                (claim, share) -> weightByKey.merge(work.worker(claim).key(), share.weight, Long::sum));
+
         List<Planner.Candidate> candidates = new ArrayList<>();
-        index.workers.forEach((claim, member) -> {
+        index.workers.forEach((claim, share) -> {
             if (work.acceptsItems(claim)) {
                 WorkState.Member worker = work.worker(claim);
-                boolean onLeader = client.state()
-                        .sessions()
-                        .peerOf(claim)
-                        .equals(client.settings().self());
-                int outside = Math.max(
-                        worker.load(), onLeader ? work.settingsOf(group).leaderReserve() : 0);
-                candidates.add(new Planner.Candidate(
-                        claim, worker.key(), worker.capacity(), member.weight + outside, member.movable));
+                long load = weightByKey.getOrDefault(worker.key(), 0L) + outsideLoad(claim, worker);
+                boolean balanced = settled && !excluded.contains(claim);
+                candidates.add(
+                        new Planner.Candidate(claim, worker.key(), worker.capacity(), load, balanced, share.movable));
             }
         });
         return candidates;
+    }
+
+    private int outsideLoad(ClaimId claim, WorkState.Member worker) {
+        boolean onLeader =
+                client.state().sessions().peerOf(claim).equals(client.settings().self());
+        return Math.max(
+                worker.load(), onLeader ? work.settingsOf(worker.group()).leaderReserve() : 0);
     }
 }

@@ -12,8 +12,8 @@ import java.util.NavigableSet;
 import java.util.Set;
 
 /**
- * Decides where work items go. It is a pure function that only the leader runs, and the state machine checks each move, so
- * it may change between releases.
+ * Decides where work items go. It is a pure function that only the leader runs, and the state machine checks each move,
+ * so it may change between releases.
  *
  * <p>Each balancing move lowers the higher of two workers' load ratios. So stable inputs lead to no further moves.
  */
@@ -21,8 +21,12 @@ final class Planner {
     static final int MOVES_IN_FLIGHT_MAX = 16;
     private static final double TOLERANCE = 1.1;
 
-    /** An item as the planner sees it. Pieces sort by weight, heaviest first. */
-    record Piece(int weight, long id, long token, long avoid) implements Comparable<Piece> {
+    /**
+     * An item as the planner sees it. Pieces sort by weight, heaviest first.
+     *
+     * @param failedOn the keys of the workers that failed to start it, oldest first
+     */
+    record Piece(int weight, long id, long token, List<Long> failedOn) implements Comparable<Piece> {
         @Override
         public int compareTo(Piece other) {
             return weight != other.weight ? Integer.compare(other.weight, weight) : Long.compare(id, other.id);
@@ -33,9 +37,10 @@ final class Planner {
      * A worker that accepts items.
      *
      * @param load item weight plus outside load
+     * @param balanced whether it takes part in balancing
      * @param movable its items that may be moved now
      */
-    record Candidate(ClaimId id, long key, int capacity, long load, NavigableSet<Piece> movable) {}
+    record Candidate(ClaimId id, long key, int capacity, long load, boolean balanced, NavigableSet<Piece> movable) {}
 
     private static final class Slot {
         final Candidate worker;
@@ -52,11 +57,13 @@ final class Planner {
     }
 
     private final List<Slot> slots;
+    private final List<Slot> balanced;
     private final List<WorkCommand.Move> moves = new ArrayList<>();
     private final Set<Long> moved = new HashSet<>();
 
     private Planner(List<Candidate> workers) {
         this.slots = workers.stream().map(Slot::new).toList();
+        this.balanced = slots.stream().filter(slot -> slot.worker.balanced()).toList();
     }
 
     /** Returns at most {@code limit} moves: first placements of unowned items, then moves for balance. */
@@ -73,8 +80,10 @@ final class Planner {
         return planner.moves;
     }
 
+    /** Prefers the workers that have not failed to start the item, and then the one that failed longest ago. */
     private void place(Piece piece) {
-        Comparator<Slot> best = Comparator.<Slot, Boolean>comparing(slot -> slot.worker.key() == piece.avoid())
+        Comparator<Slot> best = Comparator.<Slot>comparingInt(
+                        slot -> piece.failedOn().indexOf(slot.worker.key()))
                 .thenComparingDouble(slot -> slot.ratio(piece.weight()));
         assign(piece, Collections.min(slots, best));
     }
@@ -86,9 +95,9 @@ final class Planner {
     }
 
     private boolean rebalanceOnce() {
-        double mean = slots.stream().mapToDouble(slot -> slot.load).sum()
-                / slots.stream().mapToDouble(slot -> slot.worker.capacity()).sum();
-        List<Slot> overloaded = slots.stream()
+        double mean = balanced.stream().mapToDouble(slot -> slot.load).sum()
+                / balanced.stream().mapToDouble(slot -> slot.worker.capacity()).sum();
+        List<Slot> overloaded = balanced.stream()
                 .filter(slot -> slot.ratio(0) > TOLERANCE * mean)
                 .sorted(Comparator.<Slot>comparingDouble(slot -> slot.ratio(0)).reversed())
                 .toList();
@@ -105,7 +114,7 @@ final class Planner {
         double lowest = source.ratio(0);
         Piece chosen = null;
         Slot chosenTarget = null;
-        for (Slot target : slots.stream()
+        for (Slot target : balanced.stream()
                 .sorted(Comparator.comparingDouble(slot -> slot.ratio(0)))
                 .toList()) {
             for (Piece piece : nearestToEqualising(source, target)) {
@@ -125,13 +134,15 @@ final class Planner {
         return true;
     }
 
-    /** Returns the source's items just lighter and just heavier than the weight that would make the two ratios equal. */
+    /**
+     * Returns the source's items just lighter and just heavier than the weight that would make the two ratios equal.
+     */
     private List<Piece> nearestToEqualising(Slot source, Slot target) {
         double ideal =
                 (source.ratio(0) - target.ratio(0)) / (1.0 / source.worker.capacity() + 1.0 / target.worker.capacity());
         List<Piece> nearest = new ArrayList<>(2);
         if (ideal > 0) {
-            Piece boundary = new Piece((int) ideal, Long.MIN_VALUE, 0, 0);
+            Piece boundary = new Piece((int) ideal, Long.MIN_VALUE, 0, List.of());
             addFirstUnmoved(source.worker.movable().tailSet(boundary, true).iterator(), nearest);
             addFirstUnmoved(source.worker.movable().headSet(boundary, false).descendingIterator(), nearest);
         }

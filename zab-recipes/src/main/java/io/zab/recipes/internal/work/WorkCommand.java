@@ -21,7 +21,7 @@ public sealed interface WorkCommand {
     @Tag(2)
     record Remove(String group, String item) implements WorkCommand {}
 
-    /** @param key identifies the worker across the sessions of its process; never 0 */
+    /** @param key identifies the worker across the sessions of its process */
     @Tag(3)
     record Join(ClaimId claim, String group, Settings settings, long key, int capacity, int load)
             implements WorkCommand {}

@@ -89,7 +89,7 @@ public final class WorkGroups implements Observer {
             Checks.require(Checks.range("the capacity", capacity, 1, WorkState.WEIGHT_MAX));
             synchronized (client) {
                 client.requireOpen();
-                long key = (client.settings().processId() + ++created) | Long.MIN_VALUE; // Never 0.
+                long key = client.settings().processId() + ++created;
                 WorkerClient worker = new WorkerClient(
                         client, work, name, options, key, capacity, handler, () -> workers.remove(key));
                 workers.put(key, worker);

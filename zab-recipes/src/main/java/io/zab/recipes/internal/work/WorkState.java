@@ -24,13 +24,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated work groups. A group exists only while it has an item or a worker. An owned item passes to another worker
- * only when its owner releases it, or when the owner's session ends.
+ * The replicated work groups. A group exists only while it has an item or a worker. An owned item passes to another
+ * worker only when its owner releases it, or when the owner's session ends.
  */
 public final class WorkState extends Part<WorkCommand> {
     static final int WEIGHT_MAX = 1_000_000;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A worker. Its key is the same in each session of its process. */
     record Member(String group, long key, int capacity, int load, boolean draining) {}
 
     /** An item that a worker has gained, lost or must stop. */
@@ -46,6 +47,8 @@ public final class WorkState extends Part<WorkCommand> {
     private final Map<String, GroupIndex> indexes = new TreeMap<>();
     private final Set<String> changedGroups = new LinkedHashSet<>();
     private final List<OwnerChange> ownerChanges = new ArrayList<>();
+    private ClaimId failedTarget = ClaimId.NONE;
+    /** The record that the three fields above describe. */
     private long changedAt;
 
     public WorkState(ReplicatedState state) {
@@ -85,6 +88,11 @@ public final class WorkState extends Part<WorkCommand> {
         return changedAt == state.zxid() ? ownerChanges : List.of();
     }
 
+    /** Returns the worker that, by the last record, failed to start an item that was moved to it for balance. */
+    ClaimId failedTarget() {
+        return changedAt == state.zxid() ? failedTarget : ClaimId.NONE;
+    }
+
     boolean acceptsItems(ClaimId claim) {
         Member worker = workers.get(claim);
         return worker != null && !worker.draining() && state.sessions().isEligible(claim);
@@ -119,23 +127,11 @@ public final class WorkState extends Part<WorkCommand> {
         } else if (command instanceof WorkCommand.Join join) {
             return join(join);
         } else if (command instanceof WorkCommand.Remove remove) {
-            long id = idOf(remove.group(), remove.item());
-            if (id != 0) {
-                replace(
-                        id,
-                        items.require(id).owner().isNone()
-                                ? null
-                                : items.require(id).markedRemoved());
-            }
+            return remove(remove);
         } else if (command instanceof WorkCommand.Report report) {
             report(report);
         } else if (command instanceof WorkCommand.Release release) {
-            Item item = items.get(release.item());
-            if (item != null
-                    && item.token() == release.token()
-                    && state.sessions().belongsToProposer(item.owner().session())) {
-                free(release.item(), release.failed());
-            }
+            release(release);
         } else if (command instanceof WorkCommand.Plan plan) {
             plan.moves().forEach(this::move);
         }
@@ -149,7 +145,7 @@ public final class WorkState extends Part<WorkCommand> {
                 checkSettings(put.group(), put.settings()),
                 Checks.name("item", put.item()),
                 Checks.range("the weight", put.weight(), 1, WEIGHT_MAX),
-                id == 0 ? checkRoom(put) : null);
+                id == 0 ? checkCapacity(put) : null);
         if (refusal != null) {
             return refusal;
         }
@@ -162,7 +158,20 @@ public final class WorkState extends Part<WorkCommand> {
         return true;
     }
 
-    private @Nullable Refusal checkRoom(WorkCommand.Put put) {
+    private Object remove(WorkCommand.Remove remove) {
+        Refusal refusal = state.checkName(Kind.WORK_GROUP, remove.group());
+        if (refusal != null) {
+            return refusal;
+        }
+        long id = idOf(remove.group(), remove.item());
+        Item item = items.get(id);
+        if (item != null) {
+            replace(id, item.owner().isNone() ? null : item.markedRemoved());
+        }
+        return true;
+    }
+
+    private @Nullable Refusal checkCapacity(WorkCommand.Put put) {
         GroupIndex index = indexes.get(put.group());
         return index != null && index.items.size() >= Limits.GROUP_ITEMS
                 ? Refusal.limit(Kind.WORK_GROUP.named(put.group()) + " has " + Limits.GROUP_ITEMS
@@ -216,6 +225,15 @@ public final class WorkState extends Part<WorkCommand> {
         }
     }
 
+    private void release(WorkCommand.Release release) {
+        Item item = items.get(release.item());
+        if (item != null
+                && item.token() == release.token()
+                && state.sessions().belongsToProposer(item.owner().session())) {
+            free(release.item(), release.failed());
+        }
+    }
+
     private void move(WorkCommand.Move move) {
         Item item = items.get(move.item());
         if (item == null
@@ -230,7 +248,7 @@ public final class WorkState extends Part<WorkCommand> {
             return;
         }
         if (item.owner().isNone()) {
-            grant(move.item(), move.target(), false);
+            grant(move.item(), move.target(), !item.failedOn().isEmpty());
         } else {
             replace(move.item(), item.revokedFor(move.target()));
         }
@@ -249,7 +267,7 @@ public final class WorkState extends Part<WorkCommand> {
     }
 
     private void indexWorker(ClaimId claim, String group) {
-        index(group).workers.put(claim, new GroupIndex.Member());
+        index(group).workers.put(claim, new GroupIndex.Share());
         state.registerClaim(claim, this);
     }
 
@@ -258,6 +276,7 @@ public final class WorkState extends Part<WorkCommand> {
             changedAt = state.zxid();
             changedGroups.clear();
             ownerChanges.clear();
+            failedTarget = ClaimId.NONE;
         }
         changedGroups.add(group);
     }
@@ -288,9 +307,9 @@ public final class WorkState extends Part<WorkCommand> {
         }
     }
 
-    private void grant(long id, ClaimId worker, boolean movedForBalance) {
+    private void grant(long id, ClaimId worker, boolean rests) {
         Item item = items.require(id);
-        long rest = movedForBalance ? settingsOf(item.group()).restNanos() : 0;
+        long rest = rests ? settingsOf(item.group()).restNanos() : 0;
         replace(id, item.grantedTo(worker, state.zxid(), rest > 0));
         if (rest > 0) {
             state.timers().start(this, id, rest);
@@ -303,24 +322,30 @@ public final class WorkState extends Part<WorkCommand> {
         ClaimId rejoined = rejoined(item.owner());
         if (item.removed()) {
             replace(id, null);
+        } else if (failed) {
+            replace(id, item.afterFailedStart(workers.require(item.owner()).key()));
+            state.timers().start(this, id, RETRY_NANOS);
+            boolean movedForBalance = item.waiting() && item.failedOn().isEmpty();
+            failedTarget = movedForBalance ? item.owner() : ClaimId.NONE;
         } else if (acceptsItems(item.target())) {
             grant(id, item.target(), true);
-        } else if (failed) {
-            replace(id, item.unowned(workers.require(item.owner()).key()));
-            state.timers().start(this, id, RETRY_NANOS);
         } else if (!rejoined.isNone()) {
             grant(id, rejoined, false);
         } else {
-            replace(id, item.unowned(0));
+            replace(id, item.unowned());
         }
     }
 
-    /** Returns the same worker in a later session of its process, if it accepts items. */
+    /**
+     * Returns the same worker in the latest session of its process, unless it is draining. That session may be
+     * suspected, as all are after a leader change; if it then ends, its items move like any others.
+     */
     private ClaimId rejoined(ClaimId claim) {
         Member worker = workers.require(claim);
-        for (ClaimId later : index(worker.group()).workers.tailMap(claim, false).keySet()) {
-            if (workers.require(later).key() == worker.key() && acceptsItems(later)) {
-                return later;
+        for (ClaimId later : index(worker.group()).workers.tailMap(claim, false).descendingKeySet()) {
+            Member other = workers.require(later);
+            if (other.key() == worker.key()) {
+                return other.draining() ? ClaimId.NONE : later;
             }
         }
         return ClaimId.NONE;
@@ -329,9 +354,9 @@ public final class WorkState extends Part<WorkCommand> {
     @Override
     protected void endClaim(ClaimId claim, boolean sessionEnded) {
         String group = workers.require(claim).group();
-        GroupIndex.Member member = index(group).worker(claim);
-        List.copyOf(member.incoming).forEach(id -> replace(id, items.require(id).revokedFor(ClaimId.NONE)));
-        List.copyOf(member.owned).forEach(id -> free(id, false));
+        GroupIndex.Share share = index(group).worker(claim);
+        List.copyOf(share.incoming).forEach(id -> replace(id, items.require(id).revokedFor(ClaimId.NONE)));
+        List.copyOf(share.owned).forEach(id -> free(id, false));
         index(group).workers.remove(claim);
         workers.remove(claim);
         state.unregisterClaim(claim);

@@ -31,12 +31,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One worker of this process. It starts and stops items so that they match the replicated state, and joins again in each
- * new session. Methods other than those of {@link Worker} run under the client's monitor.
+ * One worker of this process. It starts and stops items so that they match the replicated state, and joins again in
+ * each new session. Methods other than those of {@link Worker} run under the client's monitor.
  */
 final class WorkerClient extends Claim implements Worker {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long REJOIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** After a lost session, the name may be in use with other options or by another recipe. That can last. */
+    private static final long REJOIN_AFTER_CONFLICT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private static final long REPORT_GAP_NANOS = TimeUnit.SECONDS.toNanos(10);
     /** A load is reported when it differs from the last report by a fifth. */
     private static final int REPORT_CHANGE_DIVISOR = 5;
@@ -51,16 +54,21 @@ final class WorkerClient extends Claim implements Worker {
     private final Runnable onEnd;
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
-    /** A finished run stays until its release is applied, so that the same grant is not started twice. */
+    /** A run stays until its release is applied, so that the same grant is not started twice. */
     private final Map<String, ItemRun> runs = new LinkedHashMap<>();
-    /** Releases of items of a lost session. They wait until the worker has joined again, so that the items return to it. */
+    /**
+     * Releases of items of a lost session. They wait until the worker has joined again, so that the items return to it.
+     */
     private final List<Runnable> heldReleases = new ArrayList<>();
 
-    private int unfinished;
+    private int unreleased;
+    /** Whether the replicated state shows this worker in the current session. */
     private boolean member;
+
     private boolean everJoined;
     private boolean draining;
-    private boolean ended;
+    private boolean left;
+    private boolean drainEnded;
     private int load;
     private int reportedLoad;
     private boolean reportBlocked;
@@ -125,25 +133,26 @@ final class WorkerClient extends Claim implements Worker {
         if (rejected || client.isClosed()) {
             beginDrain(failure);
         } else if (!draining) {
-            client.scheduler()
-                    .after(
-                            failure instanceof SessionLostException
-                                    ? 0
-                                    : everJoined && failure instanceof NameConflictException
-                                            ? REPORT_GAP_NANOS
-                                            : REJOIN_NANOS,
-                            () -> {
-                                if (!draining) {
-                                    client.claims().add(this);
-                                }
-                            });
+            client.scheduler().after(rejoinDelay(failure), () -> {
+                if (!draining) {
+                    client.claims().add(this);
+                }
+            });
         }
         List.copyOf(runs.values()).forEach(ItemRun::lose);
         leaveIfDrained();
     }
 
+    private static long rejoinDelay(Throwable failure) {
+        if (failure instanceof SessionLostException) {
+            return 0;
+        }
+        return failure instanceof NameConflictException ? REJOIN_AFTER_CONFLICT_NANOS : REJOIN_NANOS;
+    }
+
     void onClose(NodeClosedException closed) {
         fail(closed);
+        endDrain(); // After the close, no stop timeout would end the wait.
     }
 
     // ---- Items
@@ -154,9 +163,12 @@ final class WorkerClient extends Claim implements Worker {
         Item item = work.items().get(id);
         Item own = member && item != null && item.owner().equals(claimId()) ? item : null;
         ItemRun run = runs.get(name);
-        if (run != null && (own == null || own.token() != run.hold.token())) {
-            if (!run.isFinished() || run.isStarting()) {
-                run.lose(); // This method is called again when the run has ended.
+        if (run != null && (own == null || !run.covers(own))) {
+            if (!run.isOver()) {
+                if (own != null) {
+                    run.declineIfHanging(id, own);
+                }
+                run.lose(); // This method is called again when the run is over or has timed out.
                 return;
             }
             runs.remove(name);
@@ -169,7 +181,7 @@ final class WorkerClient extends Claim implements Worker {
         if (run == null) {
             run = new ItemRun(client, this, lease(), id, own);
             runs.put(name, run);
-            unfinished++;
+            unreleased++;
             if (wanted) {
                 run.start();
             }
@@ -179,13 +191,15 @@ final class WorkerClient extends Claim implements Worker {
         }
     }
 
-    void onFinished(ItemRun run, WorkCommand.Release release, Outbox.Waiter waiter) {
-        unfinished--;
+    void release(WorkCommand.Release release, Outbox.Waiter waiter) {
         heldReleases.add(() -> client.outbox().send(work.encode(release), waiter));
-        if (member || draining) {
+        if (draining || (member && lease().isValid())) {
             sendHeldReleases();
         }
-        reconcile(run.item());
+    }
+
+    void onRunReleased() {
+        unreleased--;
         leaveIfDrained();
     }
 
@@ -246,18 +260,33 @@ final class WorkerClient extends Claim implements Worker {
         if (!everJoined) {
             client.port().dispatch(() -> joined.completeExceptionally(whyNotJoined));
         }
-        if (!claimId().isNone()) {
+        if (claimId().isNone()) {
+            client.claims().forget(this); // It may be waiting for a session in which to join.
+        } else {
             report();
         }
         sendHeldReleases();
     }
 
     private void leaveIfDrained() {
-        if (draining && unfinished == 0 && !ended) {
-            ended = true;
+        if (draining && unreleased == 0 && !left) {
+            left = true;
             member = false;
             onEnd.run();
-            client.claims().withdraw(this, failure -> client.port().dispatch(() -> drained.complete(null)));
+            client.claims().withdraw(this, failure -> endDrain());
+        }
+    }
+
+    private void endDrain() {
+        if (drainEnded) {
+            return;
+        }
+        drainEnded = true;
+        if (client.isClosed()) {
+            NodeClosedException closed = client.closedException();
+            client.port().dispatch(() -> drained.completeExceptionally(closed));
+        } else {
+            client.port().dispatch(() -> drained.complete(null));
         }
     }
 
