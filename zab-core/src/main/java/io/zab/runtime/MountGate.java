@@ -30,6 +30,7 @@ final class MountGate implements ApplyThread.Announcements {
     private final MountActivation activation;
     private final Mailbox<Input> mailbox;
     private final Permits permits;
+    private final int reservedPermits;
     private final StatusBoard board;
     private final NodeLog log;
     /** By mount, in submission order. A held proposal also holds back the later ones of its mount. */
@@ -50,9 +51,18 @@ final class MountGate implements ApplyThread.Announcements {
         this.activation = new MountActivation(config.addresses().keySet(), own);
         this.mailbox = mailbox;
         this.permits = permits;
+        this.reservedPermits = reservedPermits(config);
         this.board = board;
         this.log = log;
         publishMissing();
+    }
+
+    /**
+     * Returns the control permits that only the gate may take: an announcement and an activation per mount. Held
+     * proposals keep their permits, and could otherwise block the records that they wait for.
+     */
+    static int reservedPermits(NodeConfig config) {
+        return 2 * config.mounts().size();
     }
 
     // ---- Apply thread
@@ -162,7 +172,7 @@ final class MountGate implements ApplyThread.Announcements {
         } else {
             proposal.target(MountVersion.ACTIVATION_MOUNT, 0);
         }
-        if (permits.tryTakeControl() && !mailbox.put(proposal)) {
+        if (permits.tryTakeControl(reservedPermits) && !mailbox.put(proposal)) {
             permits.giveBackControl(1);
         }
     }

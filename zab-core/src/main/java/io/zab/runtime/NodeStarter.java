@@ -57,7 +57,8 @@ public final class NodeStarter {
         this.board = new StatusBoard(
                 config.cluster(), config.self(), permits, recovered.quarantineFolder(), beforeStart(recovered));
         this.stop = new StopSignal(mailbox, board.named(), log);
-        int controlPermits = config.mounts().isEmpty() ? 0 : MountHost.CONTROL_PERMITS;
+        int controlPermits =
+                config.mounts().isEmpty() ? 0 : MountHost.CONTROL_PERMITS + MountGate.reservedPermits(config);
         this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
         this.mounts = new MountGate(config, mailbox, permits, board, log);
         this.mountEvents = new MountEvents(config.mounts(), log);

@@ -43,13 +43,14 @@ final class Permits {
         return false;
     }
 
-    /** Takes a permit of the control lane, which no other request can use up. */
-    boolean tryTakeControl() {
-        if (control.incrementAndGet() <= MountHost.CONTROL_PERMITS) {
-            return true;
-        }
-        control.decrementAndGet();
-        return false;
+    /**
+     * Takes a permit of the control lane, which no other request can use up.
+     *
+     * @param reserve how far this caller may exceed {@link MountHost#CONTROL_PERMITS}
+     */
+    boolean tryTakeControl(int reserve) {
+        int limit = MountHost.CONTROL_PERMITS + reserve;
+        return control.getAndUpdate(taken -> taken < limit ? taken + 1 : taken) < limit;
     }
 
     void giveBackControl(int count) {

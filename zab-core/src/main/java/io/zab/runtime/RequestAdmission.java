@@ -84,7 +84,7 @@ final class RequestAdmission {
 
     private <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admitControl(
             A operation, String prefix) {
-        if (!permits.tryTakeControl()) {
+        if (!permits.tryTakeControl(0)) {
             return failed(new OverloadedException(prefix + "all " + MountHost.CONTROL_PERMITS
                     + " permits of the control lane are in use. Retry when some operations have completed"));
         }

@@ -372,6 +372,26 @@ class MountTest {
     }
 
     @Test
+    void heldProposalsThatFillTheControlLaneDoNotPreventActivation() throws Exception {
+        CompletableFuture<MountHost> started = new CompletableFuture<>();
+        MountListener listener = new MountListener() {
+            @Override
+            public void onStart(MountHost host) {
+                started.complete(host);
+            }
+        };
+        cluster.start(1, builder -> builder.mount(Mount.withListener(1, "sum", 1, CODEC, new Sum(), listener)));
+        byte[] add = CODEC.encode(new Command.Add(1));
+        List<CompletableFuture<Object>> held = Stream.generate(
+                        () -> started.join().propose(add, 1, Duration.ofDays(1), MountHost.Lane.CONTROL))
+                .limit(MountHost.CONTROL_PERMITS)
+                .toList();
+        start(2, 1);
+        start(3, 1);
+        assertThat(held.get(held.size() - 1).get(30, SECONDS)).isEqualTo((long) MountHost.CONTROL_PERMITS);
+    }
+
+    @Test
     void misuseIsReportedWithItsCause(@TempDir Path directory) {
         assertThatThrownBy(() -> Mount.of(256, "sum", 1, CODEC, new Sum())).hasMessageContaining("1 to 255");
         assertThatThrownBy(() -> Mount.of(1, "", 1, CODEC, new Sum())).hasMessageContaining("name");
