@@ -3,12 +3,15 @@ package io.zab.recipes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.Codec;
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.client.Port;
 import io.zab.recipes.internal.state.Timers;
 import io.zab.recipes.lock.FencedLock;
+import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.WorkQueue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -167,6 +170,28 @@ class SessionTest {
                         (result, failure) -> {});
         cluster.run();
         assertThat(timers.time()).isZero();
+    }
+
+    /** A leader is reported as not leading while its disk is stalled, and may then resume in the same epoch. */
+    @Test
+    void leaderThatResumesInTheSameEpochExpiresNoSessionEarly() {
+        Hold hold = cluster.await(acquire(2));
+        CompletableFuture<Hold> next = acquire(3);
+        // The tick that starts the second delay is applied late, so the clock's next base lags behind the first one.
+        WorkQueue<Long> queue = cluster.zab(1).queue("delays", Codec.longs(), QueueOptions.defaults());
+        cluster.await(queue.offer(1L, 0, Duration.ofSeconds(4)));
+        cluster.await(queue.offer(2L, 0, Duration.ofSeconds(4)));
+        cluster.node(1).stalled = true;
+        cluster.advance(Duration.ofSeconds(2));
+        cluster.node(1).stalled = false;
+        cluster.run();
+
+        cluster.node(2).connected = false;
+        cluster.zab(1).client().onNotLeading();
+        cluster.zab(1).client().onLeading(1);
+        Duration untilGranted = cluster.advanceUntil(next);
+        assertThat(hold.isValid()).isFalse();
+        assertThat(untilGranted).isGreaterThanOrEqualTo(EXPIRY);
     }
 
     /** etcd 9888: each election extended the leases. */

@@ -21,10 +21,13 @@ final class LeaderDuties {
 
     private record Gone(Sessions.Command.ReleaseGone command, long until) {}
 
-    /** One leadership. Late completions of an earlier one change only their own term. */
+    /**
+     * One leadership. Late completions of an earlier one change only their own term. An epoch has several terms if its
+     * leader was not ready for a while.
+     */
     private static final class Term {
         final long epoch;
-        /** Cluster time minus the local clock. It is fixed for the epoch: rebasing could fire a timer early. */
+        /** Cluster time minus the local clock. It is fixed for the term: rebasing could fire a timer early. */
         final long offset;
 
         final Set<Integer> toSuspect = new TreeSet<>();
@@ -74,7 +77,7 @@ final class LeaderDuties {
     }
 
     private boolean isCurrent(Term some) {
-        return term != null && term.epoch == some.epoch;
+        return some.equals(term);
     }
 
     void afterChange(boolean restored) {
