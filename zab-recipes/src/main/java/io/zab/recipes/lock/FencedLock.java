@@ -24,8 +24,9 @@ public interface FencedLock {
     CompletableFuture<Hold> acquire();
 
     /**
-     * Requests the lock and gives up after {@code wait}. A wait of zero makes one attempt without queueing. A wait shorter
-     * than a second is extended, up to a second, until the cluster has answered the first attempt.
+     * Requests the lock and gives up after {@code wait}. A wait of zero makes one attempt without queueing, and ends
+     * with the cluster's answer or one of the failures described above. Any other wait shorter than a second is extended,
+     * up to a second, until the cluster has answered the first attempt.
      *
      * @return completes with the hold, or empty if the lock was not granted in time
      */

@@ -2,7 +2,8 @@ package io.zab.recipes.lock;
 
 /**
  * A cluster-wide lock with many readers or one writer. Readers and writers share one queue, so neither starves. A read
- * hold cannot be upgraded: a write request waits for all read holds, including the caller's own.
+ * hold cannot be upgraded: a write request waits for all read holds, including the caller's own. Nor can a write
+ * hold be downgraded: a read request waits for the caller's own write hold, even through {@link FencedLock#asLock()}.
  */
 public interface FencedReadWriteLock {
     /** Returns the shared side. */

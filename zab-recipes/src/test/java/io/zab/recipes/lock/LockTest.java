@@ -171,6 +171,22 @@ class LockTest {
         assertThatThrownBy(lock::newCondition).isInstanceOf(UnsupportedOperationException.class);
     }
 
+    @Test
+    void interruptedOwnerDoesNotReenterInterruptibly() {
+        Lock lock = cluster.get(1).lock("interrupted-owner").asLock();
+        lock.lock();
+        try {
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(lock::lockInterruptibly).isInstanceOf(InterruptedException.class);
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(() -> lock.tryLock(1, TimeUnit.MINUTES)).isInstanceOf(InterruptedException.class);
+        } finally {
+            Thread.interrupted();
+            lock.unlock();
+        }
+        assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+    }
+
     /** curator 1015: a recipe blocked the event thread. */
     @Test
     void callbackMayBlockOnAnotherRecipeOperation() throws Exception {

@@ -50,7 +50,7 @@ public final class ThreadOwnedLock implements Lock {
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        if (!reenter()) {
+        if (!reenterInterruptibly()) {
             own(requests.awaitInterruptibly(weight, Wait.FOREVER));
         }
     }
@@ -62,7 +62,7 @@ public final class ThreadOwnedLock implements Lock {
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-        return reenter()
+        return reenterInterruptibly()
                 || own(requests.awaitInterruptibly(weight, Checks.nanos(Duration.ofNanos(unit.toNanos(time)))));
     }
 
@@ -85,6 +85,13 @@ public final class ThreadOwnedLock implements Lock {
     @Override
     public Condition newCondition() {
         throw new UnsupportedOperationException("A fenced lock has no conditions. Use a latch or a watch");
+    }
+
+    private boolean reenterInterruptibly() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        return reenter();
     }
 
     private boolean reenter() {
