@@ -22,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -165,6 +166,19 @@ class CoordinationTest {
         try (ZabNode unused = single("rejecting").mount(zab.mount()).start()) {
             assertThat(zab.lock("a").acquire().get().isValid()).isTrue();
         }
+    }
+
+    @Test
+    void closeCompletesTheFuturesThatTheExecutorHasNotRun() throws Exception {
+        Coordination zab = Coordination.create(CoordinationOptions.defaults().executor(task -> {}));
+        Hold hold;
+        CompletableFuture<Hold> waiting;
+        try (ZabNode unused = single("dropping").mount(zab.mount()).start()) {
+            hold = zab.lock("a").acquireBlocking();
+            waiting = zab.lock("a").acquire();
+        }
+        hold.lost().get(30, TimeUnit.SECONDS);
+        assertThatThrownBy(() -> waiting.get(30, TimeUnit.SECONDS)).hasCauseInstanceOf(NodeClosedException.class);
     }
 
     @Test

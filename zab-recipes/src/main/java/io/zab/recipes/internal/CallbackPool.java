@@ -1,6 +1,7 @@
 package io.zab.recipes.internal;
 
 import io.zab.recipes.Coordination;
+import io.zab.transport.Waiting;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,7 +9,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +25,14 @@ final class CallbackPool {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final int THREADS_MAX = 256;
     private static final long IDLE_SECONDS = 10;
+    private static final long CLOSE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long CLOSE_POLL_MILLIS = 1;
 
     private final @Nullable Executor executor;
     private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
+    /** The tasks that the application's executor has received and not begun. */
+    private final Set<Task> handedOver = ConcurrentHashMap.newKeySet();
+
     private final ThreadPoolExecutor pool;
     private volatile String name = "zab-recipes-callback";
 
@@ -41,20 +46,29 @@ final class CallbackPool {
 
         @Override
         public void run() {
-            AtomicBoolean begun = new AtomicBoolean();
-            Runnable once = () -> {
-                try {
-                    if (begun.compareAndSet(false, true)) {
-                        callback.run();
-                    }
-                } catch (Throwable t) {
-                    LOG.warn("A recipe callback threw an exception", t);
-                }
-            };
+            if (executor == null) {
+                call();
+                return;
+            }
+            handedOver.add(this);
             try {
-                (executor == null ? (Executor) Runnable::run : executor).execute(once);
-            } catch (RuntimeException rejected) {
-                once.run(); // No future may hang because the application has shut its executor down.
+                executor.execute(this::callUnlessBegun);
+            } catch (RuntimeException | Error rejected) {
+                callUnlessBegun(); // No future may hang because the application has shut its executor down.
+            }
+        }
+
+        void callUnlessBegun() {
+            if (handedOver.remove(this)) {
+                call();
+            }
+        }
+
+        private void call() {
+            try {
+                callback.run();
+            } catch (Throwable t) {
+                LOG.warn("A recipe callback threw an exception", t);
             }
         }
     }
@@ -93,12 +107,35 @@ final class CallbackPool {
         }
     }
 
-    /** Lets every thread end as soon as it is idle, and returns the threads. A late callback still gets a thread. */
-    List<Thread> close() {
+    /**
+     * Lets every thread end as soon as it is idle, and waits up to a second for the callbacks. Those that the application's
+     * executor does not begin in time run here, because it may be shut down next. A late callback still gets a thread.
+     */
+    void close() {
         pool.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
         pool.allowCoreThreadTimeOut(true);
         // The timer thread has ended, so from now on no callback may have to wait for a blocked one.
         pool.setCorePoolSize(THREADS_MAX);
-        return List.copyOf(threads);
+        long until = System.nanoTime() + CLOSE_STEP_NANOS;
+        awaitThreads(until);
+        Waiting.uninterruptibly(until, this::awaitExecutor);
+        handedOver.forEach(task -> pool.execute(task::callUnlessBegun));
+        awaitThreads(until + CLOSE_STEP_NANOS);
+    }
+
+    private void awaitThreads(long until) {
+        for (Thread thread : List.copyOf(threads)) {
+            if (!thread.equals(Thread.currentThread())) {
+                Waiting.forEnd(thread, until);
+            }
+        }
+    }
+
+    private boolean awaitExecutor(long nanos) throws InterruptedException {
+        long until = System.nanoTime() + nanos;
+        while (!handedOver.isEmpty() && until - System.nanoTime() > 0) {
+            Thread.sleep(CLOSE_POLL_MILLIS);
+        }
+        return handedOver.isEmpty();
     }
 }

@@ -22,8 +22,6 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -37,8 +35,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs an {@link Engine} on a real node. It is the mount's state machine and listener, and owns the timer thread.
  *
- * <p>The node's protocol thread must not wait for the client's monitor. So events and failures go through an inbox to the
- * timer thread. Results arrive on the apply thread, which takes the monitor for every record anyway.
+ * <p>The node's protocol thread must not wait for the client's monitor. So events and completions go through an inbox to
+ * the timer thread, except for results that arrive on the apply thread, which takes the monitor for every record anyway.
  */
 public final class NodeDriver implements Port, MountListener, TypedStateMachine<byte[], Object> {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
@@ -73,6 +71,7 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
 
     private final Thread timer = new Thread(this::runTimer);
     private volatile @Nullable MountHost host;
+    private volatile @Nullable Thread applyThread;
     private volatile long appliedZxid;
     private volatile boolean stopped;
 
@@ -100,6 +99,7 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
 
     @Override
     public Object apply(byte[] record, Transaction transaction) {
+        applyThread = Thread.currentThread();
         appliedZxid = transaction.zxid().value();
         return client.apply(record, transaction);
     }
@@ -111,6 +111,7 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
 
     @Override
     public void restore(DataInputStream in) throws IOException {
+        applyThread = Thread.currentThread();
         client.restore(in);
         synchronized (client) {
             appliedZxid = client.state().zxid();
@@ -136,7 +137,7 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
 
     private void forward(CompletableFuture<?> future, Completion completion) {
         var unused = future.whenComplete((result, failure) -> {
-            if (failure == null && !Thread.holdsLock(client)) {
+            if (failure == null && Thread.currentThread().equals(applyThread) && !Thread.holdsLock(client)) {
                 runLocked(() -> completion.complete(result, null));
             } else {
                 post(() -> completion.complete(result, failure));
@@ -164,6 +165,7 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
         Duration timeout = host().timeouts().followerTimeout();
         return host().node().status().peers().stream()
                 .anyMatch(other -> other.id().value() == peer
+                        && other.acknowledged() != null
                         && other.lastContact() != null
                         && other.lastContact().compareTo(timeout) < 0);
     }
@@ -198,7 +200,7 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
     /** The client's state is unknown now, so its holds must not stay valid and its session must be suspected. */
     private void stopAfter(Throwable failure) {
         LOG.error("The recipes of this node failed and have stopped. Restart the node", failure);
-        client.close("the recipes of this node failed with " + failure);
+        client.abort("the recipes of this node failed with " + failure);
     }
 
     private void runTimer() {
@@ -309,9 +311,9 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
         long until = System.nanoTime() + TASKS_STOP_NANOS;
         Waiting.forEnd(timer, until);
         drainInbox();
-        List<Thread> threads = new ArrayList<>(engine.electionThreads());
-        threads.addAll(callbacks.close());
-        threads.remove(Thread.currentThread());
-        threads.forEach(thread -> Waiting.forEnd(thread, until));
+        engine.electionThreads().stream()
+                .filter(thread -> !thread.equals(Thread.currentThread()))
+                .forEach(thread -> Waiting.forEnd(thread, until));
+        callbacks.close();
     }
 }

@@ -117,6 +117,14 @@ public final class Client {
         }
     }
 
+    /** Like {@link #close}, while the node keeps running. The leader sees no failure then, so this suspects the session. */
+    public synchronized void abort(String because) {
+        if (closedBecause == null) {
+            session.suspectOwn();
+            close(because);
+        }
+    }
+
     /** Returns whether an election task or a work item is still running. */
     public synchronized boolean hasManagedTasks() {
         return managedTasks > 0;

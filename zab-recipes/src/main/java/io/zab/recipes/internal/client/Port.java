@@ -52,6 +52,6 @@ public interface Port {
     /** Returns whether the mount is active. */
     boolean isActive();
 
-    /** Returns whether this node has a link to the peer and has heard from it within a follower timeout. */
+    /** On the leader: returns whether the peer follows this node and was heard from within a follower timeout. */
     boolean isReachable(int peer);
 }

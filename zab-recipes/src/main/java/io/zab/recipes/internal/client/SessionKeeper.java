@@ -213,6 +213,13 @@ public final class SessionKeeper {
         }
     }
 
+    /** Starts the expiry of this peer's sessions. */
+    void suspectOwn() {
+        int self = client.settings().self().value();
+        byte[] suspect = client.state().sessions().encode(new Sessions.Command.Suspect(self));
+        client.port().propose(suspect, MountHost.Lane.CONTROL, Port.NEVER, (result, failure) -> {});
+    }
+
     void stop() {
         if (current != null) {
             stoppedSession = current.id;

@@ -1,0 +1,157 @@
+package io.zab.recipes.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.MountHost;
+import io.zab.NodeStatus;
+import io.zab.PeerId;
+import io.zab.Role;
+import io.zab.Timeouts;
+import io.zab.ZabNode;
+import io.zab.Zxid;
+import io.zab.recipes.CoordinationOptions;
+import io.zab.recipes.Hold;
+import io.zab.recipes.internal.client.Client;
+import io.zab.testkit.cluster.TestCluster;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The link between the recipes and their node, in states that a healthy cluster reaches only rarely. */
+@Timeout(120)
+class NodeDriverTest {
+    private final NodeDriver driver = new NodeDriver(CoordinationOptions.defaults());
+
+    /** A leader that has just heard from peers 2 and 3, of which only peer 2 follows it. */
+    private static final class FakeHost implements MountHost {
+        final CompletableFuture<Zxid> barrier = new CompletableFuture<>();
+
+        @Override
+        public ZabNode node() {
+            List<NodeStatus.Peer> peers = List.of(
+                    new NodeStatus.Peer(PeerId.of(2), true, Duration.ZERO, Zxid.NONE, true, Duration.ZERO, null),
+                    new NodeStatus.Peer(PeerId.of(3), true, Duration.ZERO, null, true, null, null));
+            PeerId self = PeerId.of(1);
+            Zxid none = Zxid.NONE;
+            NodeStatus status = new NodeStatus(
+                    "fake",
+                    self,
+                    Role.LEADING,
+                    self,
+                    1,
+                    none,
+                    none,
+                    none,
+                    none,
+                    true,
+                    true,
+                    null,
+                    true,
+                    null,
+                    0,
+                    0,
+                    0,
+                    0,
+                    false,
+                    peers,
+                    List.of(),
+                    List.of(),
+                    null);
+            return (ZabNode) Proxy.newProxyInstance(
+                    ZabNode.class.getClassLoader(),
+                    new Class<?>[] {ZabNode.class},
+                    (node, method, arguments) -> status);
+        }
+
+        @Override
+        public Timeouts timeouts() {
+            return Timeouts.defaults();
+        }
+
+        @Override
+        public Duration proposeTimeout() {
+            return Duration.ofSeconds(10);
+        }
+
+        @Override
+        public int payloadBytesMax() {
+            return 1 << 20;
+        }
+
+        @Override
+        public int activeVersion() {
+            return 1;
+        }
+
+        @Override
+        public CompletableFuture<Object> propose(byte[] command, int since, Duration deadline, Lane lane) {
+            return new CompletableFuture<>();
+        }
+
+        @Override
+        public CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane) {
+            return barrier;
+        }
+    }
+
+    @AfterEach
+    void close() {
+        driver.onClosed();
+    }
+
+    /** Such a peer can neither renew its session nor replace it, so only the leader's suspicion frees its holds. */
+    @Test
+    void peerThatIsConnectedButDoesNotFollowIsUnreachable() {
+        driver.onStart(new FakeHost());
+        assertThat(driver.isReachable(2)).isTrue();
+        assertThat(driver.isReachable(3)).isFalse();
+    }
+
+    /** The protocol thread delivers a result if its deadline passes while the apply thread still has it in a batch. */
+    @Test
+    void protocolThreadDeliversAResultWithoutWaitingForTheMonitor() throws Exception {
+        FakeHost host = new FakeHost();
+        driver.onStart(host);
+        CompletableFuture<Long> read = driver.engine().counter("c").get();
+        synchronized (driver.engine().client()) {
+            CompletableFuture.runAsync(() -> host.barrier.complete(Zxid.NONE), task -> new Thread(task).start())
+                    .get(30, TimeUnit.SECONDS);
+        }
+        assertThat(read.get()).isZero();
+    }
+
+    @Test
+    @Tag("long")
+    void holdOfANodeWhoseRecipesFailedIsFreedWhileTheNodeRuns() throws Exception {
+        try (TestCluster<Engine> cluster = TestCluster.start(3, builder -> {
+            NodeDriver own = new NodeDriver(CoordinationOptions.defaults());
+            builder.mount(own.mount());
+            return own.engine();
+        })) {
+            Hold hold = cluster.get(2).lock("a").acquireBlocking();
+            Client client = cluster.get(2).client();
+            synchronized (client) {
+                client.scheduler().after(0, () -> {
+                    throw new OutOfMemoryError("expected by the test");
+                });
+            }
+            hold.lost().get();
+            cluster.await(
+                    "the lock to be free",
+                    Duration.ofSeconds(30),
+                    () -> cluster.get(1)
+                            .lock("a")
+                            .tryAcquire(Duration.ofSeconds(1))
+                            .exceptionally(sessionLost -> Optional.empty())
+                            .get()
+                            .isPresent());
+        }
+    }
+}
