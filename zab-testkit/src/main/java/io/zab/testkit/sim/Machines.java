@@ -168,6 +168,7 @@ final class Machines {
                     "starts",
                     store.recovered().range() + " " + store.recovered().promise(),
                     machine.lives);
+            process.startClient(simulation);
             process.start();
         } catch (SimulatedCrash crash) {
             simulation.note(machine.id, "crashes while it starts", String.valueOf(crash.getMessage()), 2);

@@ -52,6 +52,10 @@ final class SimApplyThread implements Applier.Sink {
         this.applier = new Applier(id, boot, snapshot);
     }
 
+    Application application() {
+        return application;
+    }
+
     boolean busy() {
         return applying || snapshotting;
     }

@@ -132,6 +132,7 @@ public final class SimClients {
             }
             environment.note(process.id(), "settle", new Told(one, " ", outcome), one.number());
             tellOutcome(one, outcome);
+            one.failed(outcome);
             if (history != null && outcome instanceof Outcome.NotApplied) {
                 history.notApplied(one.number());
             }
@@ -189,6 +190,7 @@ public final class SimClients {
             openReads--;
             requireTrue(cause, read, read.deadlineNanos());
             environment.note(process.id(), "read failed", read, phase.ordinal());
+            read.failed(cause);
         }
     }
 

@@ -177,6 +177,9 @@ final class SimEffects implements Effects {
             leads = true;
             environment.model().tell().established(model, epoch);
         }
+        if (kind == FailoverStep.Kind.SYNCHRONISING && other != null) {
+            process.synchronises(other);
+        }
         environment.step(process, kind, told);
     }
 

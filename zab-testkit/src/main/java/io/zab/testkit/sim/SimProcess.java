@@ -52,6 +52,7 @@ public final class SimProcess {
     private final long epochRecordsMax;
 
     private final Deque<Consumer<WatchedPeer>> inbox = new ArrayDeque<>();
+    private @Nullable ProcessHost host;
     private boolean roundPlanned;
     private boolean inRound;
     private boolean dead;
@@ -155,6 +156,21 @@ public final class SimProcess {
         wake();
     }
 
+    /** Starts the application's client, if it is one. */
+    void startClient(Simulation simulation) {
+        if (apply.application() instanceof ProcessClient client) {
+            host = new ProcessHost(simulation, this, client);
+            client.start(host);
+        }
+    }
+
+    /** Called when the peer, as the leader, begins to synchronise a follower. */
+    void synchronises(PeerId follower) {
+        if (host != null) {
+            host.client().onFollowerSync(follower.value());
+        }
+    }
+
     private void tickLater() {
         environment.schedule(this, Environment.Work.TICK, () -> {
             if (!roundPlanned) {
@@ -189,6 +205,9 @@ public final class SimProcess {
             }
             watched.endOfInput();
         });
+        if (host != null) {
+            host.afterRound(effects.leads());
+        }
         if (effects.leads()) {
             environment.model().tell().leads(model, hearing, epochRecordsMax);
         }
@@ -262,6 +281,9 @@ public final class SimProcess {
 
     /** Starts a graceful shutdown. The application submits nothing more. */
     public void leave() {
+        if (host != null && !leaving) {
+            host.client().onClosing();
+        }
         leaving = true;
         input(WatchedPeer::leave);
     }

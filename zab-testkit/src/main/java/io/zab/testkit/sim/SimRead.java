@@ -1,6 +1,7 @@
 package io.zab.testkit.sim;
 
 import io.zab.Zxid;
+import io.zab.protocol.Outcome;
 import io.zab.protocol.Barrier;
 import io.zab.testkit.model.ModelRead;
 import java.util.function.Consumer;
@@ -10,6 +11,7 @@ public final class SimRead implements Barrier {
     private final ModelRead read;
     private final long deadlineNanos;
     private final Consumer<Zxid> client;
+    private Consumer<Outcome.Cause> onFailure = cause -> {};
     private boolean done;
     private boolean ran;
 
@@ -35,6 +37,14 @@ public final class SimRead implements Barrier {
     void saw(Zxid seen) {
         ran = true;
         client.accept(seen);
+    }
+
+    void onFailure(Consumer<Outcome.Cause> action) {
+        onFailure = action;
+    }
+
+    void failed(Outcome.Cause cause) {
+        onFailure.accept(cause);
     }
 
     boolean hasRun() {

@@ -1,6 +1,7 @@
 package io.zab.testkit.sim;
 
 import io.zab.Zxid;
+import io.zab.protocol.Outcome;
 import io.zab.protocol.Request;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
@@ -11,6 +12,7 @@ public final class SimRequest implements Request {
     private final ByteBuffer payload;
     private final long deadlineNanos;
     private final Consumer<Zxid> client;
+    private Consumer<Outcome> onFailure = outcome -> {};
     private boolean done;
     private boolean applied;
 
@@ -42,6 +44,14 @@ public final class SimRequest implements Request {
     /** Called if the request was applied as part of a snapshot, so that its result is unavailable. */
     void resultLost() {
         applied = true;
+    }
+
+    void onFailure(Consumer<Outcome> action) {
+        onFailure = action;
+    }
+
+    void failed(Outcome outcome) {
+        onFailure.accept(outcome);
     }
 
     boolean isApplied() {

@@ -44,6 +44,7 @@ public final class Simulation implements Environment {
     private long steps;
     private long hash;
     private long links;
+    private boolean settled;
     private @Nullable Message said;
     private long saidHash;
     private final long[][] messages;
@@ -115,6 +116,7 @@ public final class Simulation implements Environment {
 
     private void runThrough(long until) {
         if (steps == 0) {
+            workload.start(new RunControl(this, options, faults));
             machines.startAll();
             network.start();
             load.start();
@@ -125,6 +127,7 @@ public final class Simulation implements Environment {
         }
         if (steps < until && !isBeyond() && (!beyondBudget || isBorne(until))) {
             HealthyQuorum healthyQuorum = heal(until);
+            settle(until);
             Liveness liveness = new Liveness(this, options, model, load, healthyQuorum);
             liveness.check(until);
             healTime = liveness.time();
@@ -137,6 +140,21 @@ public final class Simulation implements Environment {
             workload.end();
             checkHistory();
         }
+    }
+
+    private void settle(long until) {
+        workload.onHealed();
+        while (!workload.isSettled()) {
+            if (!stepOn(until)) {
+                return;
+            }
+        }
+        settled = true;
+    }
+
+    /** Whether the workload's clients have finished. */
+    boolean isSettled() {
+        return settled;
     }
 
     private void checkHistory() {

@@ -34,6 +34,20 @@ public interface Workload {
      */
     byte[] request(RandomGenerator random, int bytesMax);
 
+    /** Called before the first event. */
+    default void start(RunControl run) {}
+
+    /** Called when the faults have stopped and the cluster has been healed. */
+    default void onHealed() {}
+
+    /**
+     * Whether the workload's {@link ProcessClient}s have finished. After healing, the run continues until this is true and
+     * only then checks liveness. The workload must throw if that takes too long.
+     */
+    default boolean isSettled() {
+        return true;
+    }
+
     /** Called at the end of the run, when the cluster is idle. */
     void end();
 }

@@ -1,0 +1,67 @@
+package io.zab.testkit.sim;
+
+import io.zab.Zxid;
+import io.zab.protocol.PeerSettings;
+
+/** What a {@link Workload} may see and do outside the simulated processes. Times are virtual nanoseconds. */
+public final class RunControl {
+    private final Simulation simulation;
+    private final Options options;
+    private final Faults faults;
+
+    RunControl(Simulation simulation, Options options, Faults faults) {
+        this.simulation = simulation;
+        this.options = options;
+        this.faults = faults;
+    }
+
+    /** Returns the virtual time. */
+    public long now() {
+        return simulation.now();
+    }
+
+    /** Runs the action later, regardless of faults. */
+    public void after(long nanos, Runnable action) {
+        simulation.after(nanos, action);
+    }
+
+    /** Injects no new faults for the given time. Existing ones, such as partitions, remain. */
+    public void suspendFaults(long nanos) {
+        faults.calm(nanos);
+    }
+
+    /** Returns the cluster size. */
+    public int peers() {
+        return options.peers;
+    }
+
+    /** Returns the timeouts of all peers. */
+    public PeerSettings.Timings timings() {
+        return options.timings;
+    }
+
+    /** Returns the number of records after which a leader starts a new epoch. */
+    public long epochRecordsMax() {
+        return options.limits.epochRecordsMax();
+    }
+
+    /** Returns how far a clock's rate may differ from virtual time without a {@link Fault#CLOCK}, in permille. */
+    public int clockDriftPermille() {
+        return options.clockDrift;
+    }
+
+    /** Whether a {@link Fault#CLOCK} has been injected so far. */
+    public boolean hadClockFault() {
+        return simulation.coverage().count(Fault.CLOCK) > 0;
+    }
+
+    /** Returns the zxid of the last committed record of any kind. */
+    public Zxid committed() {
+        return simulation.model().committed().last();
+    }
+
+    /** Adds a trace line in the peer's column, or in none if {@code peer} is 0. */
+    public void note(int peer, String verb, String detail) {
+        simulation.note(peer, verb, detail, detail.hashCode());
+    }
+}
