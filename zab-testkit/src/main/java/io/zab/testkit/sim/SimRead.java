@@ -1,8 +1,8 @@
 package io.zab.testkit.sim;
 
 import io.zab.Zxid;
-import io.zab.protocol.Outcome;
 import io.zab.protocol.Barrier;
+import io.zab.protocol.Outcome;
 import io.zab.testkit.model.ModelRead;
 import java.util.function.Consumer;
 
