@@ -1,0 +1,33 @@
+package io.zab.recipes.sim;
+
+/** What the runs exercised. A campaign in which one of these never occurs has not tested what it claims to. */
+enum Activity {
+    GRANTS,
+    LOST_HOLDS,
+    REFUTATIONS,
+    LAPSES,
+    EXPIRIES,
+    FAST_RELEASES,
+    CHECKED_TIMERS,
+    /** Snapshots that a process restored at its start. */
+    RESTORES,
+    /** Snapshots that replaced the state of a process that had a session. */
+    CATCH_UPS,
+    LOST_RESULTS,
+    UNKNOWN_OUTCOMES,
+    ACKS,
+    STALE_ACKS,
+    REDELIVERIES,
+    DEAD_LETTERS,
+    WATCH_RESETS,
+    WATCH_EVENTS,
+    EPHEMERAL_DELETIONS,
+    ITEM_STARTS,
+    ITEM_MOVES,
+    ITEM_FAILOVERS,
+    COUNTER_HISTORIES,
+    LATCH_PASSES,
+    BARRIER_TRIPS,
+    /** Runs that ended with a held lock and an idle log. */
+    IDLE_PERIODS
+}

@@ -1,0 +1,197 @@
+package io.zab.recipes.sim;
+
+import io.zab.Codec;
+import io.zab.Zxid;
+import io.zab.recipes.Hold;
+import io.zab.recipes.internal.client.SessionHold;
+import io.zab.recipes.internal.lock.LockState;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.lock.FencedLock;
+import io.zab.recipes.lock.FencedSemaphore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** Acquires, cancels and releases a lock, a read-write lock and a semaphore. */
+final class LockWorkload implements RecipeWorkload {
+    private static final Codec<LockState.Acquire> COMMANDS = Codec.records(LockState.Acquire.class);
+    private static final int PERMITS = 3;
+
+    private record Resource(String name, int capacity) {}
+
+    private static final Resource LOCK = new Resource("lock", 1);
+    private static final Resource READ_WRITE = new Resource("read-write", Integer.MAX_VALUE);
+    private static final Resource SEMAPHORE = new Resource("semaphore", PERMITS);
+    private static final List<Resource> RESOURCES = List.of(LOCK, READ_WRITE, SEMAPHORE);
+
+    private record Held(SimNode node, Resource resource, int weight, Hold hold) {
+        boolean isValid() {
+            return node.isAlive() && hold.isValid();
+        }
+    }
+
+    private final RecipeRun run;
+    private final List<Held> held = new ArrayList<>();
+    private final Map<Resource, Long> highestToken = new HashMap<>();
+    /** The requests of the reference state, in log order. */
+    private final Map<ClaimId, LockState.Request> requests = new LinkedHashMap<>();
+
+    LockWorkload(RecipeRun run) {
+        this.run = run;
+    }
+
+    @Override
+    public void act(SimNode node) {
+        Resource resource = run.pick(RESOURCES);
+        Duration wait = run.oneIn(2) ? null : run.anyWait();
+        if (resource.equals(SEMAPHORE)) {
+            FencedSemaphore semaphore = node.zab().semaphore(resource.name(), PERMITS);
+            int weight = run.random.nextInt(1, PERMITS + 1);
+            request(
+                    node,
+                    resource,
+                    weight,
+                    wait == null ? semaphore.acquire(weight) : semaphore.tryAcquire(weight, wait));
+        } else {
+            boolean shared = resource.equals(READ_WRITE) && !run.oneIn(3);
+            FencedLock lock = resource.equals(LOCK)
+                    ? node.zab().lock(resource.name())
+                    : shared
+                            ? node.zab().readWriteLock(resource.name()).read()
+                            : node.zab().readWriteLock(resource.name()).write();
+            request(
+                    node,
+                    resource,
+                    shared ? 1 : resource.capacity(),
+                    wait == null ? lock.acquire() : lock.tryAcquire(wait));
+        }
+    }
+
+    /** @param future completes with a hold or an optional hold */
+    private void request(SimNode node, Resource resource, int weight, CompletableFuture<?> future) {
+        run.expect(node, future, result -> {
+            if ((result instanceof Optional<?> optional ? optional.orElse(null) : result) instanceof Hold hold) {
+                onGrant(new Held(node, resource, weight, hold));
+            }
+        });
+        if (run.oneIn(5)) {
+            node.after(run.upToLeases(1), () -> future.cancel(false));
+        }
+    }
+
+    /** A hold never becomes valid again, so checking the capacity at each grant covers every instant. */
+    private void onGrant(Held granted) {
+        Resource resource = granted.resource();
+        Hold hold = granted.hold();
+        SimNode node = granted.node();
+        run.count(Activity.GRANTS);
+        run.note(
+                node.id(),
+                "holds",
+                granted.weight() + " of " + resource.name() + " with token " + new Zxid(hold.token()));
+        run.check(hold.isValid(), "ValidAtDelivery", "%s was delivered invalid", granted);
+        held.removeIf(each -> !each.isValid());
+        held.add(granted);
+        if (run.clocksAreSound()) {
+            List<Held> holders = held.stream()
+                    .filter(each -> each.resource().equals(resource))
+                    .toList();
+            run.check(
+                    holders.stream().mapToLong(Held::weight).sum() <= resource.capacity(),
+                    "Capacity",
+                    "these are valid at once: %s",
+                    holders);
+            long highest = highestToken.getOrDefault(resource, 0L);
+            run.check(
+                    granted.weight() < resource.capacity() || hold.token() > highest,
+                    "TokensRise",
+                    "%s follows token %d",
+                    granted,
+                    highest);
+        }
+        highestToken.merge(resource, hold.token(), Math::max);
+
+        boolean closesOnLoss = run.oneIn(2);
+        run.observe(
+                hold.lost(),
+                lost -> {
+                    run.count(Activity.LOST_HOLDS);
+                    run.check(!hold.isValid(), "LostIsInvalid", "%s is valid after its loss", granted);
+                    if (closesOnLoss) {
+                        hold.close();
+                    }
+                },
+                failure -> {});
+        node.after(run.upToLeases(run.isLoaded() && run.oneIn(4) ? 4 : 0.1), () -> {
+            run.expect(node, hold.release(), released -> {});
+            run.check(!hold.isValid(), "ReleasedIsInvalid", "%s is valid after its release", granted);
+        });
+    }
+
+    @Override
+    public void afterRecord(LogEntry entry) {
+        LockState locks = run.reference().engine.lockState();
+        LockState.Acquire acquire = entry.command(LogEntry.LOCKS, COMMANDS);
+        if (acquire != null) {
+            requests.put(acquire.claim(), null);
+        }
+        requests.replaceAll((claim, before) -> locks.request(claim));
+        requests.values().removeIf(Objects::isNull);
+        RESOURCES.forEach(resource -> checkQueue(resource, entry.zxid()));
+        if (run.clocksAreSound()) {
+            for (Held each : held) {
+                run.check(
+                        !each.isValid() || requests.containsKey(((SessionHold) each.hold()).claim()),
+                        "InvalidBeforeFreed",
+                        "%s is valid, but the cluster has freed it",
+                        each);
+            }
+        }
+    }
+
+    /** No grant overtakes an eligible waiter, and the first such waiter is granted as soon as it fits. */
+    private void checkQueue(Resource resource, long zxid) {
+        long used = 0;
+        LockState.Request firstWaiter = null;
+        for (Map.Entry<ClaimId, LockState.Request> each : requests.entrySet()) {
+            LockState.Request request = each.getValue();
+            if (!request.name().equals(resource.name())) {
+                continue;
+            }
+            boolean eligible = run.reference().state().sessions().isEligible(each.getKey());
+            if (request.token() != 0) {
+                used += request.weight();
+                run.check(
+                        request.token() != zxid || (eligible && firstWaiter == null),
+                        "Fifo",
+                        "%s was granted to a suspected session or before %s",
+                        request,
+                        firstWaiter);
+            } else if (eligible && firstWaiter == null) {
+                firstWaiter = request;
+            }
+        }
+        run.check(used <= resource.capacity(), "Capacity", "%d permits of %s are granted", used, resource);
+        run.check(
+                firstWaiter == null || used + firstWaiter.weight() > resource.capacity(),
+                "Fifo",
+                "%s waits although it fits",
+                firstWaiter);
+    }
+
+    /** Every handle is released in the end, so a request that remains has no live handle. */
+    @Override
+    public String settle() {
+        return requests.values().stream()
+                .filter(request -> RESOURCES.contains(new Resource(request.name(), request.capacity())))
+                .map(request -> request + " remains")
+                .findFirst()
+                .orElse(null);
+    }
+}

@@ -1,0 +1,139 @@
+package io.zab.recipes.sim;
+
+import io.zab.Codec;
+import io.zab.recipes.internal.queue.Message;
+import io.zab.recipes.internal.queue.QueueCommand;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.PersistentMap;
+import io.zab.recipes.internal.state.Refusal;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Checks each change of a message in the reference state against the record that caused it. */
+final class QueueChecks {
+    private static final Codec<QueueCommand> COMMANDS = Codec.records(QueueCommand.class);
+
+    private record Timer(long startedAt, long delayNanos) {}
+
+    private final RecipeRun run;
+    private final int messagesMax;
+    private final Map<Long, Long> values = new HashMap<>();
+    private final Map<ClaimId, Long> leases = new HashMap<>();
+    private final Map<Long, Timer> timers = new HashMap<>();
+    private PersistentMap<Long, Message> before = PersistentMap.empty();
+
+    QueueChecks(RecipeRun run, int messagesMax) {
+        this.run = run;
+        this.messagesMax = messagesMax;
+    }
+
+    boolean wasOffered(long id, long value) {
+        return Long.valueOf(value).equals(values.get(id));
+    }
+
+    boolean wasOffered(long value) {
+        return values.containsValue(value);
+    }
+
+    void afterRecord(LogEntry entry) {
+        PersistentMap<Long, Message> after = run.reference().engine.queueState().messages();
+        QueueCommand command = entry.command(LogEntry.QUEUES, COMMANDS);
+        if (command != null && !(entry.result() instanceof Refusal)) {
+            onCommand(command, entry, after);
+        }
+        run.check(after.size() <= messagesMax, "QueueBounds", "the queue holds %d messages", after.size());
+        for (PersistentMap.Node<Long, Message> row : before) {
+            long id = row.key();
+            boolean removes = (command instanceof QueueCommand.Ack ack && ack.id() == id)
+                    || (command instanceof QueueCommand.Discard && row.value().status() == Message.Status.DEAD);
+            run.check(after.get(id) != null || removes, "NoLostMessage", "message %d vanished", id);
+        }
+        for (PersistentMap.Node<Long, Message> row : after) {
+            Message old = before.get(row.key());
+            run.check(old != null || row.key() == entry.zxid(), "OneAck", "message %d came back", row.key());
+            if (old == null
+                    || old.status() != row.value().status()
+                    || old.token() != row.value().token()) {
+                onChange(row.key(), old, after, entry);
+            }
+        }
+        before = after;
+    }
+
+    private void onCommand(QueueCommand command, LogEntry entry, PersistentMap<Long, Message> after) {
+        if (command instanceof QueueCommand.Offer offer) {
+            run.check(after.get(entry.zxid()) != null, "NoLostMessage", "an accepted offer left no message");
+            values.put(entry.zxid(), ByteBuffer.wrap(offer.value()).getLong());
+            timers.put(entry.zxid(), new Timer(run.now(), offer.delayNanos()));
+        } else if (command instanceof QueueCommand.Take take) {
+            leases.put(take.claim(), take.leaseNanos());
+        } else if (command instanceof QueueCommand.Ack ack && checkToken(ack.id(), ack.token(), entry)) {
+            run.check(after.get(ack.id()) == null, "OneAck", "message %d survived its ack", ack.id());
+        } else if (command instanceof QueueCommand.Nack nack && checkToken(nack.id(), nack.token(), entry)) {
+            timers.put(nack.id(), new Timer(run.now(), nack.delayNanos()));
+            Message message = after.get(nack.id());
+            run.check(
+                    nack.delayNanos() == 0
+                            || message.status() == Message.Status.DELAYED
+                            || message.status() == Message.Status.DEAD,
+                    "NoEarlyTimer",
+                    "message %d ignored the delay of its nack",
+                    nack.id());
+        } else if (command instanceof QueueCommand.Extend extend && checkToken(extend.id(), extend.token(), entry)) {
+            timers.put(extend.id(), new Timer(run.now(), extend.leaseNanos()));
+        }
+    }
+
+    /** Checks that the command succeeded exactly if its token is current, and returns whether it is. */
+    private boolean checkToken(long id, long token, LogEntry entry) {
+        Message message = before.get(id);
+        boolean current = message != null && message.status() == Message.Status.LEASED && message.token() == token;
+        run.check(
+                entry.result().equals(current),
+                "FencedAck",
+                "a command with token %d returned %s for %s",
+                token,
+                entry.result(),
+                message);
+        return current;
+    }
+
+    private void onChange(long id, Message old, PersistentMap<Long, Message> after, LogEntry entry) {
+        Message message = after.get(id);
+        boolean delayEnded = old == null
+                ? message.status() != Message.Status.DELAYED && timers.get(id).delayNanos() > 0
+                : old.status() == Message.Status.DELAYED;
+        boolean leaseEnded = old != null
+                && old.status() == Message.Status.LEASED
+                && entry.isFor(LogEntry.TICK)
+                && run.reference().state().sessions().get(old.taker().session()) != null;
+        if (delayEnded || leaseEnded) {
+            Timer timer = timers.get(id);
+            run.checkTimer("the timer of message " + id, timer.startedAt(), timer.delayNanos());
+        }
+        if (message.status() == Message.Status.DEAD) {
+            run.count(Activity.DEAD_LETTERS);
+        } else if (message.status() == Message.Status.LEASED) {
+            timers.put(id, new Timer(run.now(), leases.get(message.taker())));
+            run.check(message.token() == entry.zxid(), "TokensRise", "%s has an old token", message);
+            if (old != null && old.token() != 0) {
+                run.count(Activity.REDELIVERIES);
+            }
+            checkOrder(id, message, after);
+        }
+    }
+
+    private void checkOrder(long id, Message delivered, PersistentMap<Long, Message> messages) {
+        for (PersistentMap.Node<Long, Message> row : messages) {
+            int priority = row.value().priority();
+            boolean ahead = priority > delivered.priority() || (priority == delivered.priority() && row.key() < id);
+            run.check(
+                    !ahead || row.value().status() != Message.Status.READY,
+                    "DeliveryOrder",
+                    "message %d was delivered before message %d",
+                    id,
+                    row.key());
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.zab.recipes.sim;
+
+import io.zab.testkit.run.Campaign;
+import io.zab.testkit.run.Failure;
+import io.zab.testkit.run.Plan;
+import io.zab.testkit.sim.Fault;
+import io.zab.testkit.sim.Options;
+import io.zab.testkit.sim.Reduction;
+import io.zab.testkit.sim.Setup;
+import io.zab.testkit.sim.Simulation;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.WeakHashMap;
+
+/**
+ * Runs the recipes in the simulator for a range of seeds or a number of minutes. {@code docs/internals/simulator.md}
+ * describes the options. The exit status is 0 if every invariant held, 1 if one was violated and 2 on a usage error.
+ */
+public final class RecipeCampaign {
+    /** A lease lasts for hundreds of events, so these runs are longer than the simulator's own. */
+    private static final int STEPS = 12_000;
+
+    /** Most seeds of the full mix end processes before a lease can run out, so odd seeds use only these faults. */
+    private static final Set<Fault> SURVIVABLE = Set.of(
+            Fault.PARTITION,
+            Fault.ONE_WAY,
+            Fault.ISOLATE,
+            Fault.BREAK_LINK,
+            Fault.SLOW_LINK,
+            Fault.DELAY_SPIKE,
+            Fault.PAUSE,
+            Fault.SLOW_APPLY,
+            Fault.DISK_STALL,
+            Fault.HAND_OVER,
+            Fault.COUP);
+
+    private static final String USAGE = "Usage: RecipeCampaign (--seed=N [--trace] | --seeds=FROM..TO | --minutes=N)"
+            + " [--threads=N] [--lines=N] [--failures=N] [--peers=N] [--steps=N] [--without=FAULT,...]";
+
+    private final PrintStream out;
+    private final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
+    private final Map<Simulation, RecipeRun> running = Collections.synchronizedMap(new WeakHashMap<>());
+    private int lines = 60;
+    private int failuresToPrint = 3;
+    private long lastTraceHash;
+
+    RecipeCampaign(PrintStream out) {
+        this.out = out;
+        Arrays.stream(Activity.values()).forEach(activity -> counts.put(activity, 0L));
+    }
+
+    public static void main(String[] args) throws InterruptedException {
+        int status;
+        try {
+            status = new RecipeCampaign(System.out).run(args);
+        } catch (IllegalArgumentException e) {
+            System.err.println(e.getMessage() + "\n" + USAGE);
+            status = 2;
+        }
+        System.exit(status);
+    }
+
+    int run(String... args) throws InterruptedException {
+        Plan plan = Plan.of(1).length(STEPS, Long.MAX_VALUE);
+        Long last = null;
+        Duration time = null;
+        int threads = 1;
+        boolean trace = false;
+        for (String arg : args) {
+            String[] option = arg.replaceFirst("^--", "").split("=", 2);
+            String value = option.length == 2 ? option[1] : "";
+            switch (option[0]) {
+                case "seed", "seeds" -> {
+                    String[] range = value.split("\\.\\.", 2);
+                    plan = plan.with("seed", range[0]);
+                    last = plan.with("seed", range[range.length - 1]).seed();
+                }
+                case "minutes" -> time = Duration.ofMillis((long) (Double.parseDouble(value) * 60_000));
+                case "threads" -> threads = Integer.parseInt(value);
+                case "lines" -> lines = Integer.parseInt(value);
+                case "failures" -> failuresToPrint = Integer.parseInt(value);
+                case "trace" -> trace = true;
+                default -> plan = plan.with(option[0], value);
+            }
+        }
+        if (last == null && time != null) {
+            plan = plan.seed(new SplittableRandom().nextLong(1L << 40));
+            last = Long.MAX_VALUE - 1;
+            out.println("first seed " + plan.seed());
+        }
+        if (last == null || last < plan.seed() || threads < 1) {
+            throw new IllegalArgumentException("No seeds or no threads to run with " + List.of(args));
+        }
+        if (trace) {
+            Failure failure = Failure.of(simulation(plan, out, 1), plan);
+            out.println(failure == null ? "passed" : failure.message());
+            return failure == null ? 0 : 1;
+        }
+        Campaign.Progress total = new Campaign(this::simulation, plan, last, time, this::onEnd).run(threads);
+        out.println("exercised: " + counts.toString().toLowerCase(Locale.ROOT));
+        out.printf(
+                Locale.ROOT,
+                "%d runs, %.0f virtual seconds, %s; %d failed%n",
+                total.runs(),
+                total.virtualSeconds(),
+                total.speed(),
+                total.failures());
+        return total.failures() == 0 ? 0 : 1;
+    }
+
+    Simulation simulation(Plan plan, PrintStream trace, int kept) {
+        Set<Fault> faults = plan.seed() % 2 == 0 ? null : SURVIVABLE;
+        Setup setup = new Setup(RecipeRun.PAYLOAD_BYTES, 0, faults, true, plan.seed() % 7 == 0);
+        Reduction load = plan.reduction().load(0, 0); // The recipes make their own requests and reads.
+        RecipeRun recipes = new RecipeRun(plan.seed());
+        Simulation simulation =
+                new Simulation(new Options(plan.seed(), plan.peers(), plan.steps(), load, setup), recipes, trace, kept);
+        running.put(simulation, recipes);
+        return simulation;
+    }
+
+    private void onEnd(Plan plan, Simulation simulation, Failure failure) {
+        running.remove(simulation).counts().forEach((activity, count) -> counts.merge(activity, count, Long::sum));
+        lastTraceHash = simulation.traceHash();
+        if (failure == null) {
+            return;
+        }
+        if (failuresToPrint-- > 0) {
+            out.println(simulation.story(lines));
+            if (failure.thrown().getCause() != null && lines > 0) {
+                failure.thrown().getCause().printStackTrace(out);
+            }
+        }
+        out.println(failure.message() + " at event " + failure.events());
+        out.println(replayLine(plan));
+    }
+
+    static String replayLine(Plan plan) {
+        // The plan omits the simulator's default length, which is not the default here.
+        return "replay with: java -cp \"$RECIPES\" " + RecipeCampaign.class.getName() + " " + plan.words()
+                + (plan.steps() == Plan.STEPS ? " --steps=" + Plan.STEPS : "");
+    }
+
+    Map<Activity, Long> counts() {
+        return counts;
+    }
+
+    long lastTraceHash() {
+        return lastTraceHash;
+    }
+}

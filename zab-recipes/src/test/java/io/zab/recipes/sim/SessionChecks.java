@@ -1,0 +1,107 @@
+package io.zab.recipes.sim;
+
+import io.zab.Codec;
+import io.zab.Zxid;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.Lease;
+import io.zab.recipes.internal.client.Observer;
+import io.zab.recipes.internal.state.Sessions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Checks that a session ends only after its lease has run out, and that no session outlives its process. */
+final class SessionChecks {
+    private static final Codec<Sessions.Command> COMMANDS = Codec.records(Sessions.Command.class);
+
+    private record Owner(SimNode node, Lease lease) {}
+
+    /** @param since when the session's suspicion last changed */
+    private record Known(Sessions.Session session, long since) {}
+
+    private final RecipeRun run;
+    private final Map<Long, Owner> owners = new HashMap<>();
+    private final Map<Long, Known> known = new TreeMap<>();
+
+    SessionChecks(RecipeRun run) {
+        this.run = run;
+    }
+
+    void watch(SimNode node) {
+        Client client = node.zab().client();
+        client.observe(new Observer() {
+            private boolean hadSession;
+
+            @Override
+            public void onSession() {
+                Lease lease = client.session().usableLease();
+                if (lease != null) {
+                    owners.put(lease.session(), new Owner(node, lease));
+                    run.note(node.id(), "has session", new Zxid(lease.session()).toString());
+                }
+                if (hadSession) {
+                    run.count(Activity.LAPSES);
+                }
+                hadSession = true;
+            }
+        });
+    }
+
+    void afterRecord(LogEntry entry) {
+        Sessions sessions = run.reference().state().sessions();
+        for (Known each : List.copyOf(known.values())) {
+            if (sessions.get(each.session().id()) == null) {
+                known.remove(each.session().id());
+                onEnd(each, entry);
+            }
+        }
+        for (Sessions.Session session : sessions.matching(any -> true)) {
+            Known before = known.get(session.id());
+            if (before == null || !before.session().equals(session)) {
+                known.put(session.id(), new Known(session, run.now()));
+                run.note(session.peer(), session.isSuspected() ? "session suspected" : "session open", name(session));
+                if (before != null && !session.isSuspected()) {
+                    run.count(Activity.REFUTATIONS);
+                }
+            }
+        }
+    }
+
+    private void onEnd(Known ended, LogEntry entry) {
+        Sessions.Session session = ended.session();
+        run.note(session.peer(), "session ended", name(session));
+        run.check(
+                !isValid(session) || (entry.isFor(LogEntry.TICK) && !run.clocksAreSound()),
+                "LapseBeforeExpiry",
+                "session %s ended while its lease on peer %d was valid",
+                name(session),
+                session.peer());
+        if (entry.isFor(LogEntry.TICK)) {
+            run.count(Activity.EXPIRIES);
+            run.check(session.isSuspected(), "LapseBeforeExpiry", "session %s expired unsuspected", name(session));
+            run.checkTimer("the expiry of session " + name(session), ended.since(), session.leaseNanos() * 5 / 4);
+        } else if (entry.command(LogEntry.SESSIONS, COMMANDS) instanceof Sessions.Command.ReleaseGone) {
+            run.count(Activity.FAST_RELEASES);
+        }
+    }
+
+    private boolean isValid(Sessions.Session session) {
+        Owner owner = owners.get(session.id());
+        return owner != null && owner.node().isAlive() && owner.lease().isValid();
+    }
+
+    /** Returns why the sessions are not at rest; null if they are. */
+    String unsettled() {
+        return known.values().stream()
+                .map(Known::session)
+                .filter(session -> session.isSuspected() || !isValid(session))
+                .map(session -> "session " + name(session) + " of peer " + session.peer() + " is open but not valid")
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static String name(Sessions.Session session) {
+        return new Zxid(session.id()).toString();
+    }
+}

@@ -1,0 +1,252 @@
+package io.zab.recipes.sim;
+
+import io.zab.DeadlinePassedException;
+import io.zab.MountHost;
+import io.zab.NodeClosedException;
+import io.zab.OutcomeUnknownException;
+import io.zab.ResultLostException;
+import io.zab.Snapshot;
+import io.zab.Transaction;
+import io.zab.ZabException;
+import io.zab.Zxid;
+import io.zab.protocol.Outcome;
+import io.zab.recipes.internal.Engine;
+import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.Port;
+import io.zab.testkit.sim.ProcessClient;
+import io.zab.testkit.sim.ProcessHost;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.zip.CRC32;
+
+/** The recipes of one simulated process. It does for an {@link Engine} what {@code NodeDriver} does on a real node. */
+final class SimNode implements ProcessClient, Port {
+    /** Hashing the snapshot costs more than all the rest of a run, so only every so many zxids get a full digest. */
+    private static final int DIGEST_EVERY = 16;
+
+    private static final long HOP_NANOS = 200_000;
+
+    private final RecipeRun run;
+    private final Deque<Runnable> inbox = new ArrayDeque<>();
+    private ProcessHost host;
+    private Engine engine;
+    private Client client;
+    private Object lastResult;
+    private long polls;
+    private boolean closing;
+
+    SimNode(RecipeRun run) {
+        this.run = run;
+    }
+
+    Engine zab() {
+        return engine;
+    }
+
+    int id() {
+        return host.peer().value();
+    }
+
+    boolean isAlive() {
+        return !host.isDead();
+    }
+
+    /** Whether the application may still call the recipes. */
+    boolean isOpen() {
+        return isAlive() && !closing;
+    }
+
+    /** Runs application code after this time on the node's clock, unless the process ends first. */
+    void after(long nanos, Runnable action) {
+        host.after(nanos, () -> {
+            action.run();
+            run.rethrow();
+        });
+    }
+
+    // ---- State machine
+
+    @Override
+    public byte[] apply(Transaction transaction) {
+        ByteBuffer payload = transaction.payload().duplicate();
+        byte[] record = new byte[payload.remaining() - Long.BYTES];
+        payload.get(payload.position() + Long.BYTES, record);
+        Object expected = run.resultOf(record, transaction);
+        lastResult = client.apply(record, transaction);
+        run.check(
+                lastResult.equals(expected),
+                "SameResults",
+                "%s got %s at %s instead of %s",
+                this,
+                lastResult,
+                transaction.zxid(),
+                expected);
+        return new byte[0];
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return client.snapshot();
+    }
+
+    @Override
+    public void restore(DataInputStream in) throws IOException {
+        run.count(client.session().id() == 0 ? Activity.RESTORES : Activity.CATCH_UPS);
+        client.restore(in);
+    }
+
+    @Override
+    public long digest(Zxid at) {
+        return at.counter() % DIGEST_EVERY == 0
+                ? snapshotHash(engine)
+                : client.state().usedBytes();
+    }
+
+    static long snapshotHash(Engine engine) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(4096);
+        try {
+            engine.client().snapshot().writeTo(new DataOutputStream(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        CRC32 hash = new CRC32();
+        hash.update(bytes.toByteArray());
+        return hash.getValue();
+    }
+
+    // ---- Events of the process
+
+    @Override
+    public void start(ProcessHost started) {
+        host = started;
+        engine = new Engine(this);
+        client = engine.client();
+        client.start(run.settings(host.peer()));
+        run.onStart(this);
+    }
+
+    @Override
+    public void onLeading(long epoch) {
+        post(() -> client.onLeading(epoch));
+    }
+
+    @Override
+    public void onNotLeading() {
+        post(client::onNotLeading);
+    }
+
+    @Override
+    public void onFollowerSync(int peer) {
+        post(() -> client.onFollowerSync(peer));
+    }
+
+    void onPeerGone(int peer) {
+        long applied = client.state().zxid();
+        post(() -> client.onPeerGone(peer, applied));
+    }
+
+    @Override
+    public void onClosing() {
+        closing = true;
+        client.close("the node is closed");
+        if (!client.hasManagedTasks()) {
+            client.endSession();
+        }
+    }
+
+    /** Passes an event to the timer thread, which keeps their order. */
+    private void post(Runnable event) {
+        inbox.add(event);
+        after(run.random.nextLong(HOP_NANOS), () -> locked(inbox.remove()));
+    }
+
+    private void locked(Runnable action) {
+        synchronized (client) {
+            action.run();
+        }
+    }
+
+    // ---- Port
+
+    @Override
+    public long nanoTime() {
+        return host.clock();
+    }
+
+    @Override
+    public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
+        host.propose(
+                record,
+                deadline.toNanos(),
+                () -> locked(() -> completion.complete(lastResult, null)),
+                outcome -> post(() -> completion.complete(null, exception(outcome))));
+    }
+
+    @Override
+    public void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion) {
+        host.read(
+                deadline.toNanos(),
+                () -> locked(() -> completion.complete(new Zxid(client.state().zxid()), null)),
+                cause -> post(() -> completion.complete(null, exception(new Outcome.NotApplied(cause)))));
+    }
+
+    private ZabException exception(Outcome outcome) {
+        if (outcome instanceof Outcome.NotApplied notApplied) {
+            return notApplied.cause() == Outcome.Cause.DEADLINE
+                    ? new DeadlinePassedException("the deadline passed")
+                    : new NodeClosedException("the node is closed");
+        }
+        if (outcome instanceof Outcome.Unknown) {
+            run.count(Activity.UNKNOWN_OUTCOMES);
+            return new OutcomeUnknownException("the outcome is unknown");
+        }
+        run.count(Activity.LOST_RESULTS);
+        return new ResultLostException("a snapshot includes the request");
+    }
+
+    /** Callbacks overtake each other, as on a thread pool, and a few are very late. */
+    @Override
+    public void dispatch(Runnable task) {
+        after(run.isLoaded() && run.oneIn(40) ? run.upToLeases(1.5) : run.random.nextLong(HOP_NANOS), task);
+    }
+
+    @Override
+    public void wakeUp() {
+        pollAfter(run.random.nextLong(HOP_NANOS));
+    }
+
+    private void pollAfter(long nanos) {
+        long poll = ++polls;
+        after(nanos, () -> {
+            if (poll == polls) {
+                long wait = client.poll();
+                if (wait != Long.MAX_VALUE) {
+                    pollAfter(wait);
+                }
+            }
+        });
+    }
+
+    @Override
+    public boolean isActive() {
+        return true;
+    }
+
+    @Override
+    public boolean isReachable(int peer) {
+        return host.hasHeardFrom(
+                peer, client.settings().timeouts().followerTimeout().toNanos());
+    }
+
+    @Override
+    public String toString() {
+        return "peer " + id();
+    }
+}
