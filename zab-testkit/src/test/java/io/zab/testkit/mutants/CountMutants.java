@@ -24,6 +24,7 @@ final class CountMutants {
 
     private static final String TESTS = "io.zab.testkit.mutants.NamedTests";
     private static final String THREADED = "io.zab.testkit.threads.ThreadedRuns";
+    private static final String RECIPES = "io.zab.recipes.sim.RecipeCampaign";
     private static final String SCENARIOS = "zab-testkit/src/test/resources/scenarios";
 
     private final Path root;
@@ -207,16 +208,20 @@ final class CountMutants {
     /** Returns the names that fail. Each module's tests run in that module's folder. */
     private List<String> run(List<String> named, String classes) throws IOException, InterruptedException {
         List<String> failed = new ArrayList<>();
-        for (String module : List.of("zab-core", "zab-testkit")) {
+        for (String module : List.of("zab-core", "zab-testkit", "zab-recipes")) {
             failed.addAll(run(
                     module,
-                    named.stream()
-                            .filter(name -> module.equals("zab-testkit")
-                                    == (name.endsWith(".txt") || name.startsWith("io.zab.testkit.")))
-                            .toList(),
+                    named.stream().filter(name -> moduleOf(name).equals(module)).toList(),
                     classes));
         }
         return failed;
+    }
+
+    private static String moduleOf(String name) {
+        if (name.endsWith(".txt") || name.startsWith("io.zab.testkit.")) {
+            return "zab-testkit";
+        }
+        return name.startsWith("io.zab.recipes.") ? "zab-recipes" : "zab-core";
     }
 
     private List<String> run(String module, List<String> named, String classes)
@@ -261,11 +266,11 @@ final class CountMutants {
             return List.of("-cp", tree.tests(List.of(THREADED)) + File.pathSeparator + classes, THREADED);
         }
         // Logback is on the class path for the tests. Its output would mix with the lines parsed here.
-        return List.of(
-                "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
-                "-cp",
-                classes,
-                "io.zab.testkit.Simulate");
+        String noLogging = "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider";
+        if (options.contains("--recipes")) {
+            return List.of(noLogging, "-cp", tree.tests(List.of(RECIPES)) + File.pathSeparator + classes, RECIPES);
+        }
+        return List.of(noLogging, "-cp", classes, "io.zab.testkit.Simulate");
     }
 
     private SeedCount simulate(String classes, List<String> options) throws IOException, InterruptedException {
@@ -278,7 +283,7 @@ final class CountMutants {
                 "--threads=" + threads,
                 "--lines=0",
                 "--failures=" + Integer.MAX_VALUE));
-        arguments.addAll(options);
+        options.stream().filter(option -> !option.equals("--recipes")).forEach(arguments::add);
         if (!steps.isEmpty()) {
             arguments.add(steps);
         }

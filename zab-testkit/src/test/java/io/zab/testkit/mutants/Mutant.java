@@ -24,7 +24,8 @@ import java.util.stream.Stream;
  * @param unseen why no simulated run can kill it, or empty if one must
  * @param tests tests that must fail with it
  * @param scenarios scenarios that must fail or produce different output with it
- * @param simulate extra simulator options, or {@code --threaded} for runs with real threads
+ * @param simulate extra simulator options, {@code --threaded} for runs with real threads, or {@code --recipes} for runs
+ *     of the recipes
  * @param within a number of seeds that reliably kills it, or 0 if that would be too many
  * @param replacements the changes
  */

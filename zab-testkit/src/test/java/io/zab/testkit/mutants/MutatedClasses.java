@@ -53,8 +53,10 @@ public final class MutatedClasses implements AutoCloseable {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         String classPath = System.getProperty("java.class.path");
         StringWriter problems = new StringWriter();
-        List<String> options =
-                List.of("-proc:none", "-nowarn", "--release=17", "-cp", classPath, "-d", work.toString());
+        // The recipes are built after this module, so the compiler finds their types in source form.
+        String visible = classPath + File.pathSeparator + root.resolve("zab-recipes/src/main/java");
+        List<String> options = List.of(
+                "-proc:none", "-nowarn", "-implicit:none", "--release=17", "-cp", visible, "-d", work.toString());
         if (!compiler.getTask(problems, null, null, options, null, sources).call()) {
             throw new IllegalStateException("Cannot compile mutant " + name + ": " + problems);
         }

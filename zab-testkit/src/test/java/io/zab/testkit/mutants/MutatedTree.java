@@ -18,8 +18,10 @@ import javax.tools.ToolProvider;
  * working tree is never modified.
  */
 final class MutatedTree {
-    private static final List<String> MAIN = List.of("zab-core/src/main/java", "zab-testkit/src/main/java");
-    private static final List<String> TEST = List.of("zab-core/src/test/java", "zab-testkit/src/test/java");
+    private static final List<String> MAIN =
+            List.of("zab-core/src/main/java", "zab-testkit/src/main/java", "zab-recipes/src/main/java");
+    private static final List<String> TEST =
+            List.of("zab-core/src/test/java", "zab-testkit/src/test/java", "zab-recipes/src/test/java");
     /** The module declaration and the sources that need JUnit. */
     private static final Pattern UNNEEDED = Pattern.compile("module-info|testkit[/\\\\]transport");
 
