@@ -168,7 +168,7 @@ final class SimNode implements ProcessClient, Port {
     }
 
     private void locked(Runnable action) {
-        synchronized (client) {
+        synchronized (engine.client()) {
             action.run();
         }
     }
