@@ -32,12 +32,15 @@ abstract class ClientCommand extends Command {
                     + " still gets up to one second. Default: ${DEFAULT-VALUE}")
     private long timeoutMillis;
 
+    /** The status of a node that was asked about another node's receipt. */
+    private static final int MISDIRECTED = 421;
+
     private static final long RETRY_MILLIS = 100;
     private static final long ATTEMPT_MIN_MILLIS = 1_000;
     private static final String UNKNOWN =
             "The outcome is unknown: the write may have been applied, or may be applied later.";
 
-    private final KvClient client = new KvClient();
+    final KvClient client = new KvClient();
 
     ClientCommand(Terminal terminal) {
         super(terminal);
@@ -117,6 +120,10 @@ abstract class ClientCommand extends Command {
                 requireRepeatable(!write);
                 return null;
             }
+            if (answer.status() == MISDIRECTED) {
+                failures.add(server + ": " + answer.error());
+                return null;
+            }
             if (answer.status() < 500 || answer.status() > 504) {
                 return answer;
             }
@@ -186,8 +193,13 @@ abstract class ClientCommand extends Command {
 
     /** Returns the key if it is valid, and reports a usage error otherwise. */
     final String checked(String key) {
+        return checked("key", key);
+    }
+
+    /** Like {@link #checked(String)} for any name. {@code what} is the noun for the error message. */
+    final String checked(String what, String name) {
         try {
-            return Keys.checked(readable(key));
+            return Keys.checked(what, readable(name));
         } catch (IllegalArgumentException e) {
             throw misused(String.valueOf(e.getMessage()));
         }

@@ -1,5 +1,6 @@
 package io.zab.examples;
 
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -59,6 +60,19 @@ abstract class Command implements Callable<Integer> {
     /** Returns the exception for a usage error. */
     final CommandLine.ParameterException misused(String message) {
         return new CommandLine.ParameterException(spec.commandLine(), message);
+    }
+
+    /** Returns the value of a numeric option, or reports a usage error if it is out of range. */
+    final long inRange(String option, long value, long min, long max) {
+        if (value < min || value > max) {
+            throw misused(option + " is " + value + "; it must be from " + min + " to " + max);
+        }
+        return value;
+    }
+
+    /** Returns the program's arguments as they were given. */
+    final List<String> arguments() {
+        return spec.commandLine().getParseResult().originalArgs();
     }
 
     static void removeHook(Thread hook) {

@@ -2,9 +2,9 @@ package io.zab.examples;
 
 import io.zab.examples.demo.Demo;
 import io.zab.examples.demo.DemoFailed;
+import io.zab.examples.demo.DemoResult;
 import io.zab.examples.demo.HistoryDemo;
 import io.zab.examples.demo.HistorySummary;
-import io.zab.examples.demo.Summary;
 import io.zab.examples.machine.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,8 +17,9 @@ import picocli.CommandLine;
         name = "demo",
         description =
                 "Start a local cluster of node processes, write through every node and kill the leader repeatedly."
-                        + " Exits with 0 only if no acknowledged write was lost, no write was applied twice and all"
-                        + " nodes have the same state.")
+                        + " A lock and work items move at each kill. Exits with 0 only if no acknowledged write or"
+                        + " queue message was lost, no write was applied twice, nothing had two owners at once and"
+                        + " all nodes have the same state.")
 final class DemoCommand extends Command {
     @CommandLine.Option(
             names = "--nodes",
@@ -90,8 +91,8 @@ final class DemoCommand extends Command {
                         HistoryDemo.run(terminal.out(), directory, new HistoryDemo.Plan(nodes, pauses, leaderKills));
                 return end(directory, summary.text(), summary.json(), summary.good());
             }
-            Summary summary = Demo.run(terminal.out(), directory, nodes, seconds, leaderKills, restarts);
-            return end(directory, summary.text(), summary.json(), summary.good());
+            DemoResult result = Demo.execute(terminal.out(), directory, nodes, seconds, leaderKills, restarts);
+            return end(directory, result.text(), result.json(), result.good());
         } catch (DemoFailed | IOException e) {
             String why = e instanceof DemoFailed ? e.getMessage() : e.toString();
             throw new CommandFailed(ExitStatus.FAILED, why + System.lineSeparator() + kept(directory));

@@ -9,7 +9,8 @@ import picocli.CommandLine;
 /** The entry point of the example program. */
 @CommandLine.Command(
         name = "java -jar zab-examples.jar",
-        description = "A replicated key-value store built on zab, with commands to try, verify and benchmark it.",
+        description = "A replicated key-value store with locks, queues, configuration and work groups, built on zab."
+                + " Its commands run, try, verify and benchmark it.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
@@ -44,6 +45,10 @@ public final class Main implements Runnable {
                 .addSubcommand(new GetCommand(terminal))
                 .addSubcommand(new DeleteCommand(terminal))
                 .addSubcommand(new StatusCommand(terminal))
+                .addSubcommand(new LockCommand(terminal))
+                .addSubcommand(QueueCommand.create(terminal))
+                .addSubcommand(ConfigCommand.create(terminal))
+                .addSubcommand(WorkCommand.create(terminal))
                 .addSubcommand(new VerifyCommand(terminal))
                 .addSubcommand(new BenchCommand(terminal))
                 .addSubcommand(new SimulateCommand(terminal, Worlds.OWN))

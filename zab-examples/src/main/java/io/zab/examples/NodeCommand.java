@@ -4,11 +4,17 @@ import io.zab.NodeListener;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.RoleChange;
+import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.examples.json.Json;
 import io.zab.examples.kv.KvCommand;
 import io.zab.examples.kv.KvServer;
 import io.zab.examples.kv.KvStore;
+import io.zab.examples.kv.Routes;
+import io.zab.examples.recipes.OwnershipLog;
+import io.zab.examples.recipes.RecipeRoutes;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.CoordinationOptions;
 import io.zab.transport.Transport;
 import io.zab.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -25,7 +31,7 @@ import picocli.CommandLine;
 /** The {@code node} command: runs one node of the store until the process is stopped. */
 @CommandLine.Command(
         name = "node",
-        description = "Run one node of the replicated key-value store until Ctrl-C. Prints each role change.",
+        description = "Run one node of the key-value store and the recipes until Ctrl-C. Prints each role change.",
         footer = {
             "",
             "Example (node 1 of 3):",
@@ -33,6 +39,7 @@ import picocli.CommandLine;
             "       --cluster 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403"
         })
 final class NodeCommand extends Command {
+    private static final long LEASE_MAX_MILLIS = 86_400_000;
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss.SSS").withZone(ZoneId.systemDefault());
 
@@ -83,6 +90,25 @@ final class NodeCommand extends Command {
                     "Election priority. Among equally up-to-date nodes, the highest wins. Default: ${DEFAULT-VALUE}")
     private int priority;
 
+    @CommandLine.Option(
+            names = "--lease",
+            paramLabel = "MS",
+            description = "How long this node keeps its locks, deliveries and work items without contact to a quorum."
+                    + " At least 2000. Default: 3000")
+    private @Nullable Long leaseMillis;
+
+    @CommandLine.Option(
+            names = "--fast-release",
+            description = "Let the leader free what this node holds as soon as the node's port refuses connections,"
+                    + " instead of after the lease. Unsafe behind a firewall or proxy that resets connections.")
+    private boolean fastRelease;
+
+    @CommandLine.Option(
+            names = "--ownership-log",
+            paramLabel = "FILE",
+            description = "Append a JSON line whenever this node begins or ceases to own a lock or a work item.")
+    private @Nullable Path ownershipLog;
+
     /** The demo holds each node's stdin open, so its nodes exit even if the demo itself is killed. */
     @CommandLine.Option(names = "--until-stdin-closes", hidden = true)
     private boolean untilStdinCloses;
@@ -99,7 +125,9 @@ final class NodeCommand extends Command {
             throw misused("--data is empty; specify a directory");
         }
         InetSocketAddress address = address(http);
-        try (Closing closing = new Closing()) {
+        Coordination zab = Coordination.create(coordinationOptions());
+        try (OwnershipLog ownership = openOwnershipLog();
+                Closing closing = new Closing()) {
             // Check the port first, so that nothing else has been touched if it is in use.
             KvServer server = server(address);
             addServer(closing, server::close);
@@ -113,12 +141,15 @@ final class NodeCommand extends Command {
                     .dataDir(data)
                     .transport(transport)
                     .stateMachine(store)
+                    .mount(zab.mount())
                     .priority(priority)
                     .payloadBytesMax(KvCommand.PAYLOAD_BYTES_MAX)
                     .listener(new EventPrinter())
                     .start();
             addNode(closing, node::close);
-            serve(server, node, store, address);
+            RecipeRoutes recipes = new RecipeRoutes(node, zab, ownership);
+            closing.last("the recipe routes", Duration.ofMillis(50), recipes::close);
+            serve(server, node, store, recipes, address);
             printAddress(server.address());
             if (untilStdinCloses) {
                 endWithStdin();
@@ -130,6 +161,25 @@ final class NodeCommand extends Command {
             } finally {
                 Thread.setDefaultUncaughtExceptionHandler(before);
             }
+        }
+    }
+
+    private CoordinationOptions coordinationOptions() {
+        CoordinationOptions options = CoordinationOptions.defaults().releaseOnDisconnect(fastRelease);
+        if (leaseMillis == null) {
+            return options;
+        }
+        long min = 2 * Timeouts.defaults().followerTimeout().toMillis();
+        return options.lease(Duration.ofMillis(inRange("--lease", leaseMillis, min, LEASE_MAX_MILLIS)));
+    }
+
+    private OwnershipLog openOwnershipLog() {
+        try {
+            return ownershipLog == null ? OwnershipLog.disabled() : OwnershipLog.appendingTo(ownershipLog, id);
+        } catch (IOException e) {
+            throw new CommandFailed(
+                    ExitStatus.FAILED,
+                    "Cannot write to " + e.getMessage() + ". Choose another file with --ownership-log");
         }
     }
 
@@ -175,9 +225,9 @@ final class NodeCommand extends Command {
         }
     }
 
-    private static void serve(KvServer server, ZabNode node, KvStore store, InetSocketAddress address) {
+    private static void serve(KvServer server, ZabNode node, KvStore store, Routes recipes, InetSocketAddress address) {
         try {
-            server.serve(node, store);
+            server.serve(node, store, recipes);
         } catch (IOException e) {
             throw cannotServe(address, e);
         }

@@ -5,6 +5,7 @@
  *   Main ──▶ demo      kills or pauses leaders and verifies the result  (io.zab.examples.demo)
  *        ──▶ node      runs one node with its HTTP server               (io.zab.examples.kv)
  *        ──▶ put, get, delete, status                                   HTTP clients of a node
+ *        ──▶ lock, queue, config, work                                  HTTP clients of io.zab.examples.recipes
  *        ──▶ verify    inspects a stopped node's data directory
  *        ──▶ bench     benchmarks three nodes in this process           (io.zab.examples.bench)
  *        ──▶ simulate  runs the testkit's simulator over many seeds     (io.zab.examples.simulate)

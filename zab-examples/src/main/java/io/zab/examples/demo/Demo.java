@@ -15,6 +15,7 @@ import java.util.Optional;
 public final class Demo {
     private static final Duration READY = Duration.ofSeconds(60);
     private static final int WRITERS_PER_NODE = 2;
+    private static final int PREPARE_ATTEMPTS = 10;
     private static final long INTERRUPTED_MILLIS = 500;
     private static final long FAILOVER_MAX_MILLIS = 30_000;
 
@@ -32,6 +33,7 @@ public final class Demo {
     private final int restarts;
     private final PauseWatch pause = new PauseWatch();
     private final RollingRestarts rolling;
+    private final RecipeDemo recipes;
 
     private Demo(PrintStream out, KvClient client, DemoCluster cluster, int seconds, int kills, int restarts) {
         this.out = out;
@@ -41,6 +43,23 @@ public final class Demo {
         this.kills = kills;
         this.restarts = restarts;
         this.rolling = new RollingRestarts(cluster, pause, READY, this::say);
+        this.recipes = new RecipeDemo(cluster, client, this::say);
+    }
+
+    /**
+     * Runs the demo and returns the result of its writes.
+     *
+     * @throws DemoFailed also if a check of the recipes fails
+     * @deprecated use {@link #execute}, which also returns the result of the recipes
+     */
+    @Deprecated
+    public static Summary run(PrintStream out, Path directory, int nodes, int seconds, int kills, int restarts)
+            throws IOException, InterruptedException {
+        DemoResult result = execute(out, directory, nodes, seconds, kills, restarts);
+        if (!result.recipes().good()) {
+            throw new DemoFailed(result.recipes().text());
+        }
+        return result.writes();
     }
 
     /**
@@ -55,7 +74,7 @@ public final class Demo {
      * @throws DemoFailed if the cluster does not start, or does not recover after a kill
      * @throws IOException if a process cannot be started, or does not respond at the end
      */
-    public static Summary run(PrintStream out, Path directory, int nodes, int seconds, int kills, int restarts)
+    public static DemoResult execute(PrintStream out, Path directory, int nodes, int seconds, int kills, int restarts)
             throws IOException, InterruptedException {
         KvClient client = new KvClient();
         DemoCluster cluster = DemoCluster.prepare(nodes, directory, client);
@@ -67,6 +86,7 @@ public final class Demo {
             Thread.sleep(INTERRUPTED_MILLIS);
             throw e;
         } finally {
+            demo.recipes.cancel();
             demo.stopWriters();
             for (NodeProcess node : cluster.nodes()) {
                 node.kill();
@@ -74,9 +94,10 @@ public final class Demo {
         }
     }
 
-    private Summary run() throws IOException, InterruptedException {
+    private DemoResult run() throws IOException, InterruptedException {
         say("starting " + cluster.nodes().size() + " nodes, each in its own process");
         for (NodeProcess node : cluster.nodes()) {
+            node.recordOwnership();
             node.start();
         }
         NodeView leader = cluster.awaitAllReady(READY);
@@ -84,6 +105,7 @@ public final class Demo {
         startWriters();
         say(writers.size() + " writers are writing continuously through all nodes");
         long written = System.nanoTime();
+        recipes.start();
         int all = kills + restarts;
         for (int event = 1; event <= all; event++) {
             sleepUntil(written + Duration.ofSeconds(seconds).toNanos() * event / (all + 1));
@@ -96,11 +118,12 @@ public final class Demo {
         sleepUntil(written + Duration.ofSeconds(seconds).toNanos());
         stopWriters();
         say("writers stopped: " + ledger.acknowledged().size() + " writes acknowledged; comparing all nodes");
+        RecipeSummary recipeSummary = recipes.finish();
         Verdict verdict = Verifier.verify(ledger, settledStates());
         verdict.findings().forEach(this::say);
         Unknowns unknowns = ledger.unknowns();
         unknowns.list(this::say);
-        return new Summary(
+        Summary summary = new Summary(
                 ledger.writes(),
                 ledger.acknowledged().size(),
                 unknowns,
@@ -108,6 +131,7 @@ public final class Demo {
                 List.copyOf(failoverMillis),
                 restarts == 0 ? null : rolling.summary(ledger),
                 verdict);
+        return new DemoResult(summary, recipeSummary);
     }
 
     private void startWriters() {
@@ -132,7 +156,7 @@ public final class Demo {
     }
 
     private void killLeader(int kill) throws IOException, InterruptedException {
-        NodeView leader = cluster.awaitAllReady(READY);
+        NodeView leader = prepareLeader();
         NodeProcess victim = cluster.node(leader.id());
         watch.expectAfter(leader.epoch());
         say("kill " + kill + " of " + kills + ": SIGKILL to node " + leader.id() + ", the leader of epoch "
@@ -151,7 +175,23 @@ public final class Demo {
         Story.tell(cluster.views(), killed).forEach(out::println);
         say("node " + first.node() + " acknowledged the next write, " + first.zxid() + ": failover took " + millis
                 + " ms");
+        recipes.reportItems(victim, killed);
         restart(victim);
+        recipes.reportLock(victim, killed);
+    }
+
+    /** Gives the leader the lock and a message. Starts over if leadership has moved meanwhile. */
+    private NodeView prepareLeader() throws IOException, InterruptedException {
+        for (int attempt = 0; attempt < PREPARE_ATTEMPTS; attempt++) {
+            NodeView before = cluster.awaitAllReady(READY);
+            boolean prepared = recipes.prepareKill(cluster.node(before.id()));
+            NodeView after = cluster.awaitAllReady(READY);
+            if (prepared && after.id() == before.id()) {
+                return after;
+            }
+        }
+        throw new DemoFailed(
+                "Could not give the lock to the leader in " + PREPARE_ATTEMPTS + " attempts. " + cluster.views());
     }
 
     private void restart(NodeProcess victim) throws IOException, InterruptedException {

@@ -4,8 +4,11 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +23,8 @@ final class NodeProcess {
     private final URI http;
     private final AtomicInteger kills = new AtomicInteger();
     private final List<String> wrapper;
+    private final Map<Long, Instant> signalled = new ConcurrentHashMap<>();
+    private List<String> options = List.of();
     private volatile boolean doomed;
     private volatile boolean closing;
     private volatile @Nullable Process process;
@@ -63,6 +68,20 @@ final class NodeProcess {
         return doomed || kills.get() != before;
     }
 
+    /** Makes later starts use fast release and write an {@link #ownershipLog()}. */
+    void recordOwnership() {
+        options = List.of("--fast-release", "--ownership-log", ownershipLog().toString());
+    }
+
+    Path ownershipLog() {
+        return directory.resolve("ownership.jsonl");
+    }
+
+    /** Returns, by process id, the time just before each process of this node was told to end. */
+    Map<Long, Instant> signalled() {
+        return Map.copyOf(signalled);
+    }
+
     void start() throws IOException {
         start(System.getProperty("java.class.path"));
     }
@@ -83,6 +102,7 @@ final class NodeProcess {
         command.addAll(List.of("--id", "" + id, "--cluster", cluster, "--name", "demo"));
         command.addAll(List.of("--data", directory.resolve("data").toString(), "--http", http.getAuthority()));
         command.addAll(List.of("--until-stdin-closes", "--log", "info"));
+        command.addAll(options);
         Path log = directory.resolve("node.log");
         process = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -100,6 +120,7 @@ final class NodeProcess {
         kills.incrementAndGet();
         Process running = process;
         if (running != null) {
+            signalled.putIfAbsent(running.pid(), Instant.now());
             running.destroyForcibly().waitFor();
         }
     }
@@ -113,6 +134,9 @@ final class NodeProcess {
     void close() throws InterruptedException {
         closing = true;
         Process running = process;
+        if (running != null) {
+            signalled.putIfAbsent(running.pid(), Instant.now());
+        }
         // Process.destroy() would also close stdin, which the node takes as a second request to stop.
         if (running != null && running.toHandle().destroy() && !running.waitFor(CLOSE_SECONDS, TimeUnit.SECONDS)) {
             throw new DemoFailed("Node " + id + " is still running " + CLOSE_SECONDS

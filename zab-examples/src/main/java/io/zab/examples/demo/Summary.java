@@ -2,6 +2,7 @@ package io.zab.examples.demo;
 
 import io.zab.examples.json.Json;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,11 @@ public record Summary(
 
     /** Formats the summary as one line of JSON. */
     public String json() {
-        return Json.write(Json.object(
+        return Json.write(fields());
+    }
+
+    Map<String, @Nullable Object> fields() {
+        return Json.object(
                 "writes",
                 writes,
                 "acknowledged",
@@ -64,6 +69,6 @@ public record Summary(
                 "restarts",
                 restarts == null ? null : restarts.json(),
                 "statesEqual",
-                verdict.statesEqual()));
+                verdict.statesEqual());
     }
 }

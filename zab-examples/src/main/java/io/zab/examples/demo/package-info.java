@@ -6,6 +6,7 @@
  *     ├──▶ Writer (several per node) ──outcomes──▶ Ledger ──▶ Unknowns (allowed only at killed nodes)
  *     │         └──acknowledged──▶ FailoverWatch   time from SIGKILL to the next acknowledged write
  *     ├──▶ Story     readable timeline of a failover
+ *     ├──▶ RecipeDemo ──▶ DemoLock, DemoWorkers, QueueTraffic, Ownerships ──▶ RecipeSummary
  *     └──▶ Verifier  compares the Ledger with all nodes' states ──▶ Verdict ──▶ Summary
  *
  *   HistoryDemo ──starts, pauses, kills──▶ DemoCluster

@@ -21,6 +21,11 @@ public final class Keys {
      * @throws IllegalArgumentException if the key is empty, too long or not valid Unicode
      */
     public static String checked(String key) {
+        return checked("key", key);
+    }
+
+    /** Like {@link #checked(String)} for any name. {@code what} is the noun for error messages, such as "lock name". */
+    public static String checked(String what, String key) {
         try {
             int bytes = StandardCharsets.UTF_8
                     .newEncoder()
@@ -29,11 +34,11 @@ public final class Keys {
                     .remaining();
             if (bytes < 1 || bytes > BYTES_MAX) {
                 throw new IllegalArgumentException(
-                        "A key must have 1 to " + BYTES_MAX + " bytes of UTF-8; this one has " + bytes);
+                        "A " + what + " must have 1 to " + BYTES_MAX + " bytes of UTF-8; this one has " + bytes);
             }
             return key;
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("The key is not valid Unicode text", e);
+            throw new IllegalArgumentException("The " + what + " is not valid Unicode text", e);
         }
     }
 
@@ -48,16 +53,21 @@ public final class Keys {
      * @throws IllegalArgumentException if the encoding or the key is invalid
      */
     public static String decode(String encoded) {
+        return decode("key", encoded);
+    }
+
+    /** Like {@link #decode(String)} for any name. {@code what} is the noun for error messages. */
+    public static String decode(String what, String encoded) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         for (int i = 0; i < encoded.length(); i++) {
             char c = encoded.charAt(i);
             if (c == '%') {
-                bytes.write(hex(encoded, i + 1) << 4 | hex(encoded, i + 2));
+                bytes.write(hex(what, encoded, i + 1) << 4 | hex(what, encoded, i + 2));
                 i += 2;
             } else if (c < 128) {
                 bytes.write(c);
             } else {
-                throw new IllegalArgumentException("The key contains a raw '" + c + "'; percent-encode it");
+                throw new IllegalArgumentException("The " + what + " contains a raw '" + c + "'; percent-encode it");
             }
         }
         try {
@@ -66,17 +76,18 @@ public final class Keys {
                     .onMalformedInput(CodingErrorAction.REPORT)
                     .decode(ByteBuffer.wrap(bytes.toByteArray()))
                     .toString();
-            return checked(key);
+            return checked(what, key);
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("The key is not valid UTF-8 after percent-decoding: " + encoded, e);
+            throw new IllegalArgumentException(
+                    "The " + what + " is not valid UTF-8 after percent-decoding: " + encoded, e);
         }
     }
 
-    private static int hex(String encoded, int at) {
+    private static int hex(String what, String encoded, int at) {
         int digit = at < encoded.length() ? Character.digit(encoded.charAt(at), 16) : -1;
         if (digit < 0) {
             throw new IllegalArgumentException(
-                    "A percent sign in a key must be followed by two hexadecimal digits: " + encoded);
+                    "A percent sign in a " + what + " must be followed by two hexadecimal digits: " + encoded);
         }
         return digit;
     }

@@ -18,6 +18,7 @@ final class KvApi {
 
     private final ZabNode node;
     private final KvStore store;
+    private final Routes further;
     private final Executor threads;
 
     /**
@@ -25,14 +26,19 @@ final class KvApi {
      *
      * @param threads runs slow work, which must not block the node's thread that completes futures
      */
-    KvApi(ZabNode node, KvStore store, Executor threads) {
+    KvApi(ZabNode node, KvStore store, Routes further, Executor threads) {
         this.node = node;
         this.store = store;
+        this.further = further;
         this.threads = threads;
     }
 
     /** Handles a request. The future never completes exceptionally. */
     CompletableFuture<KvReply> handle(KvRequest request) {
+        CompletableFuture<KvReply> elsewhere = further.handle(request, threads);
+        if (elsewhere != null) {
+            return elsewhere;
+        }
         boolean write = request.method().equals("PUT") || request.method().equals("DELETE");
         try {
             return route(request).exceptionally(thrown -> KvReply.failure(thrown, write));
@@ -56,7 +62,9 @@ final class KvApi {
                 && !request.path().equals("/dump")
                 && !request.path().equals("/entries")) {
             return now(KvReply.error(
-                    404, "Unknown path " + request.path() + "; use /kv/{key}, /status, /dump or /entries"));
+                    404,
+                    "Unknown path " + request.path()
+                            + "; use /kv/{key}, /status, /dump, /entries, /locks, /queues, /config or /work"));
         }
         if (!request.method().equals("GET")) {
             return now(KvReply.wrongMethod(request.method(), "GET"));

@@ -11,6 +11,7 @@ import java.net.http.HttpResponse;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -43,6 +44,15 @@ public final class KvClient {
             } catch (IllegalArgumentException e) {
                 return Map.of();
             }
+        }
+
+        /** Returns the objects in an array member of the body; empty if there is no such member. */
+        public List<Map<?, ?>> objects(String member) {
+            return json().get(member) instanceof List<?> list
+                    ? list.stream()
+                            .<Map<?, ?>>map(element -> (Map<?, ?>) element)
+                            .toList()
+                    : List.of();
         }
 
         /** Returns the node's error message, or the status code if there is none. */
@@ -95,6 +105,19 @@ public final class KvClient {
     /** Removes a key. */
     public Answer delete(URI server, String key, Duration timeout) throws IOException, InterruptedException {
         return send(server, HttpRequest.newBuilder(uri(server, key, timeout)).DELETE(), timeout);
+    }
+
+    /**
+     * Sends any request.
+     *
+     * @param path the percent-encoded path and query
+     * @param timeout how long the node may take to respond
+     */
+    public Answer send(URI server, String method, String path, byte[] body, Duration timeout)
+            throws IOException, InterruptedException {
+        HttpRequest.BodyPublisher content =
+                body.length == 0 ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofByteArray(body);
+        return send(server, HttpRequest.newBuilder(server.resolve(path)).method(method, content), timeout);
     }
 
     private static URI uri(URI server, String key, Duration timeout) {

@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
  * @param headers additional headers
  * @param body the body, produced when the response is sent
  */
-record KvReply(int status, String contentType, Map<String, String> headers, Body body) {
+public record KvReply(int status, String contentType, Map<String, String> headers, Body body) {
     /** A response body. */
-    interface Body {
+    public interface Body {
         /** Returns the length in bytes, in the JDK server's convention: -1 if empty, 0 if unknown. */
         long length();
 
@@ -76,7 +76,8 @@ record KvReply(int status, String contentType, Map<String, String> headers, Body
         }
     }
 
-    static KvReply json(int status, @Nullable Object value) {
+    /** Returns a response with a JSON body. */
+    public static KvReply json(int status, @Nullable Object value) {
         byte[] body = (Json.write(value) + "\n").getBytes(StandardCharsets.UTF_8);
         return new KvReply(status, "application/json", Map.of(), new Bytes(body));
     }
@@ -100,7 +101,7 @@ record KvReply(int status, String contentType, Map<String, String> headers, Body
     }
 
     /** Returns 405 Method Not Allowed. */
-    static KvReply wrongMethod(String method, String allowed) {
+    public static KvReply wrongMethod(String method, String allowed) {
         KvReply reply = error(405, "Method " + method + " is not allowed here; allowed: " + allowed);
         return new KvReply(reply.status, reply.contentType, Map.of("Allow", allowed), reply.body);
     }
@@ -110,7 +111,7 @@ record KvReply(int status, String contentType, Map<String, String> headers, Body
      *
      * @param write whether the request was a write; if so, the response includes its outcome
      */
-    static KvReply failure(Throwable thrown, boolean write) {
+    public static KvReply failure(Throwable thrown, boolean write) {
         Throwable cause =
                 thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
         String error = cause.getMessage() == null ? cause.toString() : cause.getMessage();

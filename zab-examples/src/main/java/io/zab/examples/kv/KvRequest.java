@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param ifNoneMatch the {@code If-None-Match} header, or null
  * @param body the body, truncated to one byte more than the maximum value length
  */
-record KvRequest(
+public record KvRequest(
         String method,
         String path,
         Map<String, String> query,
@@ -45,7 +45,12 @@ record KvRequest(
         return local.equals("true");
     }
 
-    Duration timeout() {
+    /**
+     * Returns the request's deadline.
+     *
+     * @throws IllegalArgumentException if the parameter is out of range
+     */
+    public Duration timeout() {
         String timeout = query.get("timeout");
         if (timeout == null) {
             return Duration.ofMillis(TIMEOUT_DEFAULT_MILLIS);

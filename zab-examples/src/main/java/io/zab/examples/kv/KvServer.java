@@ -95,8 +95,17 @@ public final class KvServer implements AutoCloseable {
      * @throws IOException if the port has been taken since {@link #at}
      */
     public void serve(ZabNode node, KvStore store) throws IOException {
+        serve(node, store, Routes.NONE);
+    }
+
+    /**
+     * Like {@link #serve(ZabNode, KvStore)}, with further routes beside those of the store.
+     *
+     * @throws IOException if the port has been taken since {@link #at}
+     */
+    public void serve(ZabNode node, KvStore store, Routes further) throws IOException {
         http.bind(at, 0);
-        KvApi api = new KvApi(node, store, threads);
+        KvApi api = new KvApi(node, store, further, threads);
         http.createContext("/", exchange -> handle(api, exchange));
         http.start();
     }

@@ -1,0 +1,53 @@
+package io.zab.examples.demo;
+
+import io.zab.examples.kv.KvClient.Answer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Keeps a worker on every running node, and gives the group its items. One thread calls {@link #step}. */
+final class DemoWorkers {
+    static final String GROUP = "shards";
+
+    private static final String PATH = "/work/" + GROUP;
+    private static final int ITEMS_PER_NODE = 2;
+
+    private final List<NodeProcess> nodes;
+    private final RecipeRequests requests;
+    private final Map<Integer, String> workers = new HashMap<>();
+    private int added;
+
+    DemoWorkers(List<NodeProcess> nodes, RecipeRequests requests) {
+        this.nodes = nodes;
+        this.requests = requests;
+    }
+
+    int items() {
+        return ITEMS_PER_NODE * nodes.size();
+    }
+
+    void step() throws InterruptedException {
+        for (NodeProcess node : nodes) {
+            renewOrJoin(node);
+        }
+        // The items are added after all workers, so that they start out balanced.
+        while (added < items()
+                && workers.size() == nodes.size()
+                && requests.send(nodes.get(0), "PUT", PATH + "/items/shard-" + (added + 1))
+                                .status()
+                        == 200) {
+            added++;
+        }
+    }
+
+    private void renewOrJoin(NodeProcess node) throws InterruptedException {
+        String worker = workers.get(node.id());
+        if (worker == null
+                || requests.send(node, "PUT", PATH + "/workers/" + worker).status() == 410) {
+            Answer joined = requests.send(node, "POST", PATH + "/workers?ttl=60000");
+            if (joined.json().get("worker") instanceof String id) {
+                workers.put(node.id(), id);
+            }
+        }
+    }
+}
