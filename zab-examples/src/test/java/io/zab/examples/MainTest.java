@@ -58,7 +58,7 @@ class MainTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"demo", "node", "put", "get", "delete", "status", "verify", "bench", "simulate"})
+    @ValueSource(strings = {"demo", "node", "put", "get", "delete", "status", "lock", "verify", "bench", "simulate"})
     void everyCommandPrintsHelp(String command) {
         assertThat(run(command, "--help")).isZero();
         assertThat(out())
@@ -86,6 +86,18 @@ class MainTest {
                 "node --id one --cluster 1=h:1 --data d --http 1",
                 "node --id 1 --cluster 1=h:1 --data d --http nine",
                 "node --id 1 --cluster 1=h:1 --data d --http 99999",
+                "node --id 1 --cluster 1=h:1 --data d --http 1 --lease 1999",
+                "lock a",
+                "lock a echo --json",
+                "lock a --ttl 1 -- true",
+                "lock a --wait -1 -- true",
+                "queue",
+                "queue offer a",
+                "queue take a --wait -1",
+                "config fly",
+                "config put a b --if-revision -1",
+                "config watch --count 0",
+                "work put a",
                 "demo --nodes 2",
                 "demo --kills -1",
                 "demo --pauses -1",
@@ -285,8 +297,9 @@ class MainTest {
         List<String> commands = Files.readString(Path.of("../docs/tutorial.md"))
                 .lines()
                 .filter(line -> line.startsWith("$J "))
-                .map(line ->
-                        line.replace("$C", "1=127.0.0.1:7401").replace(" &", "").substring(3))
+                .map(line -> line.replace("$C", "1=127.0.0.1:7401")
+                        .replaceAll(" (&|-- .*)$", "")
+                        .substring(3))
                 .toList();
         assertThat(commands).hasSizeGreaterThan(5);
         for (String command : commands) {

@@ -17,10 +17,11 @@ class DemoTest {
     @Test
     void killingTheLeaderLosesNoAcknowledgedWrite(@TempDir Path directory) throws Exception {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        Summary summary = Demo.run(new PrintStream(printed, true, StandardCharsets.UTF_8), directory, 3, 3, 1, 0);
+        DemoResult result = Demo.execute(new PrintStream(printed, true, StandardCharsets.UTF_8), directory, 3, 3, 1, 0);
+        Summary summary = result.writes();
 
         String output = printed.toString(StandardCharsets.UTF_8);
-        assertThat(summary.good()).as(summary.text() + "\n" + output).isTrue();
+        assertThat(result.good()).as(result.text() + "\n" + output).isTrue();
         assertThat(summary.leaderKills()).isEqualTo(1);
         assertThat(summary.failoverMillis()).hasSize(1);
         assertThat(summary.acknowledged()).isGreaterThan(10);
@@ -31,17 +32,22 @@ class DemoTest {
                         "votes for node",
                         "chooses epoch",
                         "is ready",
-                        "failover took");
+                        "failover took",
+                        "lock billing");
+        assertThat(result.recipes().itemMoveMillis()).as(output).isNotEmpty();
+        assertThat(result.recipes().ownerships()).isGreaterThan(6);
+        assertThat(result.recipes().messagesAccepted()).isPositive();
     }
 
     @Test
     @Tag("long")
     void aRollingRestartFailsNoRequest(@TempDir Path directory) throws Exception {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
-        Summary summary = Demo.run(new PrintStream(printed, true, StandardCharsets.UTF_8), directory, 3, 3, 0, 3);
+        DemoResult result = Demo.execute(new PrintStream(printed, true, StandardCharsets.UTF_8), directory, 3, 3, 0, 3);
+        Summary summary = result.writes();
 
         String output = printed.toString(StandardCharsets.UTF_8);
-        assertThat(summary.good()).as(summary.text() + "\n" + output).isTrue();
+        assertThat(result.good()).as(result.text() + "\n" + output).isTrue();
         assertThat(summary.restarts().failed()).isZero();
         assertThat(summary.restarts().leaderPauseMillis()).hasSize(2);
         assertThat(summary.restarts().otherPauseMillis()).hasSize(1);

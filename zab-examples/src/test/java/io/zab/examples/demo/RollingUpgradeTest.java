@@ -77,7 +77,21 @@ class RollingUpgradeTest {
         restart(last, baseline);
         assertThat(leader().id()).as("leader after the last old node restarted").isNotEqualTo(last.id());
 
+        KvClient.Answer early = offer(leader());
+        assertThat(early.error()).contains("not active yet");
+        assertThat(early.notApplied()).isTrue();
         restart(last, current);
+
+        // With the last old node gone, the recipes become active under the same load.
+        long deadline = System.nanoTime() + DEADLINE.toNanos();
+        while (offer(last).status() != 200) {
+            assertThat(deadline - System.nanoTime())
+                    .as("time left for activation")
+                    .isPositive();
+            awaitProgress();
+        }
+        awaitProgress();
+
         stopWriters();
 
         Verdict verdict = Verifier.verify(ledger, finalStates());
@@ -85,6 +99,10 @@ class RollingUpgradeTest {
         assertThat(ledger.failed())
                 .as("failed requests: refused %s, unknown %s", ledger.refused(), ledger.unknowns())
                 .isZero();
+    }
+
+    private KvClient.Answer offer(NodeProcess node) throws Exception {
+        return client.send(node.http(), "POST", "/queues/upgrade?timeout=30000", new byte[] {1}, DEADLINE);
     }
 
     private NodeProcess leader() throws InterruptedException {

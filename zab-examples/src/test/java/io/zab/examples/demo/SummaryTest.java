@@ -29,6 +29,23 @@ class SummaryTest {
     }
 
     @Test
+    void resultAddsTheKeysOfTheRecipesAndFailsWithThem() {
+        Summary writes = summary(RIGHT, NONE);
+        DemoResult result = new DemoResult(writes, new RecipeSummary(List.of(9L), List.of(2L, 4L), 12, 0, 30, 0));
+
+        assertThat(result.json())
+                .startsWith(writes.json().substring(0, writes.json().length() - 1))
+                .endsWith(",\"lockMoves\":1,\"lockMoveMillis\":{\"median\":9,\"max\":9},\"itemMoves\":2,"
+                        + "\"itemMoveMillis\":{\"median\":3,\"max\":4},\"ownerships\":12,\"overlaps\":0,"
+                        + "\"messagesAccepted\":30,\"messagesLost\":0}");
+        assertThat(result.good()).isTrue();
+        assertThat(new DemoResult(writes, new RecipeSummary(List.of(), List.of(), 2, 1, 1, 0)).good())
+                .isFalse();
+        assertThat(new DemoResult(writes, new RecipeSummary(List.of(), List.of(), 2, 0, 1, 1)).good())
+                .isFalse();
+    }
+
+    @Test
     void withoutAKillThereIsNoFailoverTime() {
         Summary summary = new Summary(1, 1, NONE, 0, List.of(), null, RIGHT);
 

@@ -1,0 +1,47 @@
+package io.zab.examples;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+
+/** One command of the program, running on its own thread in this JVM. */
+final class CommandRun {
+    private final ByteArrayOutputStream out = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+    private final FutureTask<Integer> status;
+    private volatile boolean outputClosed;
+
+    CommandRun(String... arguments) {
+        PrintStream results = new PrintStream(out, true, StandardCharsets.UTF_8) {
+            @Override
+            public boolean checkError() {
+                return outputClosed;
+            }
+        };
+        Terminal terminal = new Terminal(results, new PrintStream(err, true, StandardCharsets.UTF_8));
+        status = new FutureTask<>(() -> Main.run(terminal, arguments));
+        Thread thread = new Thread(status, "command");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Waits for the exit status. */
+    int status() throws Exception {
+        return status.get(120, TimeUnit.SECONDS);
+    }
+
+    /** Acts as if the reader of stdout had gone. */
+    void closeOutput() {
+        outputClosed = true;
+    }
+
+    String out() {
+        return out.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
+    }
+
+    String err() {
+        return err.toString(StandardCharsets.UTF_8);
+    }
+}
