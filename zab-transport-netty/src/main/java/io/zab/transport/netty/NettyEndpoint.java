@@ -50,8 +50,11 @@ import org.slf4j.LoggerFactory;
 final class NettyEndpoint implements Endpoint {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
-    /** How long {@link #close()} waits for a listener, and {@link #start} for the event loop. */
+    /** How long {@link #close()} waits for a listener. */
     static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** How long {@link #start} waits for the event loop. The first bind loads many classes, which is slow under load. */
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /**
      * The limit for pending inbound handshakes. At the limit, the oldest connection without a hello is closed, since a
@@ -142,7 +145,7 @@ final class NettyEndpoint implements Endpoint {
                 }
             });
         });
-        long until = System.nanoTime() + CLOSE_NANOS;
+        long until = System.nanoTime() + START_NANOS;
         if (!Waiting.uninterruptibly(until, left -> bound.await(left, TimeUnit.NANOSECONDS))) {
             bound.addListener(late -> {
                 if (late.isSuccess()) {

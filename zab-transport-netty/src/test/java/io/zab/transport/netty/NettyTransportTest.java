@@ -25,11 +25,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -55,6 +57,25 @@ class NettyTransportTest {
                     .hasMessageContaining("peers(...)");
         }
         assertNoThreads();
+    }
+
+    /** On a starved machine, loading Netty's classes keeps the event loop busy for seconds. */
+    @Test
+    @Tag("long")
+    void startWaitsForABusyEventLoop() {
+        try (NettyTransport transport = NettyTransport.builder().threads(1).build()) {
+            CompletableFuture<Boolean> busy = new CompletableFuture<>();
+            transport
+                    .loops()
+                    .retain()
+                    .execute(() ->
+                            busy.completeOnTimeout(true, 3, TimeUnit.SECONDS).join());
+            try (TestPeer unused = new TestPeer(transport, hello(2), addresses)) {
+                assertThat(busy).isDone();
+            } finally {
+                transport.loops().release(System.nanoTime() + TimeUnit.SECONDS.toNanos(30));
+            }
+        }
     }
 
     @Test
