@@ -488,6 +488,14 @@
       </properties>
     </profile>
 
+    <!-- Adds the comparison with Curator, which is not published: mvn -Pbenchmarks package. -->
+    <profile>
+      <id>benchmarks</id>
+      <modules>
+        <module>zab-benchmarks</module>
+      </modules>
+    </profile>
+
     <!-- Adds Javadoc jars: mvn -Prelease package. -->
     <profile>
       <id>release</id>

@@ -1,0 +1,19 @@
+package io.zab.benchmarks;
+
+/**
+ * One line of a result table.
+ *
+ * @param first zab, or the smaller size
+ * @param second Curator, or the larger size
+ * @param target the ratio of the first rate to the second that zab aims for
+ */
+record Comparison(Kind kind, String label, Variant first, Variant second, double target) {
+    enum Kind {
+        /** zab against Curator, under load. */
+        THROUGHPUT,
+        /** zab against Curator, with one event per repetition. */
+        EVENT,
+        /** zab with little data against zab with much. */
+        SCALING
+    }
+}

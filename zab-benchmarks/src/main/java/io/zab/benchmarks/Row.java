@@ -1,0 +1,127 @@
+package io.zab.benchmarks;
+
+import io.zab.benchmarks.cluster.Cluster;
+import io.zab.benchmarks.cluster.CuratorCluster;
+import io.zab.benchmarks.cluster.ZabCluster;
+import io.zab.benchmarks.load.Sample;
+import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.workload.Backlog;
+import io.zab.benchmarks.workload.Kills;
+import io.zab.benchmarks.workload.Locks;
+import io.zab.benchmarks.workload.Messages;
+import io.zab.benchmarks.workload.Puts;
+import io.zab.benchmarks.workload.WorkItems;
+import java.util.List;
+import java.util.Locale;
+
+/** The benchmarks that the command line can select, with their parameters and targets. */
+enum Row {
+    LOCK,
+    CONTENDED,
+    LOCKS,
+    QUEUE,
+    CONFIG,
+    KILL,
+    BACKLOG,
+    WORK,
+    MOVES;
+
+    private static final int KIB = 1024;
+
+    /** Small enough for 100,000 messages to fit into a queue's default 64 MiB. */
+    private static final int BACKLOG_MESSAGE_BYTES = 128;
+
+    private interface Workload {
+        Sample run(Cluster cluster, Timing timing) throws Exception;
+    }
+
+    private interface SizedWorkload {
+        Sample run(ZabCluster cluster, int size, Timing timing) throws Exception;
+    }
+
+    List<Comparison> comparisons() {
+        return switch (this) {
+            case LOCK -> List.of(againstCurator("Uncontended lock and unlock", 1.5, Locks::uncontended));
+            case CONTENDED ->
+                List.of(againstCurator(
+                        "One lock, 16 contenders", 3, (cluster, timing) -> Locks.contended(cluster, 16, timing)));
+            case LOCKS ->
+                List.of(againstCurator(
+                        "256 independent locks", 8, (cluster, timing) -> Locks.independent(cluster, 256, timing)));
+            case QUEUE -> List.of(queue("three nodes", Cluster.NODES), queue("one node", 1));
+            case CONFIG ->
+                List.of(againstCurator(
+                        "Configuration put, 1 KiB, 256 in flight",
+                        8,
+                        (cluster, timing) -> Puts.measure(cluster, 256, KIB, timing)));
+            case KILL -> kills();
+            case BACKLOG ->
+                List.of(scaling(
+                        "Offer, take, ack",
+                        "messages",
+                        10_000,
+                        100_000,
+                        (cluster, size, timing) -> Backlog.measure(cluster, size, 64, BACKLOG_MESSAGE_BYTES, timing)));
+            case WORK ->
+                List.of(scaling(
+                        "Remove and add a work item",
+                        "items",
+                        1_000,
+                        10_000,
+                        (cluster, size, timing) -> WorkItems.replace(cluster, size, 64, timing)));
+            case MOVES -> List.of(scaling("Move a work item", "items", 1_000, 10_000, WorkItems::move));
+        };
+    }
+
+    private static Comparison queue(String where, int consumerNodes) {
+        return againstCurator(
+                "Queue offer, take, ack, 1 KiB, 64 in flight, consumers on " + where,
+                10,
+                (cluster, timing) -> Messages.measure(cluster, 64, consumerNodes, KIB, timing));
+    }
+
+    private static List<Comparison> kills() {
+        Variant curator = new Variant("Curator", (directory, timing) -> Kills.curator(directory));
+        Variant follower = new Variant("zab", (directory, timing) -> Kills.zab(directory, false));
+        Variant leader = new Variant("zab", (directory, timing) -> Kills.zab(directory, true));
+        String label = "`kill -9` until the next holder, zab's holder is ";
+        return List.of(
+                new Comparison(Comparison.Kind.EVENT, label + "a follower", follower, curator, 10),
+                new Comparison(Comparison.Kind.EVENT, label + "the leader", leader, curator, 10));
+    }
+
+    private static Comparison againstCurator(String label, double target, Workload workload) {
+        return new Comparison(
+                Comparison.Kind.THROUGHPUT,
+                label,
+                on("zab", ZabCluster::start, workload),
+                on("Curator", CuratorCluster::start, workload),
+                target);
+    }
+
+    private static Variant on(String name, Cluster.Factory factory, Workload workload) {
+        return new Variant(name, (directory, timing) -> {
+            try (Cluster cluster = factory.start(directory)) {
+                return workload.run(cluster, timing);
+            }
+        });
+    }
+
+    private static Comparison scaling(String operation, String unit, int small, int large, SizedWorkload workload) {
+        String label = String.format(Locale.ROOT, "%s: %,d and %,d %s", operation, small, large, unit);
+        return new Comparison(Comparison.Kind.SCALING, label, sized(small, workload), sized(large, workload), 1);
+    }
+
+    private static Variant sized(int size, SizedWorkload workload) {
+        return new Variant("size " + size, (directory, timing) -> {
+            try (ZabCluster cluster = ZabCluster.start(directory)) {
+                return workload.run(cluster, size, timing);
+            }
+        });
+    }
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,111 @@
+package io.zab.benchmarks.cluster;
+
+import io.zab.benchmarks.load.Waits;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeoutException;
+import javax.security.sasl.SaslException;
+import org.apache.zookeeper.server.quorum.QuorumPeer;
+import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
+import org.apache.zookeeper.server.quorum.QuorumPeerMain;
+import org.jspecify.annotations.Nullable;
+
+/** One server of a ZooKeeper ensemble, on a thread of this process. */
+final class EnsembleServer extends QuorumPeerMain {
+    /** ZooKeeper rounds a session's expiry up to a tick. The usual 2 s would add up to half to a 4 s session. */
+    private static final int TICK_MILLIS = 500;
+
+    private static final int INIT_LIMIT_MILLIS = 20_000;
+    private static final int SYNC_LIMIT_MILLIS = 10_000;
+
+    private final String address;
+    private final Future<Boolean> running;
+    private volatile @Nullable QuorumPeer peer;
+
+    /**
+     * Starts a server.
+     *
+     * @param index the server's position in the ensemble, from 0
+     * @param ports the client, quorum and election port of each server in turn
+     */
+    EnsembleServer(int index, List<Integer> ports, Path directory) throws Exception {
+        System.setProperty("zookeeper.admin.enableServer", "false");
+        System.setProperty("zookeeper.jmx.log4j.disable", "true");
+        System.setProperty("zookeeper.forceSync", "yes");
+
+        Path data = Files.createDirectories(directory.resolve("zookeeper-" + (index + 1)));
+        Files.writeString(data.resolve("myid"), String.valueOf(index + 1));
+        Properties settings = new Properties();
+        settings.putAll(Map.of(
+                "dataDir",
+                data.toString(),
+                "clientPortAddress",
+                Loopback.HOST,
+                "clientPort",
+                ports.get(3 * index),
+                "tickTime",
+                TICK_MILLIS,
+                "initLimit",
+                INIT_LIMIT_MILLIS / TICK_MILLIS,
+                "syncLimit",
+                SYNC_LIMIT_MILLIS / TICK_MILLIS,
+                "maxSessionTimeout",
+                Waits.LIMIT.toMillis()));
+        for (int i = 0; i < Cluster.NODES; i++) {
+            settings.put("server." + (i + 1), Loopback.HOST + ":" + ports.get(3 * i + 1) + ":" + ports.get(3 * i + 2));
+        }
+        QuorumPeerConfig config = new QuorumPeerConfig();
+        config.parseProperties(settings);
+
+        address = Loopback.HOST + ":" + ports.get(3 * index);
+        running = Waits.inThread("zookeeper-" + (index + 1), () -> {
+            runFromConfig(config);
+            return true;
+        });
+    }
+
+    @Override
+    protected QuorumPeer getQuorumPeer() throws SaslException {
+        QuorumPeer created = super.getQuorumPeer();
+        peer = created;
+        return created;
+    }
+
+    String address() {
+        return address;
+    }
+
+    /** Returns whether the server accepts clients. Throws the cause if it could not start. */
+    boolean isServing() throws Exception {
+        if (running.isDone()) {
+            Waits.get(running);
+            throw new IllegalStateException("The ZooKeeper server at " + address + " has stopped");
+        }
+        QuorumPeer current = peer;
+        return current != null && current.getZabState() == QuorumPeer.ZabState.BROADCAST;
+    }
+
+    boolean isLeader() {
+        QuorumPeer current = peer;
+        return current != null && current.getPeerState() == QuorumPeer.ServerState.LEADING;
+    }
+
+    /** Stops the server and waits for its main thread. */
+    void stop() {
+        close();
+        try {
+            Waits.get(running);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
+            // A failed start was reported by isServing().
+        } catch (TimeoutException e) {
+            throw new IllegalStateException("The ZooKeeper server at " + address + " did not stop", e);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.zab.benchmarks.cluster;
+
+import io.zab.Codec;
+import io.zab.benchmarks.load.Waits;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.CoordinationOptions;
+import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.QueueStats;
+import io.zab.recipes.queue.WorkQueue;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+
+/** Three zab nodes. The recipes are called inside each node, so there is no client hop. */
+public final class ZabCluster implements Cluster {
+    private static final String QUEUE = "queue";
+
+    private final List<ZabMember> members = new ArrayList<>();
+    private volatile boolean closed;
+
+    private ZabCluster() {}
+
+    /** Starts the nodes and waits until each has a session. */
+    public static ZabCluster start(Path directory) throws Exception {
+        ZabCluster cluster = new ZabCluster();
+        try {
+            String peers = ZabMember.freePeers();
+            for (int id = 1; id <= NODES; id++) {
+                cluster.members.add(new ZabMember(id, peers, directory, CoordinationOptions.defaults()));
+            }
+            for (ZabMember member : cluster.members) {
+                member.awaitSession();
+            }
+            Waits.until("a zab node leads", () -> {
+                Collections.rotate(cluster.members, 1);
+                return cluster.members.get(0).isLeader();
+            });
+            return cluster;
+        } catch (Exception e) {
+            cluster.close();
+            throw e;
+        }
+    }
+
+    /** Returns the recipes of a node. */
+    public Coordination recipes(int node) {
+        return members.get(node).recipes();
+    }
+
+    @Override
+    public Mutex mutex(int node, String name) {
+        return members.get(node).mutex(name);
+    }
+
+    @Override
+    public Producer openQueue(int consumers, int consumerNodes, QueueListener listener) {
+        List<WorkQueue<byte[]>> queues =
+                IntStream.range(0, NODES).mapToObj(this::queue).toList();
+        for (int consumer = 0; consumer < consumers; consumer++) {
+            consume(queues.get(consumer % consumerNodes), listener);
+        }
+        return (node, message) -> reportFailure(queues.get(node).offer(message), listener);
+    }
+
+    private WorkQueue<byte[]> queue(int node) {
+        return recipes(node).queue(QUEUE, Codec.bytes());
+    }
+
+    private void consume(WorkQueue<byte[]> queue, QueueListener listener) {
+        CompletableFuture<?> processed = queue.take(Waits.LIMIT, Waits.LIMIT)
+                .thenCompose(taken -> taken.map(delivery -> acknowledge(delivery, listener))
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)));
+        reportFailure(processed.thenRun(() -> consume(queue, listener)), listener);
+    }
+
+    private static CompletableFuture<Void> acknowledge(Delivery<byte[]> delivery, QueueListener listener) {
+        return delivery.ack().thenAccept(accepted -> {
+            if (!accepted || delivery.attempt() != 1) {
+                throw new IllegalStateException("Message " + delivery.id() + " was delivered more than once");
+            }
+            listener.onAcknowledged(delivery.value());
+        });
+    }
+
+    private void reportFailure(CompletableFuture<?> future, QueueListener listener) {
+        var unused = future.whenComplete((result, failure) -> {
+            if (failure != null && !closed) {
+                listener.onFailure(failure);
+            }
+        });
+    }
+
+    @Override
+    public int queueLength() throws Exception {
+        QueueStats stats = Waits.get(queue(0).stats());
+        return stats.delayed() + stats.ready() + stats.leased() + stats.dead();
+    }
+
+    @Override
+    public void create(String key) throws Exception {
+        Waits.get(put(0, key, new byte[0]));
+    }
+
+    @Override
+    public CompletableFuture<?> put(int node, String key, byte[] value) {
+        return recipes(node).config().put(key, value);
+    }
+
+    @Override
+    public byte[] get(int node, String key) throws Exception {
+        return Waits.get(recipes(node).config().get(key))
+                .orElseThrow(() -> new IllegalStateException("Key " + key + " is missing"))
+                .value();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        members.forEach(ZabMember::close);
+    }
+}
