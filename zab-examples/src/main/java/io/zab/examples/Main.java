@@ -4,6 +4,7 @@ import io.zab.testkit.run.Worlds;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import picocli.CommandLine;
 
 /** The entry point of the example program. */
@@ -19,6 +20,21 @@ import picocli.CommandLine;
             "Results go to stdout, logs to stderr."
         })
 public final class Main implements Runnable {
+    private static final List<String> COMMANDS = List.of(
+            "demo",
+            "node",
+            "put",
+            "get",
+            "delete",
+            "status",
+            "lock",
+            "queue",
+            "config",
+            "work",
+            "verify",
+            "bench",
+            "simulate");
+
     @CommandLine.Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandLine.Model.CommandSpec spec;
@@ -38,21 +54,12 @@ public final class Main implements Runnable {
 
     /** Runs one command and returns its exit status. */
     static int run(Terminal terminal, String... args) {
-        CommandLine program = new CommandLine(new Main())
-                .addSubcommand(new DemoCommand(terminal))
-                .addSubcommand(new NodeCommand(terminal))
-                .addSubcommand(new PutCommand(terminal))
-                .addSubcommand(new GetCommand(terminal))
-                .addSubcommand(new DeleteCommand(terminal))
-                .addSubcommand(new StatusCommand(terminal))
-                .addSubcommand(new LockCommand(terminal))
-                .addSubcommand(QueueCommand.create(terminal))
-                .addSubcommand(ConfigCommand.create(terminal))
-                .addSubcommand(WorkCommand.create(terminal))
-                .addSubcommand(new VerifyCommand(terminal))
-                .addSubcommand(new BenchCommand(terminal))
-                .addSubcommand(new SimulateCommand(terminal, Worlds.OWN))
-                .setCaseInsensitiveEnumValuesAllowed(true)
+        CommandLine program = new CommandLine(new Main());
+        // picocli is slow to inspect a command, so add the others only for the help or a usage error.
+        for (String name : args.length > 0 && COMMANDS.contains(args[0]) ? List.of(args[0]) : COMMANDS) {
+            program.addSubcommand(create(name, terminal));
+        }
+        program.setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false) // A key or value may begin with '@'.
                 .setOut(writer(terminal.out()))
                 .setErr(writer(terminal.err()))
@@ -65,6 +72,25 @@ public final class Main implements Runnable {
             return ExitStatus.FAILED;
         }
         return status;
+    }
+
+    private static Object create(String name, Terminal terminal) {
+        return switch (name) {
+            case "demo" -> new DemoCommand(terminal);
+            case "node" -> new NodeCommand(terminal);
+            case "put" -> new PutCommand(terminal);
+            case "get" -> new GetCommand(terminal);
+            case "delete" -> new DeleteCommand(terminal);
+            case "status" -> new StatusCommand(terminal);
+            case "lock" -> new LockCommand(terminal);
+            case "queue" -> QueueCommand.create(terminal);
+            case "config" -> ConfigCommand.create(terminal);
+            case "work" -> WorkCommand.create(terminal);
+            case "verify" -> new VerifyCommand(terminal);
+            case "bench" -> new BenchCommand(terminal);
+            case "simulate" -> new SimulateCommand(terminal, Worlds.OWN);
+            default -> throw new IllegalArgumentException("There is no command " + name);
+        };
     }
 
     private static PrintWriter writer(PrintStream stream) {
