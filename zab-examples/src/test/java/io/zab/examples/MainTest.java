@@ -298,6 +298,7 @@ class MainTest {
                 .lines()
                 .filter(line -> line.startsWith("$J "))
                 .map(line -> line.replace("$C", "1=127.0.0.1:7401")
+                        .replace("$R", "1")
                         .replaceAll(" (&|-- .*)$", "")
                         .substring(3))
                 .toList();
