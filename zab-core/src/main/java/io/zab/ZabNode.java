@@ -42,8 +42,8 @@ public interface ZabNode extends AutoCloseable {
      * Proposes a transaction, using the {@linkplain ZabNodeBuilder#proposeTimeout default deadline}. A follower
      * forwards it to the leader.
      *
-     * <p>This method does not block unless {@link ZabNodeBuilder#waitForRoom} is set. The future completes once this
-     * node has applied the transaction, or fails with one of these exceptions:
+     * <p>This method does not block, unless the node is at its request limit and {@link ZabNodeBuilder#waitForRoom} is
+     * set. The future completes once this node has applied the transaction, or fails with one of these exceptions:
      *
      * <ul>
      *   <li>{@link NotAppliedException}: the transaction was not applied and never will be. The subclasses are
@@ -53,9 +53,9 @@ public interface ZabNode extends AutoCloseable {
      *   <li>{@link ResultLostException}: it was applied, but the result is unavailable.
      * </ul>
      *
-     * @param payload the transaction, from 0 to {@link ZabNodeBuilder#payloadBytesMax} bytes. It is not copied, so do
-     *     not modify it until the node has completed the future. If you cancel or complete the future yourself, never
-     *     modify it
+     * @param payload the transaction, from 0 to {@link ZabNodeBuilder#payloadBytesMax} bytes. The array is not copied,
+     *     so do not modify it until the node has completed the future. If you cancel or complete the future yourself,
+     *     the node may still use the array, so never modify it afterwards
      * @return a future of the transaction's zxid and the state machine's result
      */
     CompletableFuture<Applied> propose(byte[] payload);
@@ -78,7 +78,7 @@ public interface ZabNode extends AutoCloseable {
      * cover proposals that are still in flight. To read your own write, wait for its future first.
      *
      * <p>A barrier costs one message to the leader and one heartbeat round to a quorum, both shared by concurrent
-     * reads. It writes nothing to the log. This method does not block unless {@link ZabNodeBuilder#waitForRoom} is set.
+     * reads. It writes nothing to the log. This method blocks only when {@link #propose(byte[])} would.
      *
      * <p>The future fails with {@link DeadlinePassedException} if there is no quorum or the state machine is too slow.
      * It can also fail with {@link OverloadedException} or {@link NodeClosedException}.
@@ -180,8 +180,12 @@ public interface ZabNode extends AutoCloseable {
     void awaitReady(Duration timeout) throws TimeoutException, InterruptedException;
 
     /**
-     * Waits until this node is ready and all its {@linkplain Mount mounts} are active in the versions that it runs.
-     * Proposals wait for that by themselves; use this method in a readiness check or a test.
+     * Blocks until this node is ready and all its {@linkplain Mount mounts} (typed state machines) are active.
+     *
+     * <p>A mount is active once every voting node has run with this node's version of it or a higher one. Proposals to
+     * a mount wait for its activation anyway, so this method is needed only in a readiness check or a test.
+     *
+     * @param timeout the maximum time to wait
      *
      * @throws TimeoutException if that takes longer than {@code timeout}; the message names the nodes that lack a mount
      * @throws ZabException if the node has stopped
@@ -206,13 +210,13 @@ public interface ZabNode extends AutoCloseable {
      * <ul>
      *   <li>this node is not the leader;
      *   <li>{@code target} is not a voting member, is not up to date, or has a slow disk;
-     *   <li>{@code target} does not catch up or become established in time, in which case this node keeps leading or
+     *   <li>{@code target} does not catch up or become the leader in time, in which case this node keeps leading or
      *       the cluster elects a leader;
      *   <li>64 transfer requests are already pending.
      * </ul>
      *
      * @param target the node that should lead
-     * @return a future that completes when {@code target} is established in a later epoch, or immediately if
+     * @return a future that completes when {@code target} leads a quorum in a later epoch, or immediately if
      *     {@code target} is this node and it is the leader
      */
     CompletableFuture<@Nullable Void> transferLeadership(PeerId target);
@@ -220,7 +224,7 @@ public interface ZabNode extends AutoCloseable {
     /**
      * Like {@link #transferLeadership(PeerId)}, but lets the leader choose the most suitable follower.
      *
-     * @return a future that completes when the chosen follower is established as leader
+     * @return a future that completes when the chosen follower leads a quorum
      */
     CompletableFuture<@Nullable Void> transferLeadership();
 

@@ -43,43 +43,43 @@ class ZabNodeBuilderTest {
 
     static Stream<Arguments> mistakes() {
         return Stream.of(
-                mistake(b -> b.cluster("a/b"), "cluster(\"a/b\") is not a valid name"),
-                mistake(b -> b.cluster(""), "cluster(\"\") is not a valid name"),
-                mistake(b -> b.id(0), "id(0) is outside 1..65535"),
-                mistake(
+                invalid(b -> b.cluster("a/b"), "cluster(\"a/b\") is not a valid name"),
+                invalid(b -> b.cluster(""), "cluster(\"\") is not a valid name"),
+                invalid(b -> b.id(0), "id(0) is outside 1..65535"),
+                invalid(
                         b -> b.id(4),
                         "id(4) is not in peers(...), which lists [1, 2, 3]. Add 4 to peers(...) on every peer"),
-                mistake(b -> b.peers("1=a:1,2=b"), "\"2=b\" has no port"),
-                mistake(b -> b.dataDir(Path.of("d")), "dataDir(d) and storage(...) are both set"),
-                mistake(
+                invalid(b -> b.peers("1=a:1,2=b"), "\"2=b\" has no port"),
+                invalid(b -> b.dataDir(Path.of("d")), "dataDir(d) and storage(...) are both set"),
+                invalid(
                         b -> b.timeouts(
                                 new Timeouts(Duration.ofMillis(100), Duration.ofMillis(300), Duration.ofMillis(400))),
                         "followerTimeout is 300 ms; it must be at least 5 heartbeats, 500 ms"),
-                mistake(
+                invalid(
                         b -> b.timeouts(
                                 new Timeouts(Duration.ofMillis(1), Duration.ofMillis(300), Duration.ofMillis(200))),
                         "heartbeat is 1 ms; it must be at least 5 ms"),
-                mistake(
+                invalid(
                         b -> b.timeouts(
                                 new Timeouts(Duration.ofMillis(50), Duration.ofMillis(300), Duration.ofMillis(400))),
                         "leaderTimeout is 400 ms; it must not exceed followerTimeout, 300 ms"),
-                mistake(
+                invalid(
                         b -> b.timeouts(
                                 new Timeouts(Duration.ofMillis(50), Duration.ofDays(3), Duration.ofMillis(400))),
                         "PT72H is out of range"),
-                mistake(b -> b.proposeTimeout(Duration.ZERO), "proposeTimeout(PT0S) must be positive"),
-                mistake(b -> b.payloadBytesMax(0), "payloadBytesMax is 0; it must be at least 1"),
-                mistake(b -> b.payloadBytesMax(17 << 20), "payloadBytesMax is 17825792; it must be at most 16777216"),
-                mistake(b -> b.outstandingMax(0, 64 << 20), "outstandingMax: requests is 0; it must be at least 1"),
-                mistake(
+                invalid(b -> b.proposeTimeout(Duration.ZERO), "proposeTimeout(PT0S) must be positive"),
+                invalid(b -> b.payloadBytesMax(0), "payloadBytesMax is 0; it must be at least 1"),
+                invalid(b -> b.payloadBytesMax(17 << 20), "payloadBytesMax is 17825792; it must be at most 16777216"),
+                invalid(b -> b.outstandingMax(0, 64 << 20), "outstandingMax: requests is 0; it must be at least 1"),
+                invalid(
                         b -> b.outstandingMax(10, 1000),
                         "outstandingMax: bytes is 1000; it must be at least payloadBytesMax, 1048576"),
-                mistake(b -> b.snapshotEvery(0, 1), "snapshotEvery: transactions is 0"),
-                mistake(b -> b.snapshotEvery(1, 0), "snapshotEvery: logBytes is 0"),
-                mistake(b -> b.segmentBytes(1), "segmentBytes is 1; it must be at least 65536"));
+                invalid(b -> b.snapshotEvery(0, 1), "snapshotEvery: transactions is 0"),
+                invalid(b -> b.snapshotEvery(1, 0), "snapshotEvery: logBytes is 0"),
+                invalid(b -> b.segmentBytes(1), "segmentBytes is 1; it must be at least 65536"));
     }
 
-    private static Arguments mistake(UnaryOperator<ZabNodeBuilder> change, String expected) {
+    private static Arguments invalid(UnaryOperator<ZabNodeBuilder> change, String expected) {
         return Arguments.of(change, expected);
     }
 

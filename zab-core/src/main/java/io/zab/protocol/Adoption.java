@@ -24,7 +24,7 @@ final class Adoption {
         this.range = range;
         receiver = new HistoryReceiver(context, source.peer, source.session, epoch);
         context.effects.mark(Mark.ADOPTED);
-        context.step(
+        context.reportStep(
                 FailoverStep.Kind.ADOPTING,
                 source.peer,
                 epoch,

@@ -94,14 +94,14 @@ public final class Applier {
                             new ConfigurationEntry(record.zxid(), Configuration.decode(record.payload()), null));
                 }
             }
-            case SEAL -> seal(new Zxid(record.payload().getLong(0)), record.zxid());
-            case BIRTH -> birth(record, sink);
-            case VOID -> noOp(record, sink);
-            case TRANSACTION -> transaction(record, leaderTime, sink);
+            case SEAL -> applySeal(new Zxid(record.payload().getLong(0)), record.zxid());
+            case BIRTH -> applyRegistration(record, sink);
+            case VOID -> applyNoOp(record, sink);
+            case TRANSACTION -> applyTransactionRecord(record, leaderTime, sink);
         }
     }
 
-    private void transaction(LogRecord record, Instant leaderTime, Sink sink) {
+    private void applyTransactionRecord(LogRecord record, Instant leaderTime, Sink sink) {
         if (!admits(record)) {
             return;
         }
@@ -111,7 +111,7 @@ public final class Applier {
         completeIfOwn(record, result, sink);
     }
 
-    private void noOp(LogRecord record, Sink sink) {
+    private void applyNoOp(LogRecord record, Sink sink) {
         if (admits(record) && record.payload().hasRemaining()) {
             sink.announced(PeerId.of(record.peer()), record.payload());
             completeIfOwn(record, new byte[0], sink);
@@ -139,7 +139,7 @@ public final class Applier {
     }
 
     /** Registers a new process, which supersedes the previous one. A repeated registration is ignored (rule A1). */
-    private void birth(LogRecord record, Sink sink) {
+    private void applyRegistration(LogRecord record, Sink sink) {
         ByteBuffer payload = record.payload();
         BootId born = new BootId(new UUID(payload.getLong(0), payload.getLong(8)));
         PeerEntry entry = table.get(record.peer());
@@ -149,7 +149,7 @@ public final class Applier {
         }
     }
 
-    private void seal(Zxid sealed, Zxid at) {
+    private void applySeal(Zxid sealed, Zxid at) {
         configurations.replaceAll(entry -> entry.zxid().equals(sealed) ? entry.sealedAt(at) : entry);
         // Configurations before a sealed one are obsolete.
         configurations.removeIf(entry -> entry.zxid().isBefore(sealed));

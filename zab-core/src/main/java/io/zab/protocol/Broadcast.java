@@ -49,7 +49,7 @@ final class Broadcast {
         leaderTransfer.end();
         reads.end();
         if (promotion.isPending()) {
-            context.effects.mark(Mark.REBINDING_INTERRUPTED);
+            context.effects.mark(Mark.PROMOTION_INTERRUPTED);
         }
     }
 
@@ -78,9 +78,9 @@ final class Broadcast {
     /** Proposes the queued requests and starts a read round if reads are waiting. */
     void endOfInput() {
         propose();
-        long question = context.barriers.ask();
+        long question = context.barriers.startRequest();
         if (question != 0) {
-            reads.ask(sessions.own(), question);
+            reads.addRequest(sessions.own(), question);
         }
         reads.begin();
     }
@@ -106,7 +106,7 @@ final class Broadcast {
     // ---- reads
 
     Transition onReadIndex(FollowerProgress session, Message.ReadIndex question) {
-        reads.ask(session, question.id());
+        reads.addRequest(session, question.id());
         return Transition.STAY;
     }
 

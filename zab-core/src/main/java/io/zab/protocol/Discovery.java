@@ -51,7 +51,7 @@ final class Discovery {
     private final LeaderCommitCheck commitCheck;
     private final TreeMap<PeerId, Acked> acked = new TreeMap<>();
     /** Peers that accepted the epoch but whose history conflicts with this one, with the reason. */
-    private final TreeMap<PeerId, String> refused = new TreeMap<>();
+    private final TreeMap<PeerId, String> rejected = new TreeMap<>();
     /** For each directory, the session to use as {@link Acked#unpromised} (rule B9). */
     private final TreeMap<StorageId, FollowerProgress> offered = new TreeMap<>();
 
@@ -86,7 +86,7 @@ final class Discovery {
         Acked earlier = acked.get(session.peer);
         if (earlier != null && !earlier.session.storage.equals(session.storage)) {
             acked.remove(session.peer);
-            refused.remove(session.peer);
+            rejected.remove(session.peer);
         }
         if (epoch == 0) {
             maybeChooseEpoch();
@@ -101,7 +101,7 @@ final class Discovery {
         for (FollowerProgress session : sessions.all()) {
             // Never reuse an epoch if any peer, even a learner, has records of it or accepted it from this peer (rule
             // B10).
-            highest = Math.max(highest, session.shownEnd.epoch());
+            highest = Math.max(highest, session.reportedEnd.epoch());
             boolean counts = sessions.countsInDiscovery(session);
             if (counts || context.self.equals(session.promise.leader())) {
                 highest = Math.max(highest, session.promise.epoch());
@@ -120,7 +120,7 @@ final class Discovery {
         }
         epoch = highest + 1;
         progressAt = context.now;
-        context.step(FailoverStep.Kind.EPOCH_CHOSEN, null, epoch, context.history.last(), "");
+        context.reportStep(FailoverStep.Kind.EPOCH_CHOSEN, null, epoch, context.history.last(), "");
         // The leader accepts the epoch first. The durable gate holds the offers until that is on disk (ZOOKEEPER-1291).
         context.savePromise(new Promise(epoch, context.self));
         context.sendOnceDurable(
@@ -162,46 +162,49 @@ final class Discovery {
         if (isEstablished()) {
             // Also ignore the observations of a peer that cannot follow: they must not stop a majority that is serving.
             // Before establishment no client has been answered, so they are used and may show that there is no quorum.
-            refuseIfItCannotFollow(promise);
+            rejectIfUnableToFollow(promise);
         } else {
-            refuseIfBegunTwice(promise);
+            rejectIfEpochReused(promise);
         }
         learnCommits();
         return checkRollbacks();
     }
 
     /** Rejects a peer whose history has records of a shared epoch from a different leader process (rule B10). */
-    private void refuseIfBegunTwice(Acked each) {
-        setRefusal(each, SyncPlan.whyBegunTwice(led().ends(), each.ack.range().ends()));
+    private void rejectIfEpochReused(Acked each) {
+        setRejection(
+                each,
+                SyncPlan.whyBegunTwice(
+                        rangeWithEpochRecord().ends(), each.ack.range().ends()));
     }
 
     /**
      * Excludes from the quorum all peers that cannot be synchronised to the chosen history. Otherwise the leader would
      * keep starting epochs that fail immediately.
      */
-    private void refuseIncompatible() {
-        acked.values().forEach(this::refuseIfItCannotFollow);
+    private void rejectIncompatible() {
+        acked.values().forEach(this::rejectIfUnableToFollow);
     }
 
-    private void refuseIfItCannotFollow(Acked each) {
-        SyncPlan plan = SyncPlan.between(led(), each.ack.range(), each.ack.commits(), epoch);
-        setRefusal(each, plan instanceof SyncPlan.Impossible impossible ? impossible.why() : null);
+    private void rejectIfUnableToFollow(Acked each) {
+        SyncPlan plan = SyncPlan.between(rangeWithEpochRecord(), each.ack.range(), each.ack.commits(), epoch);
+        setRejection(each, plan instanceof SyncPlan.Impossible impossible ? impossible.why() : null);
     }
 
-    private void setRefusal(Acked each, @Nullable String impossible) {
+    private void setRejection(Acked each, @Nullable String impossible) {
         if (impossible == null) {
-            refused.remove(each.peer());
+            rejected.remove(each.peer());
             return;
         }
-        String why = sessions.contradictionReason(each.session, impossible);
-        refused.put(each.peer(), why);
+        String reason = sessions.historyConflictReason(each.session, impossible);
+        rejected.put(each.peer(), reason);
         if (sessions.has(each.session)) {
-            sessions.end(each.session, Message.Rejection.FOREIGN_HISTORY, why);
+            sessions.end(each.session, Message.Rejection.FOREIGN_HISTORY, reason);
         }
     }
 
     /** This peer's history including the new epoch record, even if that has not been appended yet. */
-    private HistoryRange led() {
+    private HistoryRange rangeWithEpochRecord() {
         HistoryRange range = context.history.range();
         return hasBegun()
                 ? range
@@ -227,21 +230,21 @@ final class Discovery {
 
     private Transition checkRollbacks() {
         checkedVersion = context.history.membershipVersion();
-        Transition next = rollbackCheck.checkReports(notRefused(), epoch);
+        Transition next = rollbackCheck.checkReports(notRejected(), epoch);
         return next.stays() ? checkAdoption() : next;
     }
 
     /** The acceptances of peers that were not rejected. Reports from a conflicting history are ignored (rule B10). */
-    private List<Acked> notRefused() {
+    private List<Acked> notRejected() {
         return acked.values().stream()
-                .filter(each -> !refused.containsKey(each.peer()))
+                .filter(each -> !rejected.containsKey(each.peer()))
                 .toList();
     }
 
-    private boolean counts(Acked ack) {
+    private boolean isVoter(Acked ack) {
         return sessions.countsInDiscovery(ack.session)
                 && !rollbackCheck.isRolledBack(ack.session)
-                && !refused.containsKey(ack.peer());
+                && !rejected.containsKey(ack.peer());
     }
 
     /**
@@ -250,7 +253,7 @@ final class Discovery {
      * truncating below the commit point would stop this node.
      */
     private void learnCommits() {
-        for (Acked each : notRefused()) {
+        for (Acked each : notRejected()) {
             for (Place known : each.ack.commits()) {
                 context.rollbackTracker.recordCommit(each.session.formation, known);
                 if (adoption == null && context.history.holds(known) && context.history.learnCommit(known.zxid())) {
@@ -265,7 +268,7 @@ final class Discovery {
         if (adoption != null && adoption.isDone()) {
             // The adopted history may have a different configuration, so re-evaluate every condition (rule B5).
             adoption = null;
-            acked.values().forEach(this::refuseIfBegunTwice);
+            acked.values().forEach(this::rejectIfEpochReused);
             learnCommits();
             Transition next = checkRollbacks();
             if (!next.stays()) {
@@ -275,14 +278,14 @@ final class Discovery {
         if (adoption != null) {
             return checkAdopted(adoption);
         }
-        if (!isPromised()) {
+        if (!isEpochAccepted()) {
             return Transition.STAY;
         }
-        Acked better = better();
+        Acked better = peerWithNewerHistory();
         if (better == null) {
             Transition next = commitCheck.check(context.formation(), context.history.range(), acked);
             if (next.stays() && !commitCheck.isMissing(context.formation(), context.history.range())) {
-                refuseIncompatible();
+                rejectIncompatible();
             }
             return next;
         }
@@ -306,29 +309,29 @@ final class Discovery {
         if (!commitCheck.forbidsAdoption(current.source.formation, current.range)) {
             return Transition.STAY;
         }
-        Acked best = better();
+        Acked best = peerWithNewerHistory();
         if (best != null && best.last().isAfter(current.range.last())) {
             return Transition.look(
                     context, Reason.FOLLOWER_AHEAD, "peer " + best.peer() + " joined with a newer history");
         }
-        return commitCheck.giveUp(current.source.formation, current.range, acked);
+        return commitCheck.stepDown(current.source.formation, current.range, acked);
     }
 
     boolean isComplete() {
         return adoption == null
-                && isPromised()
-                && better() == null
+                && isEpochAccepted()
+                && peerWithNewerHistory() == null
                 && !commitCheck.isMissing(context.formation(), context.history.range());
     }
 
     /** Whether a quorum including this peer has accepted the epoch and the local log has no pending writes. */
-    private boolean isPromised() {
+    private boolean isEpochAccepted() {
         if (epoch == 0 || !acked.containsKey(context.self) || !context.history.settled()) {
             return false;
         }
         TreeSet<PeerId> promisers = new TreeSet<>();
         for (Acked ack : acked.values()) {
-            if (counts(ack)) {
+            if (isVoter(ack)) {
                 promisers.add(ack.peer());
             }
         }
@@ -336,11 +339,11 @@ final class Discovery {
     }
 
     /** The voting member with the newest history, or null if none is newer than this peer's. */
-    private @Nullable Acked better() {
+    private @Nullable Acked peerWithNewerHistory() {
         Acked best = null;
         for (Acked ack : acked.values()) {
             Zxid toBeat = best == null ? context.history.last() : best.last();
-            if (counts(ack) && ack.last().isAfter(toBeat)) {
+            if (isVoter(ack) && ack.last().isAfter(toBeat)) {
                 best = ack;
             }
         }
@@ -383,24 +386,24 @@ final class Discovery {
             return Transition.STAY;
         }
         context.election.recordTimeout();
-        if (!refused.isEmpty() && !isPromised()) {
-            context.election.suspend(refused.firstEntry().getValue(), commitCheck.heardOut(acked));
+        if (!rejected.isEmpty() && !isEpochAccepted()) {
+            context.election.suspend(rejected.firstEntry().getValue(), commitCheck.respondedPeers(acked));
         }
-        Acked better = better();
+        Acked better = peerWithNewerHistory();
         FormationId formation = better == null ? context.formation() : better.session.formation;
         HistoryRange best = better == null ? context.history.range() : better.ack.range();
-        if (adoption == null && isPromised() && commitCheck.isMissing(formation, best)) {
-            return commitCheck.giveUp(formation, best, acked); // The awaited peer did not join in time.
+        if (adoption == null && isEpochAccepted() && commitCheck.isMissing(formation, best)) {
+            return commitCheck.stepDown(formation, best, acked); // The awaited peer did not join in time.
         }
         context.effects.mark(Mark.DISCOVERY_TIMED_OUT);
-        return Transition.look(context, Reason.DISCOVERY_TIMEOUT, awaited());
+        return Transition.look(context, Reason.DISCOVERY_TIMEOUT, describeWait());
     }
 
     String missing() {
-        return "elected leader, but " + awaited();
+        return "elected leader, but " + describeWait();
     }
 
-    private String awaited() {
+    private String describeWait() {
         if (adoption != null) {
             return "the newer history of peer " + adoption.source.peer + ", up to " + adoption.range.last()
                     + ", is still being transferred";
@@ -409,7 +412,7 @@ final class Discovery {
             return "only " + sessions.peers() + " have joined; choosing an epoch needs a quorum of voting members";
         }
         TreeSet<PeerId> counting = new TreeSet<>();
-        acked.values().stream().filter(this::counts).forEach(each -> counting.add(each.peer()));
+        acked.values().stream().filter(this::isVoter).forEach(each -> counting.add(each.peer()));
         TreeSet<PeerId> silent = new TreeSet<>(sessions.peers());
         silent.removeAll(acked.keySet());
         return "epoch " + epoch + " has been accepted by " + counting

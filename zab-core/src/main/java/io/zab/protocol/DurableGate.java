@@ -34,7 +34,7 @@ final class DurableGate {
         }
     }
 
-    void durableThrough(long operation) {
+    void releaseThrough(long operation) {
         durableThrough = operation;
         while (!held.isEmpty() && held.getFirst().operation <= operation) {
             Held next = held.removeFirst();

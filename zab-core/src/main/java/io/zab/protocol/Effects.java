@@ -23,7 +23,7 @@ public interface Effects {
     void send(PeerId to, long link, Message message);
 
     /** Closes the link. */
-    void disconnect(PeerId peer, long link, String why);
+    void disconnect(PeerId peer, long link, String reason);
 
     /**
      * Performs a log operation, in order. Operations are numbered from 1. Call {@link Peer#stored} once all operations
@@ -56,10 +56,10 @@ public interface Effects {
     void settle(Request request, Outcome outcome);
 
     /**
-     * Completes a {@link Peer#transfer}. If {@code why} is null, the target is now the leader. Otherwise the transfer
-     * failed and {@code why} is the reason, worded as a clause.
+     * Completes a {@link Peer#transfer}. If {@code reason} is null, the target is now the leader. Otherwise the
+     * transfer failed and {@code reason} is the reason, worded as a clause.
      */
-    void transferred(Transfer wish, @Nullable String why);
+    void transferred(Transfer transfer, @Nullable String reason);
 
     /**
      * Allows a read to run between two transactions once the application has applied {@code point}. Call
@@ -77,7 +77,7 @@ public interface Effects {
     void step(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail);
 
     /** Reports a dropped message. */
-    void dropped(PeerId from, Message message, Dropped why);
+    void dropped(PeerId from, Message message, Dropped reason);
 
     /** Reports that a notable branch was taken. Used for simulator coverage and ignored in production. */
     void mark(Mark mark);

@@ -14,7 +14,7 @@ final class ElectionDiagnostics {
 
     static String describe(PeerContext context) {
         Membership membership = context.membership();
-        int known = context.links.heard(context.now).size() + 1;
+        int known = context.links.recentlyHeard(context.now).size() + 1;
         String here = known + " of " + context.settings.voters().size() + " peers known, need "
                 + membership.quorumSize() + (membership.formed() ? " to elect a leader" : " to form the cluster");
         String refused = context.election.rejectionReason();
@@ -23,12 +23,12 @@ final class ElectionDiagnostics {
             return here + ". The last attempt to lead failed: " + suspensionReason;
         }
         return here
-                + (membership.formed() ? replaced(context) : formedByOthers(context))
+                + (membership.formed() ? describeReplacedDirectories(context) : describeUnregisteredDirectory(context))
                 + (refused == null ? "" : ". The last leader rejected this peer: " + refused);
     }
 
     /** Describes replaced directories. After the seal, votes belong to directories, not to peer ids (rule B5). */
-    private static String replaced(PeerContext context) {
+    private static String describeReplacedDirectories(PeerContext context) {
         Membership membership = context.membership();
         TreeSet<PeerId> counting = new TreeSet<>();
         TreeSet<PeerId> replaced = new TreeSet<>();
@@ -64,19 +64,19 @@ final class ElectionDiagnostics {
      * Describes an unregistered directory whose peers already have data. A bootstrap needs all voters, and those peers
      * will not take part in one (rule B3).
      */
-    private static String formedByOthers(PeerContext context) {
+    private static String describeUnregisteredDirectory(PeerContext context) {
         TreeSet<PeerId> withData = new TreeSet<>();
         for (Links.Link link : context.links.all()) {
             if (link.latest != null && hasData(link.latest)) {
                 withData.add(link.peer);
             }
         }
-        boolean virgin = context.membership().virgin();
+        boolean unconfigured = context.membership().isUnconfigured();
         if (!withData.isEmpty()) {
             return ". Peers " + withData + " have data, and this peer's directory "
-                    + (virgin ? "is empty" : "has none yet") + ": it will catch up from the next leader";
+                    + (unconfigured ? "is empty" : "has none yet") + ": it will catch up from the next leader";
         }
-        return virgin && context.replacesDamaged
+        return unconfigured && context.replacesCorrupt
                 ? ". This peer's directory was corrupt or rolled back, and its files were moved to its "
                         + "quarantine folder. It cannot bootstrap a new cluster and must catch up from a peer that "
                         + "has data"

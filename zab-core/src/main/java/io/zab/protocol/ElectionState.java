@@ -108,8 +108,8 @@ final class ElectionState {
     }
 
     /** Suspends this peer's candidacy after it stepped down for a reason that may need an operator. */
-    void suspend(String why, Set<PeerId> present) {
-        suspension = new ElectionSuspension(context, why, present);
+    void suspend(String reason, Set<PeerId> present) {
+        suspension = new ElectionSuspension(context, reason, present);
         refusal = null;
     }
 
@@ -125,8 +125,8 @@ final class ElectionState {
     }
 
     /** Records that a leader rejected this peer's history. */
-    void recordRejection(String why) {
-        refusal = why;
+    void recordRejection(String reason) {
+        refusal = reason;
     }
 
     /** Why a leader rejected this peer's history, or null if a leader has been established since. */

@@ -24,8 +24,8 @@ final class ElectionSuspension {
     private final TreeMap<PeerId, Log> peerLogs;
     private final long until;
 
-    ElectionSuspension(PeerContext context, String why, Set<PeerId> unhelpful) {
-        this.reason = why;
+    ElectionSuspension(PeerContext context, String reason, Set<PeerId> unhelpful) {
+        this.reason = reason;
         ownLast = context.history.last();
         this.peerLogs = connectedLogs(context);
         this.peerLogs.keySet().retainAll(unhelpful);

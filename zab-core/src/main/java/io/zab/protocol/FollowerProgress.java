@@ -22,11 +22,11 @@ final class FollowerProgress {
     /** The follower's accepted epoch and log end when the session began. */
     final Promise promise;
 
-    final Zxid shownEnd;
+    final Zxid reportedEnd;
     /** The cluster identity in the follower's log, or null if it has none. */
     final @Nullable FormationId formation;
     /** Whether the follower's directory replaces a quarantined one. */
-    final boolean replacesDamaged;
+    final boolean replacesCorrupt;
 
     boolean epochOffered;
 
@@ -64,7 +64,7 @@ final class FollowerProgress {
     private long heartbeatFirst;
 
     /** The ids of the latest read index request received, included in a round, and answered. */
-    long readAsked;
+    long readRequested;
 
     long readInRound;
     long readAnswered;
@@ -74,24 +74,24 @@ final class FollowerProgress {
             StorageId storage,
             long session,
             Promise promise,
-            Zxid shownEnd,
+            Zxid reportedEnd,
             @Nullable FormationId formation,
-            boolean replacesDamaged,
+            boolean replacesCorrupt,
             long now,
             long credit) {
         this.peer = peer;
         this.storage = storage;
         this.session = session;
         this.promise = promise;
-        this.shownEnd = shownEnd;
+        this.reportedEnd = reportedEnd;
         this.formation = formation;
-        this.replacesDamaged = replacesDamaged;
+        this.replacesCorrupt = replacesCorrupt;
         this.lastHeard = now;
         this.credit = credit;
     }
 
     /** The commit point to send to this follower: none until its history is known to be compatible (rule B10). */
-    Zxid told(Zxid commit) {
+    Zxid commitToSend(Zxid commit) {
         return sender == null ? Zxid.NONE : commit;
     }
 

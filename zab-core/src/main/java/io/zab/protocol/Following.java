@@ -40,13 +40,13 @@ final class Following extends PeerRole {
      * When the last message of this session arrived. Link activity is not enough, because a leader keeps sending pings
      * after it has dropped the session.
      */
-    private long sessionHeard;
+    private long lastSessionMessageAt;
 
     private long leaderDiskWaitNanos = -1;
 
     private @Nullable HistoryReceiver receiver;
     /** Set while the leader adopts this peer's history. */
-    private @Nullable HistorySender lender;
+    private @Nullable HistorySender adoptionSender;
 
     Following(PeerContext context, PeerId leader) {
         super(context);
@@ -88,7 +88,7 @@ final class Following extends PeerRole {
         since = context.now;
         Links.Link link = context.links.to(leader);
         notifiedEpoch = link == null || link.latest == null ? 0 : link.latest.epoch();
-        context.step(FailoverStep.Kind.FOLLOWING, leader, 0, context.history.last(), "");
+        context.reportStep(FailoverStep.Kind.FOLLOWING, leader, 0, context.history.last(), "");
         context.send(
                 leader,
                 new Message.FollowerInfo(
@@ -96,15 +96,15 @@ final class Following extends PeerRole {
                         context.promise(),
                         context.history.durable(),
                         context.formation(),
-                        context.replacesDamaged));
+                        context.replacesCorrupt));
     }
 
     @Override
     void leave() {
         context.submissions.closeSession();
         context.barriers.closeSession();
-        if (lender != null) {
-            lender.end();
+        if (adoptionSender != null) {
+            adoptionSender.end();
         }
     }
 
@@ -127,7 +127,7 @@ final class Following extends PeerRole {
                 && in.session() == session
                 && in.epoch() == epoch;
         if (current) {
-            sessionHeard = context.now;
+            lastSessionMessageAt = context.now;
         }
         return current ? onCurrent(message) : drop(from, message, Dropped.STALE_SESSION);
     }
@@ -146,7 +146,7 @@ final class Following extends PeerRole {
             return onSync(sync);
         }
         if (message instanceof Message.SnapshotChunk chunk && receiver != null) {
-            return violatedIf(receiver.onChunk(chunk));
+            return leaveIfViolated(receiver.onChunk(chunk));
         }
         if (message instanceof Message.UpToDate upToDate) {
             return onUpToDate(upToDate);
@@ -154,15 +154,15 @@ final class Following extends PeerRole {
         if (message instanceof Message.HandOver handOver) {
             return onHandOver(handOver);
         }
-        if (message instanceof Message.Ack ack && lender != null) {
-            lender.onAcknowledged(ack.durable());
+        if (message instanceof Message.Ack ack && adoptionSender != null) {
+            adoptionSender.onAcknowledged(ack.durable());
             return Transition.STAY;
         }
         if (message instanceof Message.ReadIndexReply reply) {
             return onReadIndexReply(reply);
         }
-        if (message instanceof Message.ChunkReceived taken && lender != null) {
-            lender.onChunkAcknowledged(taken.offset());
+        if (message instanceof Message.ChunkReceived taken && adoptionSender != null) {
+            adoptionSender.onChunkAcknowledged(taken.offset());
             return Transition.STAY;
         }
         return drop(leader, message, Dropped.NOT_IN_THIS_ROLE);
@@ -216,7 +216,7 @@ final class Following extends PeerRole {
                     context, Reason.EPOCH_TOO_OLD, "offered epoch " + offer.epoch() + ", already accepted " + promise);
         }
         epoch = offer.epoch();
-        sessionHeard = context.now;
+        lastSessionMessageAt = context.now;
         phase = Phase.SYNCHRONISATION;
         receiver = new HistoryReceiver(context, leader, session, epoch);
         if (!renewed) {
@@ -224,7 +224,7 @@ final class Following extends PeerRole {
         } else {
             context.effects.mark(Mark.PROMISE_RENEWED);
         }
-        context.step(FailoverStep.Kind.EPOCH_PROMISED, leader, epoch, context.history.last(), "");
+        context.reportStep(FailoverStep.Kind.EPOCH_PROMISED, leader, epoch, context.history.last(), "");
         // The history is already durable. The durable gate waits for the accepted epoch (ZOOKEEPER-1291).
         context.sendOnceDurable(
                 leader,
@@ -244,12 +244,12 @@ final class Following extends PeerRole {
     }
 
     private Transition onPull(Message.Pull pull) {
-        if (lender != null) {
+        if (adoptionSender != null) {
             return drop(leader, pull, Dropped.NOT_IN_THIS_PHASE);
         }
-        context.effects.mark(Mark.HISTORY_LENT);
-        lender = new HistorySender(context, leader, session, epoch, () -> 0);
-        String impossible = lender.start(pull.range(), List.of(pull.knownCommit()));
+        context.effects.mark(Mark.HISTORY_SENT_TO_LEADER);
+        adoptionSender = new HistorySender(context, leader, session, epoch, () -> 0);
+        String impossible = adoptionSender.start(pull.range(), List.of(pull.knownCommit()));
         if (impossible != null) {
             context.send(
                     leader,
@@ -261,32 +261,32 @@ final class Following extends PeerRole {
     }
 
     @Override
-    Zxid lentFrom() {
-        return lender == null ? super.lentFrom() : lender.lentFrom();
+    Zxid retainAfter() {
+        return adoptionSender == null ? super.retainAfter() : adoptionSender.retainAfter();
     }
 
     // ---- synchronisation and broadcast
 
     private Transition onSync(Message.Sync sync) {
-        if (lender != null) {
-            lender.end();
-            lender = null;
+        if (adoptionSender != null) {
+            adoptionSender.end();
+            adoptionSender = null;
         }
-        return receiver == null ? Transition.STAY : violatedIf(receiver.onSync(sync));
+        return receiver == null ? Transition.STAY : leaveIfViolated(receiver.onSync(sync));
     }
 
     private Transition onRecords(Message.Records records) {
         if (records.batch() != null && receiver != null) {
             String violation = receiver.onBatch(records.batch());
             if (violation != null) {
-                return violatedIf(violation);
+                return leaveIfViolated(violation);
             }
         }
-        learn(records.commit(), records.credit());
+        updateCommitAndCredit(records.commit(), records.credit());
         return Transition.STAY;
     }
 
-    private Transition violatedIf(@Nullable String violation) {
+    private Transition leaveIfViolated(@Nullable String violation) {
         if (violation == null) {
             return Transition.STAY;
         }
@@ -298,9 +298,9 @@ final class Following extends PeerRole {
      * Takes the leader's commit point and credit. The commit point applies only once the log holds the epoch record,
      * because any other log may still be truncated (etcd #16220).
      */
-    private void learn(Zxid commit, long credit) {
+    private void updateCommitAndCredit(Zxid commit, long credit) {
         // Until the sync plan is complete, this zxid may identify a different record in the local log (rule B10).
-        boolean inStep = receiver != null && receiver.isInStep();
+        boolean inStep = receiver != null && receiver.isSynchronised();
         context.rollbackTracker.recordCommit(
                 context.formation(), inStep ? context.history.placeOf(commit) : new Place(commit, 0));
         boolean holdsEpochRecord = inStep && context.history.last().epoch() == epoch;
@@ -321,14 +321,14 @@ final class Following extends PeerRole {
         phase = Phase.BROADCAST;
         context.election.resetFailures();
         context.submissions.openSession(upToDate.gate(), upToDate.credit());
-        learn(upToDate.commit(), upToDate.credit());
-        context.step(FailoverStep.Kind.UP_TO_DATE, leader, epoch, upToDate.gate(), "");
+        updateCommitAndCredit(upToDate.commit(), upToDate.credit());
+        context.reportStep(FailoverStep.Kind.UP_TO_DATE, leader, epoch, upToDate.gate(), "");
         context.submissions.onApplied(context.feed.applied(), context.ownEntry);
         return Transition.STAY;
     }
 
     private Transition onHeartbeat(Message.Heartbeat heartbeat) {
-        learn(heartbeat.commit(), heartbeat.credit());
+        updateCommitAndCredit(heartbeat.commit(), heartbeat.credit());
         leaderDiskWaitNanos = heartbeat.diskWaitNanos();
         Promise promise = context.promise();
         if (promise.epoch() == epoch && leader.equals(promise.leader())) {
@@ -339,7 +339,7 @@ final class Following extends PeerRole {
     }
 
     private Transition onHandOver(Message.HandOver handOver) {
-        learn(handOver.commit(), 0);
+        updateCommitAndCredit(handOver.commit(), 0);
         Links.Link link = context.links.to(leader);
         if (link != null) {
             link.latest = null; // Forget its last notification, or this peer would follow it again.
@@ -352,7 +352,7 @@ final class Following extends PeerRole {
         if (phase != Phase.BROADCAST) {
             return drop(leader, reply, Dropped.NOT_IN_THIS_PHASE);
         }
-        learn(reply.point(), 0); // The reply may overtake the Records message with this commit point.
+        updateCommitAndCredit(reply.point(), 0); // The reply may overtake the Records message with this commit point.
         context.barriers.onAnswered(reply.id(), reply.point());
         return Transition.STAY;
     }
@@ -389,7 +389,7 @@ final class Following extends PeerRole {
             return Transition.look(context, Reason.LEADER_LINK_LOST, "");
         }
         PeerSettings.Timings timings = context.settings.timings();
-        long silent = context.now - (phase == Phase.DISCOVERY ? link.lastHeard : sessionHeard);
+        long silent = context.now - (phase == Phase.DISCOVERY ? link.lastHeard : lastSessionMessageAt);
         if (silent > timings.followerTimeout().toNanos()) {
             context.effects.mark(Mark.LEADER_SILENT);
             context.election.skip(leader, skippedEpoch());
@@ -401,15 +401,15 @@ final class Following extends PeerRole {
             context.election.skip(leader, skippedEpoch());
             return Transition.look(context, Reason.HANDSHAKE_TIMEOUT, "no epoch was offered");
         }
-        if (lender != null) {
-            lender.pump();
-            if (lender.failure() != null) {
-                return Transition.look(context, Reason.PROTOCOL_VIOLATION, lender.failure());
+        if (adoptionSender != null) {
+            adoptionSender.pump();
+            if (adoptionSender.failure() != null) {
+                return Transition.look(context, Reason.PROTOCOL_VIOLATION, adoptionSender.failure());
             }
         }
         if (phase == Phase.BROADCAST) {
             forward();
-            long question = context.barriers.ask();
+            long question = context.barriers.startRequest();
             if (question != 0) {
                 context.send(leader, new Message.ReadIndex(session, epoch, question));
             }
@@ -426,7 +426,7 @@ final class Following extends PeerRole {
     }
 
     @Override
-    String missing() {
+    String notReadyReason() {
         return switch (phase) {
             case DISCOVERY -> "peer " + leader + " leads, but has not offered an epoch yet";
             case SYNCHRONISATION -> "being synchronised by peer " + leader + " in epoch " + epoch;

@@ -75,7 +75,7 @@ final class GracefulShutdown {
             return false;
         }
         if (role instanceof Leading leading && leads) {
-            leading.makeWay();
+            leading.transferForShutdown();
             return context.settings.voters().size() == 1;
         }
         if (ledEpoch != 0 && trackSuccessor()) {

@@ -30,7 +30,7 @@ final class HistoryReceiver {
     }
 
     /** Whether the sync plan is complete, so that this log is a prefix of the sender's. */
-    boolean isInStep() {
+    boolean isSynchronised() {
         return planned && snapshot == null;
     }
 

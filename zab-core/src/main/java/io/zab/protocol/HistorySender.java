@@ -55,7 +55,7 @@ final class HistorySender {
     private Mode mode = Mode.STREAMING;
     private Zxid cursor = Zxid.NONE;
     /** The last zxid that the receiver holds, or that of the snapshot it is being sent. */
-    private Zxid held = Zxid.NONE;
+    private Zxid receiverEnd = Zxid.NONE;
 
     // These track how much was appended since the session began and how much of that the receiver has acknowledged.
     private final Zxid firstEnd;
@@ -67,9 +67,9 @@ final class HistorySender {
 
     private @Nullable SnapshotHeader snapshot;
     private long snapshotLength;
-    private long snapshotAsked;
+    private long snapshotReadOffset;
     private long snapshotSent;
-    private long snapshotTaken;
+    private long snapshotAckedOffset;
     private @Nullable String failure;
     private Zxid commitSent = Zxid.NONE;
     private long creditSent;
@@ -99,7 +99,7 @@ final class HistorySender {
         } else if (plan instanceof SyncPlan.Trunc trunc) {
             cursor = trunc.to();
         }
-        held = cursor;
+        receiverEnd = cursor;
         report(plan, receiver.last());
         if (plan instanceof SyncPlan.Snap) {
             mode = Mode.OPENING_SNAPSHOT;
@@ -115,13 +115,13 @@ final class HistorySender {
         Zxid end = context.history.last();
         if (plan instanceof SyncPlan.Snap) {
             context.effects.mark(Mark.SNAP);
-            context.step(FailoverStep.Kind.SYNCHRONISING, to, epoch, end, "SNAP, its log ends at " + from);
+            context.reportStep(FailoverStep.Kind.SYNCHRONISING, to, epoch, end, "SNAP, its log ends at " + from);
         } else if (plan instanceof SyncPlan.Trunc) {
             // In an adoption nothing has to follow the truncation. A leader sends at least its epoch record; if that is
             // all, the follower inherits no records.
             boolean inherits = !cursor.equals(context.history.lastBefore(epoch));
             context.effects.mark(inherits ? Mark.TRUNC_DIFF : Mark.TRUNC);
-            context.step(
+            context.reportStep(
                     FailoverStep.Kind.SYNCHRONISING,
                     to,
                     epoch,
@@ -129,7 +129,7 @@ final class HistorySender {
                     "TRUNC " + from + " to " + cursor + ", DIFF from there");
         } else {
             context.effects.mark(Mark.DIFF);
-            context.step(FailoverStep.Kind.SYNCHRONISING, to, epoch, end, "DIFF from " + from);
+            context.reportStep(FailoverStep.Kind.SYNCHRONISING, to, epoch, end, "DIFF from " + from);
         }
     }
 
@@ -148,15 +148,15 @@ final class HistorySender {
      * The position after which the log must stay readable for this receiver. Otherwise the log could be compacted
      * during every long snapshot transfer, and the receiver would never catch up.
      */
-    Zxid lentFrom() {
+    Zxid retainAfter() {
         long kept = snapshotLength + KEPT_WINDOWS * context.settings.limits().followerWindowBytes();
-        boolean lent = mode != Mode.ENDED && context.history.appendedBytes() - firstBytes - caughtUpBytes < kept;
-        return lent ? held : context.history.last();
+        boolean retained = mode != Mode.ENDED && context.history.appendedBytes() - firstBytes - caughtUpBytes < kept;
+        return retained ? receiverEnd : context.history.last();
     }
 
     /** Records that the receiver holds everything up to {@code zxid}. */
     void onAcknowledged(Zxid zxid) {
-        held = Zxid.max(held, zxid);
+        receiverEnd = Zxid.max(receiverEnd, zxid);
         commitMessagesSinceAck = 0;
         while (!inFlight.isEmpty() && !inFlight.getFirst().end.isAfter(zxid)) {
             Sent taken = inFlight.removeFirst();
@@ -256,7 +256,7 @@ final class HistorySender {
         }
         snapshot = opened.header();
         snapshotLength = opened.lengthBytes();
-        held = snapshot.zxid();
+        receiverEnd = snapshot.zxid();
         mode = Mode.SENDING_SNAPSHOT;
         context.send(to, new Message.Sync(session, epoch, new SyncPlan.Snap(), snapshot));
         pumpSnapshot();
@@ -269,10 +269,11 @@ final class HistorySender {
     private void pumpSnapshot() {
         int chunk = context.settings.limits().snapshotChunkBytes();
         while (snapshot != null
-                && snapshotAsked < snapshotLength
-                && snapshotAsked - snapshotTaken < SNAPSHOT_WINDOW_CHUNKS * chunk) {
-            context.logReads.submit(new ReadOp.ReadSnapshot(snapshot.zxid(), snapshotAsked, chunk), this::readSnapshot);
-            snapshotAsked += chunk;
+                && snapshotReadOffset < snapshotLength
+                && snapshotReadOffset - snapshotAckedOffset < SNAPSHOT_WINDOW_CHUNKS * chunk) {
+            context.logReads.submit(
+                    new ReadOp.ReadSnapshot(snapshot.zxid(), snapshotReadOffset, chunk), this::readSnapshot);
+            snapshotReadOffset += chunk;
         }
     }
 
@@ -298,7 +299,7 @@ final class HistorySender {
 
     /** Records that the receiver has written the snapshot up to {@code offset}. */
     void onChunkAcknowledged(long offset) {
-        snapshotTaken = Math.max(snapshotTaken, offset);
+        snapshotAckedOffset = Math.max(snapshotAckedOffset, offset);
     }
 
     private void closeSnapshot() {
@@ -308,8 +309,8 @@ final class HistorySender {
         }
     }
 
-    private void fail(String why) {
-        failure = why;
+    private void fail(String reason) {
+        failure = reason;
         end();
     }
 

@@ -25,7 +25,7 @@ final class LeaderAdmission {
      */
     Transition admit(Links.Link link, Message.FollowerInfo info, long epoch, boolean offered) {
         sessions.end(link.peer);
-        String foreign = foreignClusterReason(link.peer, info);
+        String foreign = invalidStateReason(link.peer, info);
         if (foreign != null) {
             sessions.refuse(link.peer, info.session(), Message.Rejection.FOREIGN_HISTORY, foreign);
             return Transition.STAY;
@@ -41,15 +41,15 @@ final class LeaderAdmission {
                 && (info.promise().epoch() > epoch
                         || info.promise().epoch() == epoch
                                 && !context.self.equals(info.promise().leader()));
-        if (lockedOut || isLedBefore(info, epoch, offered)) {
+        if (lockedOut || mayReuseEpoch(info, epoch, offered)) {
             return onLockedOut(link, info, epoch);
         }
         sessions.open(link, info);
         return Transition.STAY;
     }
 
-    /** Why the peer's reported state cannot belong to this cluster, or null if it can. */
-    private @Nullable String foreignClusterReason(PeerId from, Message.FollowerInfo info) {
+    /** Why the peer's reported state is implausible or belongs to another cluster, or null if it is acceptable. */
+    private @Nullable String invalidStateReason(PeerId from, Message.FollowerInfo info) {
         if (info.promise().epoch() > context.promise().epoch() + PeerContext.PROMISE_GAP_MAX) {
             return "the accepted epoch " + info.promise() + " of peer " + from + " is implausibly far above "
                     + context.promise();
@@ -66,7 +66,7 @@ final class LeaderAdmission {
      * this peer without being offered it. An earlier process of this peer may then have led the epoch before its
      * directory was rolled back (rule B10).
      */
-    private boolean isLedBefore(Message.FollowerInfo info, long epoch, boolean offered) {
+    private boolean mayReuseEpoch(Message.FollowerInfo info, long epoch, boolean offered) {
         boolean promisedBefore = !offered && info.promise().equals(new Promise(epoch, context.self));
         return context.history.last().epoch() < epoch && (info.last().epoch() == epoch || promisedBefore);
     }

@@ -39,7 +39,7 @@ final class LeaderBatcher {
      * appending to a slow disk lengthens its next fsync and could push it past the limit. Under load, every leader
      * would then step down.
      */
-    private boolean isDiskLate() {
+    private boolean isDiskSlow() {
         long limit = context.settings.timings().diskStall().toNanos();
         return context.history.oldestPendingNanos(context.now) > limit / 2;
     }
@@ -49,7 +49,7 @@ final class LeaderBatcher {
     Batch takeBatch(long leaderTimeMillis) {
         if (epochIsExhausted()
                 || context.history.undurableBytes() >= limits.undurableTailBytes()
-                || isDiskLate()
+                || isDiskSlow()
                 || uncommittedBytes >= limits.uncommittedBytes()
                 || context.feed.isBehind()) {
             return null;

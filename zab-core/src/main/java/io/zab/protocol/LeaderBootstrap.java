@@ -30,7 +30,8 @@ final class LeaderBootstrap {
                     Reason.VOTERS_LEFT,
                     "bootstrapping a cluster needs all voters, but only " + sessions.peers() + " have joined");
         }
-        if (context.membership().virgin() && !peersReplacingCorruptData().isEmpty()) {
+        if (context.membership().isUnconfigured()
+                && !peersReplacingCorruptData().isEmpty()) {
             return reject("the data directories of peers " + peersReplacingCorruptData()
                     + " were corrupt or rolled back, their files were quarantined, and no other peer has data. "
                     + "If this cluster has served before, bootstrapping it again would lose all acknowledged "
@@ -50,9 +51,9 @@ final class LeaderBootstrap {
                         + "start them again");
     }
 
-    private Transition reject(String why) {
-        context.election.suspend(why, sessions.peers());
-        return Transition.look(context, Reason.FORMING_REFUSED, why);
+    private Transition reject(String reason) {
+        context.election.suspend(reason, sessions.peers());
+        return Transition.look(context, Reason.FORMING_REFUSED, reason);
     }
 
     /**
@@ -62,7 +63,7 @@ final class LeaderBootstrap {
     private TreeSet<PeerId> peersReplacingCorruptData() {
         TreeSet<PeerId> found = new TreeSet<>();
         for (FollowerProgress session : sessions.all()) {
-            if (session.replacesDamaged) {
+            if (session.replacesCorrupt) {
                 found.add(session.peer);
             }
         }
@@ -73,7 +74,7 @@ final class LeaderBootstrap {
     Configuration configuration() {
         Configuration earlier = context.membership().newest();
         if (earlier != null) {
-            context.effects.mark(Mark.FORMING_RESUMED);
+            context.effects.mark(Mark.BOOTSTRAP_RESUMED);
         }
         FormationId formation = earlier != null
                 ? earlier.formation()

@@ -35,11 +35,11 @@ final class LeaderCommitCheck {
 
     /** Whether that history lacks a record that is known to be committed in that cluster. */
     boolean isMissing(@Nullable FormationId formation, HistoryRange history) {
-        return missing(formation, history) != null;
+        return missingCommit(formation, history) != null;
     }
 
     /** The latest reported commit or the local commit point, if that history lacks it; otherwise null. */
-    private @Nullable Place missing(@Nullable FormationId formation, HistoryRange history) {
+    private @Nullable Place missingCommit(@Nullable FormationId formation, HistoryRange history) {
         Place own = context.history.committedPlace();
         return Stream.of(context.rollbackTracker.reportedCommit(formation), own)
                 .filter(history::lacks)
@@ -54,36 +54,37 @@ final class LeaderCommitCheck {
 
     /** Steps down if the newest history lacks a committed record, unless a connected peer may still supply it. */
     Transition check(@Nullable FormationId formation, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
-        Place missing = missing(formation, best);
-        return missing == null || context.links.all().stream().anyMatch(each -> isAwaited(each, missing, best, acked))
+        Place missing = missingCommit(formation, best);
+        return missing == null
+                        || context.links.all().stream().anyMatch(each -> shouldWaitFor(each, missing, best, acked))
                 ? Transition.STAY
-                : giveUp(formation, best, acked);
+                : stepDown(formation, best, acked);
     }
 
     /** Steps down because of the missing record, without waiting for other peers. */
-    Transition giveUp(@Nullable FormationId formation, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
-        Place missing = Objects.requireNonNull(missing(formation, best));
-        String why = describe(missing, best, acked);
+    Transition stepDown(@Nullable FormationId formation, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
+        Place missing = Objects.requireNonNull(missingCommit(formation, best));
+        String reason = describe(missing, best, acked);
         // Connected peers that are not awaited would not have changed the result either.
-        TreeSet<PeerId> unhelpful = heardOut(acked);
+        TreeSet<PeerId> unhelpful = respondedPeers(acked);
         for (Links.Link link : context.links.all()) {
-            if (shownEnd(link) != null && !isAwaited(link, missing, best, acked)) {
+            if (reportedEnd(link) != null && !shouldWaitFor(link, missing, best, acked)) {
                 unhelpful.add(link.peer);
             }
         }
-        context.election.suspend(why, unhelpful);
-        return Transition.look(context, Reason.COMMIT_MISSING, why);
+        context.election.suspend(reason, unhelpful);
+        return Transition.look(context, Reason.COMMIT_MISSING, reason);
     }
 
     /**
      * The connected peers whose current directory has accepted the epoch or had its history rejected. A peer with a
      * different directory is left out, because it may have a different history.
      */
-    TreeSet<PeerId> heardOut(Map<PeerId, Discovery.Acked> acked) {
+    TreeSet<PeerId> respondedPeers(Map<PeerId, Discovery.Acked> acked) {
         TreeSet<PeerId> here = new TreeSet<>();
         for (Links.Link link : context.links.all()) {
             Discovery.Acked promise = acked.get(link.peer);
-            if (sessions.isStranger(link)
+            if (sessions.isHistoryRejected(link)
                     || promise != null && promise.session().storage.equals(link.storage)) {
                 here.add(link.peer);
             }
@@ -95,12 +96,14 @@ final class LeaderCommitCheck {
      * Whether to wait for this peer: it is a voting member that has not yet accepted the epoch, and its log is newer
      * than {@code best} and may hold the missing record. The discovery timeout bounds the wait.
      */
-    private boolean isAwaited(Links.Link link, Place missing, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
+    private boolean shouldWaitFor(
+            Links.Link link, Place missing, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
         FollowerProgress session = sessions.of(link.peer);
         boolean mayYetPromise = session == null
-                ? !heardOut(acked).contains(link.peer) && !context.rollbackTracker.isRolledBack(link.peer, link.storage)
+                ? !respondedPeers(acked).contains(link.peer)
+                        && !context.rollbackTracker.isRolledBack(link.peer, link.storage)
                 : session.ackEpoch == null && !rollbackCheck.isRolledBack(session);
-        Zxid shown = shownEnd(link);
+        Zxid shown = reportedEnd(link);
         return mayYetPromise
                 && shown != null
                 && !shown.isBefore(missing.zxid())
@@ -113,10 +116,10 @@ final class LeaderCommitCheck {
      * that did not vote for this leader joins only after it hears of the epoch. The others have accepted it by then, so
      * without waiting every attempt would fail in the same way.
      */
-    private @Nullable Zxid shownEnd(Links.Link link) {
+    private @Nullable Zxid reportedEnd(Links.Link link) {
         FollowerProgress session = sessions.of(link.peer);
         if (session != null) {
-            return session.shownEnd;
+            return session.reportedEnd;
         }
         return link.latest != null && link.latest.state() == PeerState.LOOKING
                 ? link.latest.own().last()

@@ -8,7 +8,7 @@ final class LeaderReplication {
     private final LeaderSessions sessions;
     private long heartbeatAt;
     private long heartbeats;
-    private boolean beatNow;
+    private boolean heartbeatRequested;
 
     LeaderReplication(PeerContext context, LeaderSessions sessions) {
         this.context = context;
@@ -24,9 +24,9 @@ final class LeaderReplication {
         }
         HistorySender sender = new HistorySender(context, session.peer, session.session, epoch, () -> session.credit);
         session.sender = sender;
-        String impossible = sender.start(ack.range(), ack.commits());
-        if (impossible != null) {
-            sessions.end(session, Message.Rejection.FOREIGN_HISTORY, sessions.contradictionReason(session, impossible));
+        String conflict = sender.start(ack.range(), ack.commits());
+        if (conflict != null) {
+            sessions.end(session, Message.Rejection.FOREIGN_HISTORY, sessions.historyConflictReason(session, conflict));
         }
     }
 
@@ -34,8 +34,8 @@ final class LeaderReplication {
      * Makes the next {@link #replicate} send an extra heartbeat and returns its sequence number. Followers with too
      * many unanswered heartbeats are skipped and answer a later one.
      */
-    long heartbeatNow() {
-        beatNow = true;
+    long requestHeartbeat() {
+        heartbeatRequested = true;
         return heartbeats + 1;
     }
 
@@ -44,8 +44,8 @@ final class LeaderReplication {
         // Extra heartbeats do not delay the periodic ones, which go to every follower.
         boolean due = context.now - heartbeatAt
                 >= context.settings.timings().heartbeat().toNanos();
-        boolean beat = beatNow || due;
-        beatNow = false;
+        boolean beat = heartbeatRequested || due;
+        heartbeatRequested = false;
         heartbeatAt = due ? context.now : heartbeatAt;
         heartbeats += beat ? 1 : 0;
         FollowerProgress failed = null;
@@ -71,7 +71,7 @@ final class LeaderReplication {
                         session.session,
                         epoch,
                         heartbeats,
-                        session.told(context.history.committed()),
+                        session.commitToSend(context.history.committed()),
                         session.credit,
                         context.diskWaitNanos()));
     }

@@ -55,7 +55,7 @@ final class LeaderRollbackCheck {
         if (missing == null) {
             return null;
         }
-        context.effects.mark(Mark.ROLL_BACK_SEEN);
+        context.effects.mark(Mark.ROLLBACK_OBSERVED);
         if (certain != null) {
             // The follower may miss the rejection and return with a later accepted epoch, which would hide the
             // rollback.
@@ -84,7 +84,7 @@ final class LeaderRollbackCheck {
                 if (report.peer().equals(context.self)) {
                     String own = ownRollbackReason(report, epoch);
                     if (own != null) {
-                        context.effects.mark(Mark.OWN_ROLL_BACK_TOLD);
+                        context.effects.mark(Mark.OWN_ROLLBACK_REPORTED);
                         return Transition.rolledBack(context, own);
                     }
                 } else {
@@ -112,15 +112,15 @@ final class LeaderRollbackCheck {
             return;
         }
         FollowerProgress unpromised = acked.unpromised();
-        boolean certain = report.before(epoch).exceeds(unpromised.promise.epoch(), unpromised.shownEnd);
-        if (!certain && !report.exceeds(session.promise.epoch(), session.shownEnd)) {
+        boolean certain = report.before(epoch).exceeds(unpromised.promise.epoch(), unpromised.reportedEnd);
+        if (!certain && !report.exceeds(session.promise.epoch(), session.reportedEnd)) {
             return;
         }
         session.rollbackEvidence = report;
         // Remember only conclusive evidence. Otherwise the peer may have left and accepted a later epoch, and the
         // report of that may simply have arrived first.
         if (certain) {
-            context.effects.mark(Mark.ROLL_BACK_TOLD);
+            context.effects.mark(Mark.ROLLBACK_REPORTED);
             context.rollbackTracker.markRolledBack(session.peer, session.storage);
         }
     }
@@ -134,8 +134,8 @@ final class LeaderRollbackCheck {
             long promise = session.promise.epoch();
             Sighting missing = session.rollbackEvidence != null
                     ? session.rollbackEvidence
-                    : context.rollbackTracker.missingIn(session.peer, session.storage, promise, session.shownEnd);
-            sessions.expel(session, describe(Objects.requireNonNull(missing), promise, session.shownEnd));
+                    : context.rollbackTracker.missingIn(session.peer, session.storage, promise, session.reportedEnd);
+            sessions.expel(session, describe(Objects.requireNonNull(missing), promise, session.reportedEnd));
         }
     }
 
@@ -146,8 +146,8 @@ final class LeaderRollbackCheck {
     private @Nullable String ownRollbackReason(Sighting report, long epoch) {
         FollowerProgress own = sessions.own();
         Sighting before = report.promise() > epoch ? report : report.before(epoch);
-        return report.isOf(own.peer, own.storage) && before.exceeds(own.promise.epoch(), own.shownEnd)
-                ? describe(before, own.promise.epoch(), own.shownEnd)
+        return report.isOf(own.peer, own.storage) && before.exceeds(own.promise.epoch(), own.reportedEnd)
+                ? describe(before, own.promise.epoch(), own.reportedEnd)
                 : null;
     }
 

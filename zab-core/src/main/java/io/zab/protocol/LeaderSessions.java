@@ -39,7 +39,7 @@ final class LeaderSessions {
                 context.promise(),
                 context.history.durable(),
                 context.formation(),
-                context.replacesDamaged,
+                context.replacesCorrupt,
                 context.now,
                 context.settings.limits().forwardCreditBytes());
         byPeer.put(context.self, own);
@@ -90,8 +90,8 @@ final class LeaderSessions {
     }
 
     /** Sends a rejection with a reason. */
-    void refuse(PeerId to, long session, Message.Rejection reason, String why) {
-        context.send(to, new Message.Reject(session, reason, why, context.promise()));
+    void refuse(PeerId to, long session, Message.Rejection reason, String detail) {
+        context.send(to, new Message.Reject(session, reason, detail, context.promise()));
         Links.Link link = context.links.to(to);
         if (link != null && reason == Message.Rejection.FOREIGN_HISTORY) {
             rejectedDirectories.put(to, link.storage);
@@ -99,25 +99,25 @@ final class LeaderSessions {
     }
 
     /** Whether this leader has rejected the history of the directory at the other end of that link. */
-    boolean isStranger(Links.Link link) {
+    boolean isHistoryRejected(Links.Link link) {
         return link.storage.equals(rejectedDirectories.get(link.peer));
     }
 
-    void end(FollowerProgress session, Message.Rejection reason, String why) {
-        refuse(session.peer, session.session, reason, why);
+    void end(FollowerProgress session, Message.Rejection reason, String detail) {
+        refuse(session.peer, session.session, reason, detail);
         end(session.peer);
     }
 
     /** Ends a rolled-back follower's session and removes it from the peers that were recently heard from. */
-    void expel(FollowerProgress session, String why) {
-        end(session, Message.Rejection.ROLLED_BACK, why);
+    void expel(FollowerProgress session, String reason) {
+        end(session, Message.Rejection.ROLLED_BACK, reason);
         former.remove(session.peer);
     }
 
     /** The rejection message for a follower whose history conflicts with this one. */
-    String contradictionReason(FollowerProgress session, String impossible) {
+    String historyConflictReason(FollowerProgress session, String conflict) {
         return "the history of peer " + session.peer + " conflicts with that of its leader, peer " + context.self + ": "
-                + impossible + ". One of the two has lost acknowledged writes and the other may hold the only copy, so "
+                + conflict + ". One of the two has lost acknowledged writes and the other may hold the only copy, so "
                 + "delete neither data directory. Back up the directory of peer " + session.peer
                 + " before restarting it, because it may then truncate records that the leader lacks. To "
                 + "keep the leader's history, stop peer " + session.peer
@@ -179,7 +179,7 @@ final class LeaderSessions {
      * Whether the peers that accepted this epoch are a quorum for the next one. Only they act on a {@code HandOver} of
      * this epoch.
      */
-    boolean promisedAreQuorum() {
+    boolean acceptorsAreQuorum() {
         return areQuorum(session -> session.ackEpoch != null);
     }
 

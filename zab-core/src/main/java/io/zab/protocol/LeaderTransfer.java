@@ -31,7 +31,7 @@ final class LeaderTransfer {
 
     private @Nullable FollowerProgress target;
     private Reason reason = Reason.HANDED_OVER;
-    private String why = "";
+    private String detail = "";
     /** The log end when the transfer began. */
     private Zxid toCatchUp = Zxid.NONE;
 
@@ -76,31 +76,31 @@ final class LeaderTransfer {
         if (session != null && unsuitable == null) {
             begin(session, Reason.HANDED_OVER, "");
         } else {
-            context.effects.mark(Mark.HAND_OVER_TO_THE_UNFIT);
+            context.effects.mark(Mark.TRANSFER_TARGET_UNSUITABLE);
             fail(unsuitable == null ? "no follower is an up-to-date voting member with a responsive disk" : unsuitable);
         }
     }
 
     /** Starts a transfer to the best target. Does nothing if a transfer is in progress or no follower is suitable. */
-    void beginToBestTarget(Reason reason, String why) {
+    void beginToBestTarget(Reason reason, String detail) {
         FollowerProgress best = target == null ? bestTarget() : null;
         if (best != null) {
-            begin(best, reason, why);
+            begin(best, reason, detail);
         }
     }
 
     /** Like {@link #beginToBestTarget}, but only to a follower whose state machine has not been stalled recently. */
-    void beginToHealthyTarget(String why) {
+    void beginToHealthyTarget(String detail) {
         FollowerProgress best = target == null ? bestTarget() : null;
         if (best != null && context.links.applyRank(best.peer) > ApplyHealth.RECOVERED) {
-            begin(best, Reason.HANDED_OVER, why);
+            begin(best, Reason.HANDED_OVER, detail);
         }
     }
 
-    private void begin(FollowerProgress to, Reason reason, String why) {
+    private void begin(FollowerProgress to, Reason reason, String detail) {
         target = to;
         this.reason = reason;
-        this.why = why;
+        this.detail = detail;
         toCatchUp = context.history.last();
         since = context.now;
         draining = false;
@@ -156,23 +156,23 @@ final class LeaderTransfer {
         String unsuitable =
                 sessions.has(to) ? unsuitableReason(to.peer, to) : "the session of peer " + to.peer + " has ended";
         if (unsuitable != null) {
-            return giveUp(to, unsuitable);
+            return abandon(to, unsuitable);
         }
         Zxid last = context.history.last();
         if (!draining && !to.match.isBefore(toCatchUp)) {
             draining = true;
             since = context.now;
-            context.step(FailoverStep.Kind.HANDING_OVER, to.peer, epoch, last, why);
+            context.reportStep(FailoverStep.Kind.HANDING_OVER, to.peer, epoch, last, detail);
         }
         if (draining
                 && to.match.equals(last)
                 && context.history.committed().equals(last)
-                && sessions.promisedAreQuorum()) {
+                && sessions.acceptorsAreQuorum()) {
             return complete(to.peer);
         }
         long waited = context.now - since;
         return waited > context.settings.timings().handOver().toNanos()
-                ? giveUp(
+                ? abandon(
                         to,
                         "peer " + to.peer + " had not caught up after " + millis(waited) + ": it holds " + to.match
                                 + ", the log ends at " + last + ", of which " + context.history.committed()
@@ -180,9 +180,9 @@ final class LeaderTransfer {
                 : Transition.STAY;
     }
 
-    private Transition giveUp(FollowerProgress to, String because) {
+    private Transition abandon(FollowerProgress to, String because) {
         context.effects.mark(Mark.HAND_OVER_GIVEN_UP);
-        context.step(FailoverStep.Kind.HAND_OVER_GIVEN_UP, to.peer, epoch, context.history.last(), because);
+        context.reportStep(FailoverStep.Kind.HAND_OVER_GIVEN_UP, to.peer, epoch, context.history.last(), because);
         target = null;
         draining = false;
         fail(because);
@@ -197,7 +197,7 @@ final class LeaderTransfer {
         }
         context.transferWaiters.add(requests, to, epoch);
         requests.clear();
-        return announceTarget(to, reason, "to peer " + to + (why.isEmpty() ? "" : ": " + why));
+        return announceTarget(to, reason, "to peer " + to + (detail.isEmpty() ? "" : ": " + detail));
     }
 
     /**
@@ -205,22 +205,23 @@ final class LeaderTransfer {
      * followers are not a quorum, it falls back to an election, because the other peers would not learn of the
      * transfer.
      */
-    Transition completeToSelf(Reason reason, String why) {
-        if (!sessions.promisedAreQuorum()) {
-            return Transition.look(context, reason, why);
+    Transition completeToSelf(Reason reason, String detail) {
+        if (!sessions.acceptorsAreQuorum()) {
+            return Transition.look(context, reason, detail);
         }
         context.effects.mark(Mark.HANDED_OVER_TO_ITSELF);
-        return announceTarget(context.self, reason, "to itself: " + why);
+        return announceTarget(context.self, reason, "to itself: " + detail);
     }
 
     private Transition announceTarget(PeerId to, Reason reason, String detail) {
         Zxid commit = context.history.committed();
         for (FollowerProgress session : sessions.all()) {
             if (session != sessions.own()) {
-                context.send(session.peer, new Message.HandOver(session.session, epoch, to, session.told(commit)));
+                context.send(
+                        session.peer, new Message.HandOver(session.session, epoch, to, session.commitToSend(commit)));
             }
         }
-        context.step(FailoverStep.Kind.HANDED_OVER, to, epoch, context.history.last(), detail);
+        context.reportStep(FailoverStep.Kind.HANDED_OVER, to, epoch, context.history.last(), detail);
         return Transition.follow(context, to, reason, detail);
     }
 

@@ -23,7 +23,7 @@ final class Leading extends PeerRole {
     private final Discovery discovery;
     private final LeaderReplication replication;
     private final Synchronisation synchronisation;
-    private final boolean succeeds;
+    private final boolean isSuccessor;
 
     /** How many disk stall limits an established leader tolerates before it steps down. */
     private int diskStallMultiplier = 2;
@@ -39,11 +39,11 @@ final class Leading extends PeerRole {
     /**
      * Creates the role.
      *
-     * @param succeeds true if the previous leader named this peer, false if it was elected
+     * @param isSuccessor true if the previous leader named this peer, false if it was elected
      */
-    Leading(PeerContext context, boolean succeeds) {
+    Leading(PeerContext context, boolean isSuccessor) {
         super(context);
-        this.succeeds = succeeds;
+        this.isSuccessor = isSuccessor;
         sessions = new LeaderSessions(context);
         LeaderRollbackCheck rollbackCheck = new LeaderRollbackCheck(context, sessions);
         admission = new LeaderAdmission(context, sessions, rollbackCheck);
@@ -95,7 +95,7 @@ final class Leading extends PeerRole {
                         : synchronisation.hasBegun() ? Mark.LEADER_ENDED_IN_SYNC : Mark.LEADER_ENDED_IN_DISCOVERY);
         if (!established()) {
             if (synchronisation.formsCluster()) {
-                context.effects.mark(Mark.FORMING_INTERRUPTED);
+                context.effects.mark(Mark.BOOTSTRAP_INTERRUPTED);
             }
             context.election.recordLeadershipFailure();
         }
@@ -155,7 +155,7 @@ final class Leading extends PeerRole {
                 || message instanceof Message.Records;
         if (history && discovery.adoptsFrom(session)) {
             Transition next = discovery.onAdopted(message);
-            return next.stays() ? maybeFixHistory() : next;
+            return next.stays() ? advanceDiscovery() : next;
         }
         if (broadcast != null && session.upToDate && message instanceof Message.Forward forward) {
             return broadcast.onForward(session, forward);
@@ -220,7 +220,7 @@ final class Leading extends PeerRole {
     }
 
     /** Makes a prospective leader step down as soon as the remaining peers are not a quorum (ZOOKEEPER-3109). */
-    private Transition remainingVoters(String why) {
+    private Transition remainingVoters(String reason) {
         if (established()) {
             return Transition.STAY;
         }
@@ -230,10 +230,10 @@ final class Leading extends PeerRole {
         }
         if (context.quorumIsLinked()) {
             // Discovery may have been waiting for the peer that left.
-            return synchronisation.hasBegun() ? Transition.STAY : maybeFixHistory();
+            return synchronisation.hasBegun() ? Transition.STAY : advanceDiscovery();
         }
         context.effects.mark(Mark.VOTERS_LEFT);
-        return Transition.look(context, Reason.VOTERS_LEFT, why);
+        return Transition.look(context, Reason.VOTERS_LEFT, reason);
     }
 
     @Override
@@ -243,10 +243,10 @@ final class Leading extends PeerRole {
     }
 
     @Override
-    Zxid lentFrom() {
-        Zxid from = super.lentFrom();
+    Zxid retainAfter() {
+        Zxid from = super.retainAfter();
         for (FollowerProgress session : sessions.all()) {
-            from = session.sender == null ? from : Zxid.min(from, session.sender.lentFrom());
+            from = session.sender == null ? from : Zxid.min(from, session.sender.retainAfter());
         }
         return from;
     }
@@ -263,16 +263,16 @@ final class Leading extends PeerRole {
             return next;
         }
         if (!synchronisation.hasBegun()) {
-            return maybeFixHistory();
+            return advanceDiscovery();
         }
         context.effects.mark(Mark.PROMISED_LATE);
         if (sessions.has(session)) {
-            synchronisation.bring(session);
+            synchronisation.startFollowerSync(session);
         }
         return Transition.STAY;
     }
 
-    private Transition maybeFixHistory() {
+    private Transition advanceDiscovery() {
         Transition next = discovery.advance();
         return next.stays() && discovery.isComplete() ? synchronisation.begin(discovery.epoch()) : next;
     }
@@ -305,7 +305,7 @@ final class Leading extends PeerRole {
         diskStallMultiplier = Math.max(diskStallMultiplier, context.election.timeoutMultiplier());
         broadcast = new Broadcast(context, sessions, replication, discovery.epoch());
         synchronisation.end();
-        if (succeeds) {
+        if (isSuccessor) {
             context.effects.mark(Mark.SUCCESSOR_ESTABLISHED);
         }
         broadcast.begin();
@@ -322,7 +322,7 @@ final class Leading extends PeerRole {
     }
 
     /** Starts a transfer to the best target because this node is shutting down. */
-    void makeWay() {
+    void transferForShutdown() {
         if (broadcast != null) {
             broadcast.leaderTransfer().beginToBestTarget(Reason.HANDED_OVER, "this node is being closed");
         }
@@ -341,7 +341,7 @@ final class Leading extends PeerRole {
 
     @Override
     Transition stored() {
-        return synchronisation.hasBegun() ? Transition.STAY : maybeFixHistory();
+        return synchronisation.hasBegun() ? Transition.STAY : advanceDiscovery();
     }
 
     @Override
@@ -381,7 +381,7 @@ final class Leading extends PeerRole {
     }
 
     @Override
-    String missing() {
+    String notReadyReason() {
         if (broadcast != null) {
             return "established as leader, still applying the inherited history";
         }

@@ -48,7 +48,7 @@ final class LearnerPromotion {
             // A configuration inherited from the previous leader was committed with this epoch record and is sealed
             // too.
             boolean own = newest.zxid().epoch() == epochRecord.epoch();
-            context.effects.mark(own ? Mark.REBOUND : Mark.REBINDING_INHERITED);
+            context.effects.mark(own ? Mark.PROMOTED : Mark.PROMOTION_INHERITED);
             Broadcast.propose(context, sessions, LeaderRecords.seal(context, newest.zxid()));
         }
     }
@@ -99,7 +99,7 @@ final class LearnerPromotion {
 
     private void promote(FollowerProgress learner, Configuration earlier) {
         if (!promoted.add(learner.peer)) {
-            context.effects.mark(Mark.REBOUND_AGAIN);
+            context.effects.mark(Mark.PROMOTED_AGAIN);
         }
         lastPromoted = learner.peer;
         TreeMap<PeerId, StorageId> voters = new TreeMap<>(earlier.voters());

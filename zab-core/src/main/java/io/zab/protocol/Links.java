@@ -22,7 +22,7 @@ final class Links {
          * The peers that the other side hears. Null until it reports them; the handshake has shown that both ways work.
          */
         @Nullable
-        SortedSet<PeerId> theyHear;
+        SortedSet<PeerId> heardByRemote;
 
         Message.@Nullable Notify latest;
 
@@ -43,12 +43,12 @@ final class Links {
         this.timeoutNanos = timeoutNanos;
     }
 
-    void up(Link link) {
+    void add(Link link) {
         links.put(link.peer, link);
     }
 
     /** Removes the link if it is the current one, and returns whether it was. */
-    boolean down(PeerId peer, long number) {
+    boolean remove(PeerId peer, long number) {
         Link link = links.get(peer);
         return link != null && link.number == number && links.remove(peer) != null;
     }
@@ -87,7 +87,7 @@ final class Links {
     }
 
     /** The peers heard from within the link timeout. */
-    SortedSet<PeerId> heard(long now) {
+    SortedSet<PeerId> recentlyHeard(long now) {
         TreeSet<PeerId> heard = new TreeSet<>();
         for (Link link : links.values()) {
             if (now - link.lastHeard <= timeoutNanos) {
@@ -101,7 +101,8 @@ final class Links {
      * Whether each side hears the other. Votes over one-way links could elect a leader that cannot lead (see the guards
      * in {@link Looking}).
      */
-    boolean twoWay(Link link, long now) {
-        return now - link.lastHeard <= timeoutNanos && (link.theyHear == null || link.theyHear.contains(self));
+    boolean isConnectedBothWays(Link link, long now) {
+        return now - link.lastHeard <= timeoutNanos
+                && (link.heardByRemote == null || link.heardByRemote.contains(self));
     }
 }

@@ -34,7 +34,7 @@ final class Looking extends PeerRole {
     /** The content of the last notification, kept to detect changes. */
     private record Announced(@Nullable PeerId vote, boolean candidate, SortedSet<PeerId> heard) {}
 
-    private boolean settled;
+    private boolean logSettled;
     private boolean candidate;
     private @Nullable PeerId vote;
     /** Every peer voted for in this election. This peer follows any of them that becomes leader. */
@@ -59,7 +59,7 @@ final class Looking extends PeerRole {
     /**
      * Creates a role that waits for {@code successor}, named by the previous leader, instead of holding an election.
      */
-    static Looking after(PeerContext context, PeerId successor) {
+    static Looking awaitingSuccessor(PeerContext context, PeerId successor) {
         Looking looking = new Looking(context);
         looking.successor = successor;
         looking.votedFor.add(successor);
@@ -106,7 +106,7 @@ final class Looking extends PeerRole {
     @Override
     void enter() {
         successorUntil = context.now + context.settings.timings().handOver().toNanos();
-        context.step(FailoverStep.Kind.LOOKING, successor, 0, context.history.last(), "");
+        context.reportStep(FailoverStep.Kind.LOOKING, successor, 0, context.history.last(), "");
         if (!context.history.settled()) {
             context.effects.mark(Mark.WAITED_FOR_LOG);
         }
@@ -117,7 +117,7 @@ final class Looking extends PeerRole {
     Transition on(PeerId from, Message message) {
         if (message instanceof Message.Notify notify) {
             learnCommit(notify);
-            Transition next = followed(from, notify);
+            Transition next = maybeFollow(from, notify);
             if (next.stays()) {
                 revote();
             }
@@ -134,7 +134,7 @@ final class Looking extends PeerRole {
                             "peer " + context.self + " is looking",
                             context.promise()));
         }
-        return drop(from, message, settled ? Dropped.NOT_IN_THIS_ROLE : Dropped.LOG_NOT_SETTLED);
+        return drop(from, message, logSettled ? Dropped.NOT_IN_THIS_ROLE : Dropped.LOG_NOT_SETTLED);
     }
 
     @Override
@@ -152,13 +152,13 @@ final class Looking extends PeerRole {
 
     @Override
     Transition endOfInput() {
-        if (!settled) {
+        if (!logSettled) {
             // Wait for the previous role's writes: votes must describe the complete, durable history (rule G6).
             if (!context.history.settled()) {
                 return Transition.STAY;
             }
-            settled = true;
-            context.step(FailoverStep.Kind.LOG_SETTLED, null, 0, context.history.last(), "");
+            logSettled = true;
+            context.reportStep(FailoverStep.Kind.LOG_SETTLED, null, 0, context.history.last(), "");
         }
         if (declaredLeader != null) {
             return declaredLeader.equals(context.self)
@@ -172,7 +172,7 @@ final class Looking extends PeerRole {
         for (Links.Link link : context.links.all()) {
             if (link.latest != null) {
                 learnCommit(link.latest);
-                Transition next = followed(link.peer, link.latest);
+                Transition next = maybeFollow(link.peer, link.latest);
                 if (!next.stays()) {
                     return next;
                 }
@@ -194,7 +194,7 @@ final class Looking extends PeerRole {
      * session instead (sync plan row 8).
      */
     private void learnCommit(Message.Notify notify) {
-        if (settled
+        if (logSettled
                 && context.history.holds(notify.knownCommit())
                 && context.history.learnCommit(notify.knownCommit().zxid())) {
             context.effects.mark(Mark.COMMIT_LEARNED_FROM_VOTE);
@@ -209,15 +209,15 @@ final class Looking extends PeerRole {
      * been elected by that vote and need this peer for its quorum. It is also followed once it has chosen an epoch,
      * since it may need a latecomer while its other followers spend minutes receiving a snapshot.
      */
-    private Transition followed(PeerId from, Message.Notify notify) {
+    private Transition maybeFollow(PeerId from, Message.Notify notify) {
         Links.Link link = context.links.to(from);
         boolean prospective = notify.state() == PeerState.LEADING_PROSPECTIVE;
         boolean elected = votedFor.contains(from) || hasAcceptableEpoch(from, notify.epoch());
         boolean leads = notify.state() == PeerState.LEADING_ESTABLISHED || prospective && elected;
-        if (!settled
+        if (!logSettled
                 || !leads
                 || link == null
-                || !context.links.twoWay(link, context.now)
+                || !context.links.isConnectedBothWays(link, context.now)
                 || context.election.isSkipped(from, notify.epoch())) {
             return Transition.STAY;
         }
@@ -247,12 +247,12 @@ final class Looking extends PeerRole {
     // ---- the vote
 
     private void revote() {
-        if (!settled) {
+        if (!logSettled) {
             return;
         }
         if (successor != null) {
             vote = successor;
-            announceNews();
+            announceIfChanged();
             return;
         }
         candidate = isCandidate();
@@ -264,17 +264,17 @@ final class Looking extends PeerRole {
             }
         }
         if (best != null && !best.peer().equals(vote)) {
-            context.step(FailoverStep.Kind.VOTED, best.peer(), 0, best.last(), "");
+            context.reportStep(FailoverStep.Kind.VOTED, best.peer(), 0, best.last(), "");
         }
         vote = best == null ? null : best.peer();
         if (vote != null) {
             votedFor.add(vote);
         }
-        announceNews();
+        announceIfChanged();
     }
 
-    private void announceNews() {
-        if (!new Announced(vote, candidate, context.links.heard(context.now)).equals(announced)) {
+    private void announceIfChanged() {
+        if (!new Announced(vote, candidate, context.links.recentlyHeard(context.now)).equals(announced)) {
             repeatEvery = REPEAT_FIRST_NANOS;
             announce();
         }
@@ -293,7 +293,8 @@ final class Looking extends PeerRole {
         TreeSet<PeerId> connected = new TreeSet<>();
         connected.add(context.self);
         for (Links.Link link : context.links.all()) {
-            if (context.links.twoWay(link, context.now) && membership.countsInDiscovery(link.peer, link.storage)) {
+            if (context.links.isConnectedBothWays(link, context.now)
+                    && membership.countsInDiscovery(link.peer, link.storage)) {
                 connected.add(link.peer);
             }
         }
@@ -315,8 +316,9 @@ final class Looking extends PeerRole {
         return latest != null
                         && latest.state() == PeerState.LOOKING
                         && latest.candidate()
-                        && context.links.twoWay(link, context.now)
-                        && (context.membership().countsInDiscovery(link.peer, link.storage) || knowsMore(latest))
+                        && context.links.isConnectedBothWays(link, context.now)
+                        && (context.membership().countsInDiscovery(link.peer, link.storage)
+                                || mayHaveNewerConfiguration(latest))
                 ? latest.own()
                 : null;
     }
@@ -325,7 +327,7 @@ final class Looking extends PeerRole {
      * Whether the candidate's log is longer and so may hold a newer configuration that makes it a voting member.
      * Without the votes of peers that missed its promotion, it might never reach a quorum.
      */
-    private boolean knowsMore(Message.Notify candidate) {
+    private boolean mayHaveNewerConfiguration(Message.Notify candidate) {
         return candidate.own().last().isAfter(context.history.durable());
     }
 
@@ -342,7 +344,7 @@ final class Looking extends PeerRole {
                 continue;
             }
             if (link.latest != null
-                    && context.links.twoWay(link, context.now)
+                    && context.links.isConnectedBothWays(link, context.now)
                     && link.latest.state() == PeerState.LOOKING
                     && context.self.equals(link.latest.vote())) {
                 supporters.add(link.peer);
@@ -363,19 +365,19 @@ final class Looking extends PeerRole {
         if (!unanimous) {
             context.effects.mark(Mark.ELECTED_WITH_DISSENT);
         }
-        context.step(FailoverStep.Kind.ELECTED, null, 0, context.history.last(), "by " + supporters);
+        context.reportStep(FailoverStep.Kind.ELECTED, null, 0, context.history.last(), "by " + supporters);
         return new Transition(new Leading(context), Reason.ELECTED, "by " + supporters);
     }
 
     private void announce() {
-        announced = new Announced(vote, candidate, context.links.heard(context.now));
+        announced = new Announced(vote, candidate, context.links.recentlyHeard(context.now));
         repeatAt = context.now + repeatEvery;
         repeatEvery = Math.min(2 * repeatEvery, REPEAT_MAX_NANOS);
         context.notifyAll(this);
     }
 
     @Override
-    String missing() {
+    String notReadyReason() {
         return context.history.settled()
                 ? ElectionDiagnostics.describe(context)
                 : "waiting for the previous role's log writes to become durable";

@@ -24,9 +24,9 @@ public enum Mark {
     /** An adoption used a snapshot. */
     ADOPTED_SNAP,
     /** A bootstrapping leader stepped down before all voters had acknowledged its epoch record. */
-    FORMING_INTERRUPTED,
+    BOOTSTRAP_INTERRUPTED,
     /** A bootstrapping leader found the bootstrap record of an earlier attempt. */
-    FORMING_RESUMED,
+    BOOTSTRAP_RESUMED,
     /** The seal was appended. */
     SEALED,
     /** A leader stepped down during discovery. */
@@ -48,19 +48,19 @@ public enum Mark {
     /** A learner caught up with the leader. */
     LEARNER_SYNCED,
     /** A leader committed and sealed its own promotion of a learner. */
-    REBOUND,
+    PROMOTED,
     /** A leader sealed a configuration that an earlier leader had left unsealed. */
-    REBINDING_INHERITED,
+    PROMOTION_INHERITED,
     /** A leader stepped down before it had sealed a configuration. */
-    REBINDING_INTERRUPTED,
+    PROMOTION_INTERRUPTED,
     /** A leader promoted the same peer again, with yet another directory. */
-    REBOUND_AGAIN,
+    PROMOTED_AGAIN,
     /** A leader rejected a follower whose directory held less than had been observed. */
-    ROLL_BACK_SEEN,
+    ROLLBACK_OBSERVED,
     /** A leader learned from an {@code AckEpoch} that another peer's directory was rolled back. */
-    ROLL_BACK_TOLD,
+    ROLLBACK_REPORTED,
     /** A peer received a report that its own directory was rolled back. */
-    OWN_ROLL_BACK_TOLD,
+    OWN_ROLLBACK_REPORTED,
     /** A looking peer advanced its commit point from a vote. */
     COMMIT_LEARNED_FROM_VOTE,
     /** A leader yielded to a voter's higher accepted epoch. */
@@ -82,7 +82,7 @@ public enum Mark {
     /** A pause of this process was left out of protocol time. */
     OWN_PAUSE,
     /** Several reads of one peer shared a read index request. */
-    READS_SHARED_A_QUESTION,
+    READS_SHARED_A_REQUEST,
     /** One heartbeat round answered the read index requests of several peers. */
     READS_SHARED_A_ROUND,
     /** A read index request was repeated in a new session. */
@@ -106,7 +106,7 @@ public enum Mark {
     /** A follower ignored a commit point because its log did not hold the epoch record yet. */
     COMMIT_HELD_BACK,
     /** A follower sent its newer history to its leader. */
-    HISTORY_LENT,
+    HISTORY_SENT_TO_LEADER,
     /** A leader learned of an established leader in a later epoch. */
     DEPOSED,
     /** A prospective leader stepped down at once because the remaining peers were not a quorum. */
@@ -126,7 +126,7 @@ public enum Mark {
     /** A prospective leader stepped down because no quorum accepted its epoch in time. */
     DISCOVERY_TIMED_OUT,
     /** A prospective leader learned from the adopted history that it is not a voting member. */
-    FOUND_THAT_IT_DOES_NOT_COUNT,
+    LEADER_IS_A_LEARNER,
     /** A batch was closed because the next forwarded block did not fit. */
     BLOCK_DID_NOT_FIT,
     /** A session ended because the records that the follower needed could no longer be read. */
@@ -150,7 +150,7 @@ public enum Mark {
     /** A read index request arrived during a heartbeat round and had to wait for the next one. */
     READ_MISSED_A_ROUND,
     /** A transfer request was rejected because the requested target, or every follower, was unsuitable. */
-    HAND_OVER_TO_THE_UNFIT,
+    TRANSFER_TARGET_UNSUITABLE,
     /** A graceful shutdown reached its time limit with work unfinished. */
     LEFT_WITHOUT_WAITING_ON,
     /** A graceful shutdown ended at once because no quorum was reachable. */

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li><em>Virgin</em>: it holds no configuration.
- *   <li><em>Forming</em> (bootstrap): it holds a configuration but no seal. A quorum is all voters.
+ *   <li><em>Bootstrapping</em>: it holds a configuration but no seal. A quorum is all voters.
  *   <li><em>Formed</em>: it holds a seal. A quorum is a majority of every active configuration. The active ones are the
  *       newest that is sealed or known to be committed, and all later ones.
  * </ul>
@@ -65,18 +65,18 @@ final class Membership {
     }
 
     /** Whether the log holds no configuration. */
-    boolean virgin() {
+    boolean isUnconfigured() {
         return active.length == 0;
     }
 
     /** The newest configuration, or null if there is none. */
     @Nullable
     Configuration newest() {
-        return virgin() ? null : active[0];
+        return isUnconfigured() ? null : active[0];
     }
 
     /** Whether any active configuration registers this directory, as a current, outgoing or incoming voter. */
-    boolean binds(PeerId peer, StorageId storage) {
+    boolean registers(PeerId peer, StorageId storage) {
         for (Configuration each : active) {
             if (each.binds(peer, storage)) {
                 return true;

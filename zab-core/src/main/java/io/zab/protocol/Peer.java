@@ -35,7 +35,7 @@ public final class Peer {
     private final GracefulShutdown shutdown;
     private final SnapshotPublisher snapshots;
     /** The state of the data directory when this process started. */
-    private final Opening found;
+    private final Opening stateAtStart;
 
     private PeerRole role;
     private long linkPingAt;
@@ -56,11 +56,11 @@ public final class Peer {
         context = new PeerContext(settings, recovered, effects, random);
         this.shutdown = new GracefulShutdown(context);
         role = new Stopped(context);
-        found = Opening.of(recovered, settings.boot());
+        stateAtStart = Opening.of(recovered, settings.boot());
         snapshots = new SnapshotPublisher(
                 context,
                 recovered.snapshot() == null ? null : recovered.snapshot().zxid(),
-                () -> role.lentFrom());
+                () -> role.retainAfter());
     }
 
     /** Starts the peer. Call this once, before any other input. */
@@ -103,7 +103,7 @@ public final class Peer {
         context.feed.pump();
         if (context.now - linkPingAt >= 0) {
             linkPingAt = context.now + context.settings.timings().heartbeat().toNanos();
-            Message.LinkPing ping = new Message.LinkPing(context.links.heard(context.now));
+            Message.LinkPing ping = new Message.LinkPing(context.links.recentlyHeard(context.now));
             for (Links.Link link : context.links.all()) {
                 context.send(link.peer, ping);
             }
@@ -113,7 +113,7 @@ public final class Peer {
         if (context.submissions.superseded() && role.role() != Role.STOPPED) {
             close(Reason.SUPERSEDED);
         }
-        String contradiction = context.contradiction();
+        String contradiction = context.settingsConflict();
         if (contradiction != null && role.role() != Role.STOPPED) {
             close(Reason.CONFIGURATION_REFUSED, contradiction);
         }
@@ -136,7 +136,7 @@ public final class Peer {
     private void reportReady() {
         boolean now = context.submissions.open();
         if (now && !ready) {
-            context.step(FailoverStep.Kind.READY, role.leader(), role.epoch(), context.feed.applied(), "");
+            context.reportStep(FailoverStep.Kind.READY, role.leader(), role.epoch(), context.feed.applied(), "");
         }
         ready = now;
         // From this point on, other peers rely on this peer's acknowledgements.
@@ -158,12 +158,12 @@ public final class Peer {
             linkDown(peer, former.number, "replaced by another link");
         }
         context.rollbackTracker.checkOnConnect(peer, theirs);
-        context.links.up(new Links.Link(peer, link, theirs.storage(), context.now));
-        Sighting forgotten = context.rollbackTracker.lostBy(peer, theirs);
+        context.links.add(new Links.Link(peer, link, theirs.storage(), context.now));
+        Sighting forgotten = context.rollbackTracker.rollbackEvidence(peer, theirs);
         if (forgotten != null) {
-            String why =
+            String reason =
                     LeaderRollbackCheck.describe(forgotten, theirs.promise().epoch(), theirs.last());
-            context.send(peer, new Message.Forgotten(forgotten, why));
+            context.send(peer, new Message.Forgotten(forgotten, reason));
         }
         context.notify(peer, role);
         step(role.linkUp(peer));
@@ -171,7 +171,7 @@ public final class Peer {
 
     /** Reports that a link is down. */
     public void linkDown(PeerId peer, long link, String detail) {
-        if (context.links.down(peer, link)) {
+        if (context.links.remove(peer, link)) {
             step(role.linkDown(peer, detail));
         }
     }
@@ -193,11 +193,11 @@ public final class Peer {
         }
         current.lastHeard = context.now;
         if (message instanceof Message.LinkPing ping) {
-            current.theyHear = ping.heard();
+            current.heardByRemote = ping.heard();
             return;
         }
         if (message instanceof Message.Notify notify) {
-            current.theyHear = notify.heard();
+            current.heardByRemote = notify.heard();
             current.latest = notify;
             if (notify.state() == PeerState.LOOKING && role.role() != Role.LOOKING) {
                 context.notify(from, role); // Help the looking peer find the leader.
@@ -223,12 +223,12 @@ public final class Peer {
      */
     private Transition onForgotten(Message.Forgotten forgotten) {
         Sighting seen = forgotten.seen();
-        boolean older = seen.isOf(context.self, found.storage())
-                && seen.exceeds(found.promise().epoch(), found.last());
+        boolean older = seen.isOf(context.self, stateAtStart.storage())
+                && seen.exceeds(stateAtStart.promise().epoch(), stateAtStart.last());
         if (!older || hasServed || role.role() == Role.STOPPED) {
             return Transition.STAY;
         }
-        context.effects.mark(Mark.OWN_ROLL_BACK_TOLD);
+        context.effects.mark(Mark.OWN_ROLLBACK_REPORTED);
         return Transition.rolledBack(context, forgotten.why());
     }
 
@@ -238,15 +238,15 @@ public final class Peer {
     }
 
     /** Requests a leadership transfer. {@link Effects#transferred} reports the result exactly once. */
-    public void transfer(Transfer wish) {
+    public void transfer(Transfer transfer) {
         if (role instanceof Leading leading && leading.established()) {
-            leading.transfer(wish);
+            leading.transfer(transfer);
             return;
         }
         PeerId leader = role.leader();
         boolean other = leader != null && !leader.equals(context.self);
         context.effects.transferred(
-                wish,
+                transfer,
                 "peer " + context.self + " is not the leader" + (other ? "; send the request to peer " + leader : ""));
     }
 
@@ -285,7 +285,7 @@ public final class Peer {
     public void stored(long number) {
         context.history.onStored(number, context.now);
         context.feed.onStored(number);
-        context.gate.durableThrough(number);
+        context.gate.releaseThrough(number);
         step(role.stored());
     }
 

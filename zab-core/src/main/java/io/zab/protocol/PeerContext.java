@@ -28,7 +28,7 @@ final class PeerContext {
     /** The leadership id that this process writes into the batches of epochs it leads. */
     final int leadership;
     /** Whether this directory replaces a quarantined one. If so, being empty does not mean that the cluster is new. */
-    final boolean replacesDamaged;
+    final boolean replacesCorrupt;
 
     final Effects effects;
     final RandomGenerator random;
@@ -42,7 +42,7 @@ final class PeerContext {
     final ReadBarriers barriers;
     final ElectionState election;
     final RollbackTracker rollbackTracker =
-            new RollbackTracker((peer, directory) -> membership().binds(peer, directory));
+            new RollbackTracker((peer, directory) -> membership().registers(peer, directory));
     final TransferWaiters transferWaiters;
 
     /** This peer's acknowledgements to itself, after they have passed the durable gate. */
@@ -63,14 +63,14 @@ final class PeerContext {
     private long lastSession;
     private @Nullable Membership membership;
     private long membershipVersion = -1;
-    private @Nullable String contradiction;
+    private @Nullable String settingsConflict;
 
     PeerContext(PeerSettings settings, Recovered recovered, Effects effects, RandomGenerator random) {
         this.settings = settings;
         this.self = settings.self();
         this.storage = recovered.storage();
         this.leadership = settings.boot().leadership();
-        this.replacesDamaged = recovered.replacesDamaged();
+        this.replacesCorrupt = recovered.replacesDamaged();
         this.effects = effects;
         this.random = random;
         this.promise = recovered.promise();
@@ -92,16 +92,16 @@ final class PeerContext {
         if (membership == null || membershipVersion != history.membershipVersion()) {
             membership = Membership.of(history.configurations(), history.committed(), settings.voters());
             membershipVersion = history.membershipVersion();
-            contradiction = FormedWith.contradiction(settings, history.configurations());
+            settingsConflict = FormedWith.contradiction(settings, history.configurations());
         }
         return membership;
     }
 
     /** How this peer's settings conflict with the configuration in its log, or null if they match. */
     @Nullable
-    String contradiction() {
+    String settingsConflict() {
         membership();
-        return contradiction;
+        return settingsConflict;
     }
 
     @Nullable
@@ -219,13 +219,13 @@ final class PeerContext {
                         credentials(),
                         looking == null ? null : looking.vote(),
                         looking != null && looking.candidate(),
-                        links.heard(now),
+                        links.recentlyHeard(now),
                         role.leader(),
                         role.epoch(),
                         history.committedPlace()));
     }
 
-    void step(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {
+    void reportStep(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {
         effects.step(kind, peer, epoch, zxid, detail);
     }
 }

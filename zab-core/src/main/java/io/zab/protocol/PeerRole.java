@@ -46,7 +46,7 @@ abstract class PeerRole {
     abstract Transition linkDown(PeerId peer, String detail);
 
     /** The position after which the log must stay readable for other peers; the log end if none needs it. */
-    Zxid lentFrom() {
+    Zxid retainAfter() {
         return context.history.last();
     }
 
@@ -59,10 +59,10 @@ abstract class PeerRole {
     abstract Transition endOfInput();
 
     /** Explains why the peer is not ready yet. */
-    abstract String missing();
+    abstract String notReadyReason();
 
-    final Transition drop(PeerId from, Message message, Dropped why) {
-        context.effects.dropped(from, message, why);
+    final Transition drop(PeerId from, Message message, Dropped reason) {
+        context.effects.dropped(from, message, reason);
         return Transition.STAY;
     }
 }

@@ -80,7 +80,7 @@ public record PeerStatus(
     }
 
     /** Returns a copy that is not ready, for a reason outside the protocol. */
-    public PeerStatus unready(String why) {
+    public PeerStatus unready(String reason) {
         return new PeerStatus(
                 role,
                 leader,
@@ -98,13 +98,13 @@ public record PeerStatus(
                 requests,
                 reads,
                 peers,
-                why);
+                reason);
     }
 
     private static String missing(PeerContext context, PeerRole role, boolean established) {
-        return established && context.submissions.gatePassed()
+        return established && context.submissions.resendBarrierPassed()
                 ? "waiting for this process's registration record to be applied"
-                : role.missing();
+                : role.notReadyReason();
     }
 
     /**

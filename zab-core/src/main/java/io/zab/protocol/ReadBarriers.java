@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Tracks the application's reads until they are done.
  *
  * <pre>
- *   waiting ── ReadIndex sent ──▶ asked ── leader replies ──▶ pointed ── application runs it ──▶ done
+ *   waiting ── ReadIndex sent ──▶ asked ── leader replies ──▶ indexed ── application runs it ──▶ done
  *      ▲                            │
  *      └─────── session ends ───────┘
  * </pre>
@@ -30,12 +30,12 @@ final class ReadBarriers {
     /** The read index request in flight, or null. */
     private @Nullable Asked asked;
 
-    private final LinkedHashSet<Barrier> pointed = new LinkedHashSet<>();
+    private final LinkedHashSet<Barrier> indexed = new LinkedHashSet<>();
     /** Request ids are never reused, even across sessions. */
     private long lastId;
 
     /** Whether a waiting read was already sent to a leader that did not reply. */
-    private boolean again;
+    private boolean resending;
 
     private long deadlinesCheckedAt = Long.MIN_VALUE;
     private boolean closed;
@@ -58,12 +58,12 @@ final class ReadBarriers {
         if (closed) {
             fail(barrier, Outcome.Cause.CLOSED, Barrier.Phase.WAITING);
         } else {
-            give(barrier, point);
+            assignReadIndex(barrier, point);
         }
     }
 
     int unanswered() {
-        return waiting.size() + (asked == null ? 0 : asked.barriers.size()) + pointed.size();
+        return waiting.size() + (asked == null ? 0 : asked.barriers.size()) + indexed.size();
     }
 
     // ---- the leader, which may be this peer itself
@@ -72,16 +72,16 @@ final class ReadBarriers {
      * Starts one read index request for all waiting reads and returns its id, which the caller must pass to an
      * established leader. Returns 0 if no read is waiting or a request is in flight.
      */
-    long ask() {
+    long startRequest() {
         if (waiting.isEmpty() || asked != null) {
             return 0;
         }
         if (waiting.size() > 1) {
-            context.effects.mark(Mark.READS_SHARED_A_QUESTION);
+            context.effects.mark(Mark.READS_SHARED_A_REQUEST);
         }
-        if (again) {
+        if (resending) {
             context.effects.mark(Mark.READ_ASKED_AGAIN);
-            again = false;
+            resending = false;
         }
         asked = new Asked(++lastId, waiting);
         waiting = new ArrayList<>();
@@ -93,7 +93,7 @@ final class ReadBarriers {
         Asked question = asked;
         if (question != null && question.id <= id) {
             asked = null;
-            question.barriers.forEach(barrier -> give(barrier, point));
+            question.barriers.forEach(barrier -> assignReadIndex(barrier, point));
         }
     }
 
@@ -101,7 +101,7 @@ final class ReadBarriers {
     void closeSession() {
         Asked question = asked;
         if (question != null) {
-            again = true;
+            resending = true;
             asked = null;
             question.barriers.addAll(waiting);
             waiting = question.barriers;
@@ -110,14 +110,14 @@ final class ReadBarriers {
 
     // ---- the application
 
-    private void give(Barrier barrier, Zxid point) {
-        pointed.add(barrier);
+    private void assignReadIndex(Barrier barrier, Zxid point) {
+        indexed.add(barrier);
         context.effects.barrierReached(barrier, point);
     }
 
     /** Forgets reads that the application has run, or skipped because they had failed. */
     void onDone(Collection<? extends Barrier> barriers) {
-        barriers.forEach(pointed::remove);
+        barriers.forEach(indexed::remove);
     }
 
     // ---- deadlines and shutdown
@@ -127,16 +127,16 @@ final class ReadBarriers {
             return;
         }
         deadlinesCheckedAt = context.clock;
-        waiting.removeIf(barrier -> failedLate(barrier, Barrier.Phase.WAITING));
+        waiting.removeIf(barrier -> failIfExpired(barrier, Barrier.Phase.WAITING));
         if (asked != null) {
-            asked.barriers.removeIf(barrier -> failedLate(barrier, Barrier.Phase.ASKED));
+            asked.barriers.removeIf(barrier -> failIfExpired(barrier, Barrier.Phase.ASKED));
             // A request whose reads have all expired must not block the next one.
             asked = asked.barriers.isEmpty() ? null : asked;
         }
-        pointed.removeIf(barrier -> failedLate(barrier, Barrier.Phase.POINTED));
+        indexed.removeIf(barrier -> failIfExpired(barrier, Barrier.Phase.POINTED));
     }
 
-    private boolean failedLate(Barrier barrier, Barrier.Phase phase) {
+    private boolean failIfExpired(Barrier barrier, Barrier.Phase phase) {
         boolean late = context.clock - barrier.deadlineNanos() >= 0;
         if (late) {
             context.effects.mark(
@@ -163,7 +163,7 @@ final class ReadBarriers {
             asked.barriers.forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, Barrier.Phase.ASKED));
             asked = null;
         }
-        pointed.forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, Barrier.Phase.POINTED));
-        pointed.clear();
+        indexed.forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, Barrier.Phase.POINTED));
+        indexed.clear();
     }
 }

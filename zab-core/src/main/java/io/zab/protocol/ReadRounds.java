@@ -36,8 +36,8 @@ final class ReadRounds {
     }
 
     /** Records a request. The reply to {@code id} also answers the session's earlier requests. */
-    void ask(FollowerProgress session, long id) {
-        session.readAsked = Math.max(session.readAsked, id);
+    void addRequest(FollowerProgress session, long id) {
+        session.readRequested = Math.max(session.readRequested, id);
     }
 
     /**
@@ -50,8 +50,8 @@ final class ReadRounds {
         }
         int askers = 0;
         for (FollowerProgress session : sessions.all()) {
-            if (session.readAsked > session.readAnswered) {
-                session.readInRound = session.readAsked;
+            if (session.readRequested > session.readAnswered) {
+                session.readInRound = session.readRequested;
                 askers++;
             }
         }
@@ -61,7 +61,7 @@ final class ReadRounds {
         if (askers > 1) {
             context.effects.mark(Mark.READS_SHARED_A_ROUND);
         }
-        round = new Round(context.history.committed(), replication.heartbeatNow());
+        round = new Round(context.history.committed(), replication.requestHeartbeat());
         confirm(); // A single-node cluster confirms at once.
     }
 
@@ -71,14 +71,14 @@ final class ReadRounds {
      */
     void confirm() {
         Round confirmed = round;
-        if (confirmed == null || !context.membership().isQuorum(answered(confirmed.heartbeat))) {
+        if (confirmed == null || !context.membership().isQuorum(confirmingVoters(confirmed.heartbeat))) {
             return;
         }
         round = null;
         for (FollowerProgress session : sessions.all()) {
             if (session.readInRound > session.readAnswered) {
                 session.readAnswered = session.readInRound;
-                if (session.readAsked > session.readAnswered) {
+                if (session.readRequested > session.readAnswered) {
                     context.effects.mark(Mark.READ_MISSED_A_ROUND);
                 }
                 answer(session, confirmed.point);
@@ -87,12 +87,12 @@ final class ReadRounds {
     }
 
     /** The voting members that confirmed, after the heartbeat was sent, that they have accepted no later epoch. */
-    private TreeSet<PeerId> answered(long heartbeat) {
+    private TreeSet<PeerId> confirmingVoters(long heartbeat) {
         TreeSet<PeerId> answered = new TreeSet<>();
         for (FollowerProgress session : sessions.all()) {
-            boolean said =
+            boolean confirmed =
                     session == sessions.own() ? context.promise().equals(mine) : session.heartbeatAnswered >= heartbeat;
-            if (said && sessions.counts(session)) {
+            if (confirmed && sessions.counts(session)) {
                 answered.add(session.peer);
             }
         }

@@ -42,7 +42,7 @@ final class RollbackTracker {
     }
 
     /** Whether the log registers a directory. Other peers rely on such a directory, so it is never evicted. */
-    private final BiPredicate<PeerId, StorageId> bound;
+    private final BiPredicate<PeerId, StorageId> isRegistered;
 
     /** The directories of each peer, least recently updated first. */
     private final TreeMap<PeerId, LinkedHashMap<StorageId, Known>> directories = new TreeMap<>();
@@ -56,8 +56,8 @@ final class RollbackTracker {
      */
     private final LinkedHashMap<FormationId, Place> commits = new LinkedHashMap<>();
 
-    RollbackTracker(BiPredicate<PeerId, StorageId> bound) {
-        this.bound = bound;
+    RollbackTracker(BiPredicate<PeerId, StorageId> isRegistered) {
+        this.isRegistered = isRegistered;
     }
 
     /** Records a commit reported by a peer with that cluster identity. */
@@ -138,7 +138,7 @@ final class RollbackTracker {
         ofPeer.remove(known.own.storage());
         ofPeer.put(known.own.storage(), known);
         List<StorageId> others = new ArrayList<>(ofPeer.keySet());
-        others.removeIf(storage -> bound.test(peer, storage));
+        others.removeIf(storage -> isRegistered.test(peer, storage));
         if (others.size() > OTHERS_MAX) {
             // Prefer to evict second-hand entries. No other peer may know what this process observed directly.
             StorageId forgotten = others.stream()
@@ -188,7 +188,7 @@ final class RollbackTracker {
 
     /** The direct observation that proves to this process that its directory was rolled back, or null. */
     @Nullable
-    Sighting lostBy(PeerId peer, Opening process) {
+    Sighting rollbackEvidence(PeerId peer, Opening process) {
         Known known = of(peer, process.storage());
         boolean older = known.reported.isForgetful()
                 && known.own.exceeds(process.promise().epoch(), process.last());

@@ -13,17 +13,17 @@ import org.jspecify.annotations.Nullable;
 final class SnapshotPublisher {
     private final PeerContext context;
     /** The position after which the log must stay readable for other peers. */
-    private final Supplier<Zxid> lentFrom;
+    private final Supplier<Zxid> retainAfter;
     /** The newest published or installed snapshot. */
     private @Nullable Zxid newest;
     /** Snapshots that are written but not yet published, oldest first. */
     private final ArrayDeque<Zxid> written = new ArrayDeque<>();
     /** The position up to which compaction was deferred for a lagging peer, or null. */
-    private @Nullable Zxid cutLater;
+    private @Nullable Zxid deferredCompaction;
 
-    SnapshotPublisher(PeerContext context, @Nullable Zxid newest, Supplier<Zxid> lentFrom) {
+    SnapshotPublisher(PeerContext context, @Nullable Zxid newest, Supplier<Zxid> retainAfter) {
         this.context = context;
-        this.lentFrom = lentFrom;
+        this.retainAfter = retainAfter;
         this.newest = newest;
     }
 
@@ -44,10 +44,10 @@ final class SnapshotPublisher {
         while (!written.isEmpty() && !context.history.durable().isBefore(written.element())) {
             publish(written.remove());
         }
-        if (cutLater != null && newest != null && !lentFrom.get().isBefore(cutLater)) {
+        if (deferredCompaction != null && newest != null && !retainAfter.get().isBefore(deferredCompaction)) {
             // Do not wait for the next snapshot: the disk may have no space for it until this log is deleted.
-            context.history.publish(newest, cutLater, context.now);
-            cutLater = null;
+            context.history.publish(newest, deferredCompaction, context.now);
+            deferredCompaction = null;
         }
     }
 
@@ -59,11 +59,11 @@ final class SnapshotPublisher {
             context.history.store(new StoreOp.PublishSnapshot(zxid, Zxid.NONE), context.now);
             return;
         }
-        Zxid keepFrom = newest == null ? Zxid.NONE : Zxid.min(newest, lentFrom.get());
-        cutLater = null;
+        Zxid keepFrom = newest == null ? Zxid.NONE : Zxid.min(newest, retainAfter.get());
+        deferredCompaction = null;
         if (newest != null && keepFrom.isBefore(newest)) {
             context.effects.mark(Mark.LOG_KEPT_FOR_ANOTHER);
-            cutLater = newest;
+            deferredCompaction = newest;
         }
         context.history.publish(zxid, keepFrom, context.now);
         newest = zxid;

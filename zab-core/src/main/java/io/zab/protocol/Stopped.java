@@ -54,7 +54,7 @@ final class Stopped extends PeerRole {
     }
 
     @Override
-    String missing() {
+    String notReadyReason() {
         return "the node is stopped";
     }
 }

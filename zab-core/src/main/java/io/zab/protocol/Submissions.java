@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   waiting ── sent to an established leader ──▶ numbered ── applied here, or settled ──▶ done
  * </pre>
  *
- * <p>Each session with a leader starts with a resend barrier, {@code gate}. Once the application has applied it, the
+ * <p>Each session with a leader starts with a resend barrier. Once the application has applied it, the
  * peer table shows which requests of earlier sessions took effect. The others are resent in order, before any new
  * request.
  */
@@ -37,7 +37,7 @@ final class Submissions {
 
     private enum Session {
         CLOSED,
-        WAITS_FOR_GATE,
+        WAITS_FOR_BARRIER,
         OPEN
     }
 
@@ -51,9 +51,9 @@ final class Submissions {
     private @Nullable Zxid incarnation;
 
     private Session session = Session.CLOSED;
-    private Zxid gate = Zxid.NONE;
+    private Zxid resendBarrier = Zxid.NONE;
     private boolean registrationSent;
-    private ArrayDeque<Numbered> toSendAgain = new ArrayDeque<>();
+    private ArrayDeque<Numbered> toResend = new ArrayDeque<>();
     /** The most bytes in flight, equal to the session's initial credit. */
     private long window;
 
@@ -85,7 +85,7 @@ final class Submissions {
     }
 
     /** Whether the resend barrier is applied, so that the outcome of earlier sessions is known. */
-    boolean gatePassed() {
+    boolean resendBarrierPassed() {
         return session == Session.OPEN;
     }
 
@@ -99,17 +99,17 @@ final class Submissions {
     /**
      * Opens a session with an established leader.
      *
-     * @param gate the resend barrier, which is the leader's log end (rule A5)
+     * @param resendBarrier the resend barrier, which is the leader's log end (rule A5)
      * @param credit the total bytes that may be sent in this session
      */
-    void openSession(Zxid gate, long credit) {
-        session = Session.WAITS_FOR_GATE;
-        this.gate = gate;
+    void openSession(Zxid resendBarrier, long credit) {
+        session = Session.WAITS_FOR_BARRIER;
+        this.resendBarrier = resendBarrier;
         this.credit = credit;
         window = credit;
         sentBytes = 0;
         registrationSent = false;
-        toSendAgain.clear();
+        toResend.clear();
     }
 
     void grant(long credit) {
@@ -124,16 +124,16 @@ final class Submissions {
     // ---- apply progress
 
     void onApplied(Zxid zxid, @Nullable PeerEntry own) {
-        learn(own);
+        updateFromPeerTable(own);
         while (!numbered.isEmpty() && own != null && numbered.getFirst().sequence <= settledThrough(own)) {
             numbered.removeFirst();
         }
-        passGate(zxid);
+        passResendBarrier(zxid);
     }
 
     /** Completes the requests that a restored snapshot includes. They were applied, but their results are lost. */
     void onRestored(Zxid zxid, @Nullable PeerEntry own) {
-        learn(own);
+        updateFromPeerTable(own);
         while (!numbered.isEmpty() && own != null && numbered.getFirst().sequence <= settledThrough(own)) {
             Numbered lost = numbered.removeFirst();
             if (lost.request != null) {
@@ -141,10 +141,10 @@ final class Submissions {
                 context.effects.settle(lost.request, new Outcome.ResultLost());
             }
         }
-        passGate(zxid);
+        passResendBarrier(zxid);
     }
 
-    private void learn(@Nullable PeerEntry own) {
+    private void updateFromPeerTable(@Nullable PeerEntry own) {
         BootId boot = context.settings.boot();
         if (own != null && own.boot().equals(boot)) {
             incarnation = own.incarnation();
@@ -158,13 +158,13 @@ final class Submissions {
         return own.incarnation().equals(incarnation) ? own.lastSequence() : 0;
     }
 
-    private void passGate(Zxid applied) {
-        if (session != Session.WAITS_FOR_GATE || applied.isBefore(gate)) {
+    private void passResendBarrier(Zxid applied) {
+        if (session != Session.WAITS_FOR_BARRIER || applied.isBefore(resendBarrier)) {
             return;
         }
         session = Session.OPEN;
-        toSendAgain = new ArrayDeque<>(numbered);
-        if (!toSendAgain.isEmpty()) {
+        toResend = new ArrayDeque<>(numbered);
+        if (!toResend.isEmpty()) {
             context.effects.mark(Mark.RESENT);
         }
     }
@@ -188,7 +188,7 @@ final class Submissions {
     }
 
     private @Nullable ByteBuffer nextPayload() {
-        Numbered again = toSendAgain.peekFirst();
+        Numbered again = toResend.peekFirst();
         if (again != null) {
             return payloadOf(again);
         }
@@ -207,14 +207,14 @@ final class Submissions {
             return null;
         }
         if (incarnation == null) {
-            return birth();
+            return registrationBlock();
         }
         RequestBlock.Builder block = new RequestBlock.Builder(expectedBytes(bytesMax, recordsMax));
         while (size > 0
                 && block.count() < recordsMax
                 && (block.count() == 0 || block.lengthBytes() + size <= bytesMax)) {
             Numbered next =
-                    toSendAgain.isEmpty() ? number(waiting.removeFirst(), incarnation) : toSendAgain.removeFirst();
+                    toResend.isEmpty() ? assignSequence(waiting.removeFirst(), incarnation) : toResend.removeFirst();
             add(block, next);
             sentBytes += size;
             size = nextBytes();
@@ -229,7 +229,7 @@ final class Submissions {
         return (int) Math.min(bytesMax + one, one * Math.min(waiting.size(), recordsMax));
     }
 
-    private RequestBlock birth() {
+    private RequestBlock registrationBlock() {
         ByteBuffer boot = ByteBuffer.allocate(REGISTRATION_BYTES);
         boot.putLong(context.settings.boot().value().getMostSignificantBits());
         boot.putLong(context.settings.boot().value().getLeastSignificantBits());
@@ -241,7 +241,7 @@ final class Submissions {
                 .build();
     }
 
-    private Numbered number(Request request, Zxid incarnation) {
+    private Numbered assignSequence(Request request, Zxid incarnation) {
         Numbered entry = new Numbered(nextSequence++, request);
         numbered.addLast(entry);
         context.effects.numbered(request, incarnation, entry.sequence);

@@ -51,7 +51,7 @@ final class Synchronisation {
     Transition begin(long ofEpoch) {
         sessions.endForeign();
         if (!context.counts()) {
-            context.effects.mark(Mark.FOUND_THAT_IT_DOES_NOT_COUNT);
+            context.effects.mark(Mark.LEADER_IS_A_LEARNER);
             return Transition.look(
                     context,
                     Reason.DOES_NOT_COUNT,
@@ -75,13 +75,13 @@ final class Synchronisation {
                         .add(RecordKind.EPOCH, payload)
                         .build());
         recordProgress();
-        context.step(FailoverStep.Kind.HISTORY_FIXED, null, epoch, last, "");
-        sessions.copy().forEach(this::bring);
+        context.reportStep(FailoverStep.Kind.HISTORY_FIXED, null, epoch, last, "");
+        sessions.copy().forEach(this::startFollowerSync);
         return Transition.STAY;
     }
 
     /** Starts synchronising a follower that has accepted the epoch. */
-    void bring(FollowerProgress session) {
+    void startFollowerSync(FollowerProgress session) {
         replication.synchronise(session, epoch);
     }
 
@@ -98,7 +98,7 @@ final class Synchronisation {
         context.election.resetFailures();
         context.effects.mark(formsCluster ? Mark.ELECTION : Mark.RE_ELECTION);
         context.history.learnCommit(epochRecord());
-        context.step(FailoverStep.Kind.ESTABLISHED, null, epoch, epochRecord(), "");
+        context.reportStep(FailoverStep.Kind.ESTABLISHED, null, epoch, epochRecord(), "");
         if (formsCluster) {
             // All voters hold the configuration durably. After the seal a majority is a quorum (rule B4).
             context.effects.mark(Mark.SEALED);

@@ -22,13 +22,13 @@ record Transition(@Nullable PeerRole role, Reason reason, String detail) {
 
     /** Waits for {@code successor}, which may be this peer, to take over without an election. */
     static Transition follow(PeerContext context, PeerId successor, Reason reason, String detail) {
-        return new Transition(Looking.after(context, successor), reason, detail);
+        return new Transition(Looking.awaitingSuccessor(context, successor), reason, detail);
     }
 
     /** Marks this directory as rolled back, so that the next start quarantines it, and stops the peer (rule B9). */
-    static Transition rolledBack(PeerContext context, String why) {
-        context.history.store(new StoreOp.Condemn(why), context.now);
-        return new Transition(new Stopped(context), Reason.ROLLED_BACK, why);
+    static Transition rolledBack(PeerContext context, String reason) {
+        context.history.store(new StoreOp.Condemn(reason), context.now);
+        return new Transition(new Stopped(context), Reason.ROLLED_BACK, reason);
     }
 
     boolean stays() {

@@ -62,9 +62,9 @@ final class ApplyThread implements Runnable {
     private long reportedNanos;
     private boolean unreported;
     /** Set if a snapshot could not be opened: either a newer one replaced it and will follow, or the store failed. */
-    private @Nullable SnapshotUnopened unopened;
+    private @Nullable SnapshotUnopened openFailure;
 
-    private long unopenedUntilNanos;
+    private long openFailureDeadlineNanos;
 
     ApplyThread(
             Applier applier,
@@ -93,7 +93,7 @@ final class ApplyThread implements Runnable {
     }
 
     /** Queues the work of one protocol round. The caller must not modify the list afterwards. Protocol thread. */
-    void hand(List<ApplyWork> round) {
+    void enqueue(List<ApplyWork> round) {
         for (ApplyWork each : round) {
             if (each instanceof ApplyWork.Apply apply) {
                 progress.onQueued(apply.batch().count());
@@ -112,14 +112,14 @@ final class ApplyThread implements Runnable {
     public void run() {
         try {
             while (!work.ended()) {
-                SnapshotUnopened overdue = overdue();
+                SnapshotUnopened overdue = expiredOpenFailure();
                 for (List<ApplyWork> round : next()) {
                     for (ApplyWork next : round) {
-                        carryOut(next);
+                        execute(next);
                     }
                 }
                 report();
-                if (overdue != null && overdue == unopened && !work.ended()) {
+                if (overdue != null && overdue == openFailure && !work.ended()) {
                     throw overdue;
                 }
             }
@@ -141,19 +141,19 @@ final class ApplyThread implements Runnable {
 
     private List<List<ApplyWork>> next() {
         progress.onIdle();
-        return unopened == null ? work.take() : work.take(unopenedUntilNanos);
+        return openFailure == null ? work.take() : work.take(openFailureDeadlineNanos);
     }
 
     /** Returns the open failure once its wait has expired. Reads do not extend the wait, but queued work runs first. */
-    private @Nullable SnapshotUnopened overdue() {
-        return unopened != null && System.nanoTime() - unopenedUntilNanos >= 0 ? unopened : null;
+    private @Nullable SnapshotUnopened expiredOpenFailure() {
+        return openFailure != null && System.nanoTime() - openFailureDeadlineNanos >= 0 ? openFailure : null;
     }
 
     private static Throwable cause(Throwable e) {
         return e.getCause() == null ? e : e.getCause();
     }
 
-    private void carryOut(ApplyWork next) {
+    private void execute(ApplyWork next) {
         progress.onBusy();
         if (next instanceof ApplyWork.Apply apply) {
             apply(apply.batch());
@@ -169,26 +169,26 @@ final class ApplyThread implements Runnable {
 
     /** Runs the reads that are due, unless a restore is still outstanding. */
     private void runReads() {
-        if (!closed && unopened == null) {
+        if (!closed && openFailure == null) {
             reads.runThrough(applier.applied());
         }
     }
 
     private void apply(Batch batch) {
-        if (unopened != null) {
-            throw unopened;
+        if (openFailure != null) {
+            throw openFailure;
         }
         // Deliver finished reads first, because the batch may be slow or hang.
         reads.flush();
         applier.apply(batch, sink);
         progress.onBatch(batch.count());
-        board.applied(applier.applied());
+        board.publishApplied(applier.applied());
         unreported = true;
         runReads();
         if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
             report();
         }
-        snapshots.applied(batch, applier);
+        snapshots.onApplied(batch, applier);
     }
 
     private void restore(SnapshotHeader header) {
@@ -196,22 +196,22 @@ final class ApplyThread implements Runnable {
         progress.onIdle();
         try {
             runner.restore(header.zxid());
-            unopened = null;
+            openFailure = null;
         } catch (SnapshotUnopened e) {
             // While this restore was queued, a newer leader's snapshot may have replaced the file, so wait for that
             // one. A restore that fails midway is fatal instead, because reads would see a partial state.
-            unopened = e;
+            openFailure = e;
             RuntimeMark.SNAPSHOT_UNOPENED.hit();
-            unopenedUntilNanos = System.nanoTime() + LATER_SNAPSHOT_NANOS;
+            openFailureDeadlineNanos = System.nanoTime() + LATER_SNAPSHOT_NANOS;
             return;
         }
         progress.onBusy();
         applier.restored(header);
         announcements.onRestore();
-        board.applied(header.zxid());
-        snapshots.restored();
+        board.publishApplied(header.zxid());
+        snapshots.onRestored();
         PeerEntry own = applier.own();
-        completions.done(own);
+        completions.releaseApplied(own);
         protocol.put(peer -> peer.restored(header.zxid(), own));
         runReads();
     }
@@ -219,7 +219,7 @@ final class ApplyThread implements Runnable {
     private void report() {
         reportedNanos = System.nanoTime();
         PeerEntry own = applier.own();
-        completions.done(own);
+        completions.releaseApplied(own);
         completions.flush();
         reads.flush();
         if (unreported) {

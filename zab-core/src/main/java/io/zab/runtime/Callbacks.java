@@ -27,7 +27,7 @@ final class Callbacks {
     private static final long UNTOUCHED_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final Executor executor;
-    private final Executor spare;
+    private final Executor fallbackExecutor;
     private final NodeListener listener;
     private final Permits permits;
     private final NodeLog log;
@@ -69,9 +69,9 @@ final class Callbacks {
                 log);
     }
 
-    Callbacks(Executor executor, Executor spare, NodeListener listener, Permits permits, NodeLog log) {
+    Callbacks(Executor executor, Executor fallbackExecutor, NodeListener listener, Permits permits, NodeLog log) {
         this.executor = executor;
-        this.spare = spare;
+        this.fallbackExecutor = fallbackExecutor;
         this.listener = listener;
         this.permits = permits;
         this.log = log;
@@ -85,7 +85,7 @@ final class Callbacks {
         }
         post(() -> {
             // Release the permits first, so that a dependent stage can propose again.
-            giveBack(decided, true);
+            releasePermits(decided, true);
             decided.forEach(each -> attempt(each::deliver));
         });
     }
@@ -102,24 +102,24 @@ final class Callbacks {
         List<PendingOperation<?>> direct = new ArrayList<>();
         List<PendingOperation<?>> others = new ArrayList<>();
         outcomes.forEach(each -> (each.lane() == Lane.DEFAULT ? others : direct).add(each));
-        giveBack(direct, true);
+        releasePermits(direct, true);
         direct.forEach(each -> attempt(each::deliver));
         return others;
     }
 
     /** Records that no queue holds these requests any more. Any thread. */
-    void done(List<? extends PendingOperation<?>> requests) {
-        giveBack(requests, false);
+    void markDone(List<? extends PendingOperation<?>> requests) {
+        releasePermits(requests, false);
     }
 
-    private void giveBack(List<? extends PendingOperation<?>> requests, boolean delivering) {
+    private void releasePermits(List<? extends PendingOperation<?>> requests, boolean delivering) {
         int count = 0;
         int local = 0;
         long bytes = 0;
         for (PendingOperation<?> request : requests) {
-            if (delivering ? request.delivering() : request.done()) {
+            if (delivering ? request.markDelivering() : request.markDone()) {
                 if (request.lane() == Lane.CONTROL) {
-                    permits.giveBackControl(1);
+                    permits.releaseControl(1);
                     continue;
                 }
                 if (request.isLocal()) {
@@ -131,7 +131,7 @@ final class Callbacks {
             }
         }
         if (count + local > 0) {
-            permits.giveBack(count, bytes, local);
+            permits.release(count, bytes, local);
         }
     }
 
@@ -147,7 +147,7 @@ final class Callbacks {
     }
 
     /** Notifies the listener. Any thread. */
-    void tell(Consumer<NodeListener> event) {
+    void notifyListener(Consumer<NodeListener> event) {
         post(() -> event.accept(listener));
     }
 
@@ -161,7 +161,7 @@ final class Callbacks {
      *
      * @return false if they have not run by {@code untilNanos}, a {@link System#nanoTime} value
      */
-    boolean awaitQuiet(long untilNanos) {
+    boolean awaitIdle(long untilNanos) {
         if (waiting.get() == 0) {
             return true;
         }
@@ -176,7 +176,7 @@ final class Callbacks {
                 return true;
             }
             if (untilNanos - System.nanoTime() <= 0) {
-                leaveExecutor();
+                switchToFallback();
                 return false;
             }
             takeOver(before);
@@ -187,7 +187,7 @@ final class Callbacks {
      * Moves queued and future tasks to a thread of the node. Called when closing stops waiting, because the application
      * may then shut down its executor.
      */
-    void leaveExecutor() {
+    void switchToFallback() {
         withoutExecutor = true;
         takeOver(turn);
     }
@@ -201,7 +201,7 @@ final class Callbacks {
             RuntimeMark.TURN_TAKEN_OVER.hit();
             withoutExecutor = true;
             try {
-                spare.execute(untouched);
+                fallbackExecutor.execute(untouched);
             } catch (RuntimeException | Error e) {
                 warn("callback-thread", "cannot start a thread for the callbacks that the executor did not run: ", e);
             }
@@ -240,7 +240,7 @@ final class Callbacks {
             return false; // out of memory
         }
         try {
-            spare.execute(next);
+            fallbackExecutor.execute(next);
             return true;
         } catch (RuntimeException | Error e) {
             warn(
@@ -252,9 +252,9 @@ final class Callbacks {
     }
 
     /** Logs a warning. Never throws, even when out of memory, so that delivery continues. */
-    private void warn(String kind, String text, Throwable why) {
+    private void warn(String kind, String text, Throwable cause) {
         try {
-            log.limited(kind, text + why);
+            log.warnRateLimited(kind, text + cause);
         } catch (RuntimeException | Error e) {
             // There is no other way to report this.
         }

@@ -43,8 +43,8 @@ final class Completions {
     /** Records the result of this node's proposal, which the state machine started applying at {@code sinceNanos}. */
     void completed(long sequence, Zxid zxid, byte[] result, @Nullable Object mountResult, long sinceNanos) {
         // Update the status first, so that it shows the transaction by the time the future completes.
-        board.applied(zxid);
-        PendingProposal request = inflight.applied(sequence);
+        board.publishApplied(zxid);
+        PendingProposal request = inflight.bySequence(sequence);
         if (request != null) {
             request.mountResult = mountResult;
         }
@@ -66,17 +66,17 @@ final class Completions {
      * Releases the proposals up to this process's last sequence in the replicated table; each was applied or replaced
      * by a no-op record.
      */
-    void done(@Nullable PeerEntry own) {
+    void releaseApplied(@Nullable PeerEntry own) {
         if (own != null && own.boot().equals(boot)) {
-            doneThrough(own.lastSequence());
+            releaseThrough(own.lastSequence());
         }
     }
 
-    private void doneThrough(long sequence) {
+    private void releaseThrough(long sequence) {
         List<PendingProposal> done = new ArrayList<>();
         inflight.releaseThrough(sequence, done);
         if (!done.isEmpty()) {
-            callbacks.done(done);
+            callbacks.markDone(done);
         }
     }
 
@@ -84,7 +84,7 @@ final class Completions {
     void flush() {
         if (!decided.isEmpty()) {
             // Release the permits first, so that a dependent stage can propose again.
-            doneThrough(decidedThrough);
+            releaseThrough(decidedThrough);
             callbacks.deliver(decided);
             decided = new ArrayList<>();
         }

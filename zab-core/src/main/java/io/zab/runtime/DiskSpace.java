@@ -7,7 +7,7 @@ import java.io.IOException;
 /**
  * Monitors free disk space, because a write to a full disk stops the node. Below the reserve, the node rejects its own
  * proposals and asks once to transfer leadership, but still stores other nodes' proposals. It recovers at
- * {@link #enoughAgainBytes}.
+ * {@link #resumeBytes}.
  *
  * <p>The log thread measures, because the call may block. Any thread may read the result.
  */
@@ -17,14 +17,14 @@ final class DiskSpace {
      *
      * @param low whether this node rejects proposals
      */
-    record Room(long usableBytes, boolean low) {}
+    record Measurement(long usableBytes, boolean low) {}
 
     private final Store store;
     private final long reserveBytes;
     private final StatusBoard board;
     private final Mailbox<Input> protocol;
     private final NodeLog log;
-    private volatile Room room = new Room(Long.MAX_VALUE, false);
+    private volatile Measurement latest = new Measurement(Long.MAX_VALUE, false);
 
     /** Confined to the log thread. */
     private boolean transferRequested;
@@ -37,8 +37,8 @@ final class DiskSpace {
         this.log = log;
     }
 
-    Room room() {
-        return room;
+    Measurement latest() {
+        return latest;
     }
 
     long reserveBytes() {
@@ -46,7 +46,7 @@ final class DiskSpace {
     }
 
     /** The free space at which proposals are accepted again. It exceeds the reserve to prevent flapping. */
-    long enoughAgainBytes() {
+    long resumeBytes() {
         return reserveBytes + reserveBytes / 8;
     }
 
@@ -54,11 +54,11 @@ final class DiskSpace {
      * Measures the free space. The log thread calls this every second, assuming the reserve outlasts a second of
      * writes.
      */
-    void look() {
+    void measure() {
         try {
             if (!store.exists()) {
                 // Do not stop: that would destroy what may be the last copy of the data.
-                log.limited(
+                log.warnRateLimited(
                         "directory-gone",
                         "the data directory was deleted while this node was running. Its data will be lost"
                                 + " when the node stops, which happens at the latest when the log needs a new file."
@@ -69,7 +69,7 @@ final class DiskSpace {
             update(store.usableBytes());
         } catch (IOException e) {
             // A failing disk is detected by writes, so this is only a warning.
-            log.limited("disk-space", "cannot determine the free disk space: " + e);
+            log.warnRateLimited("disk-space", "cannot determine the free disk space: " + e);
         }
     }
 
@@ -80,7 +80,7 @@ final class DiskSpace {
      * snapshots at the same zxid. On a low disk a snapshot may free space by replacing old segments, so it may use half
      * of what remains.
      */
-    long leftToLog() {
+    long logReserveBytes() {
         return Math.min(reserveBytes, usable()) / 2;
     }
 
@@ -103,21 +103,21 @@ final class DiskSpace {
     }
 
     void update(long usable) {
-        boolean was = room.low();
-        boolean low = usable < (was ? enoughAgainBytes() : reserveBytes);
-        room = new Room(usable, low);
+        boolean was = latest.low();
+        boolean low = usable < (was ? resumeBytes() : reserveBytes);
+        latest = new Measurement(usable, low);
         if (low) {
             RuntimeMark.DISK_LOW.hit();
-            log.limited(
+            log.warnRateLimited(
                     "disk-low",
                     "disk space is low: " + usable + " bytes are free, below the reserve of "
                             + reserveBytes + " bytes. This node rejects proposals until "
-                            + enoughAgainBytes()
+                            + resumeBytes()
                             + " bytes are free. Free some space: the node still stores other nodes' proposals and"
                             + " stops if the disk fills up");
             requestTransfer();
         } else if (was) {
-            RuntimeMark.DISK_HAS_ROOM_AGAIN.hit();
+            RuntimeMark.DISK_NO_LONGER_LOW.hit();
             transferRequested = false;
             log.info("disk space has recovered to " + usable + " bytes: this node accepts proposals again");
         }
@@ -128,12 +128,12 @@ final class DiskSpace {
         if (!transferRequested
                 && board.peer().role() == Role.LEADING
                 && board.peer().ready()) {
-            RuntimeMark.LOW_LEADER_MAKES_WAY.hit();
+            RuntimeMark.TRANSFER_FOR_LOW_DISK.hit();
             transferRequested = true;
             PendingTransfer transfer = new PendingTransfer(null, () -> {});
-            var unused = transfer.future().whenComplete((done, why) -> {
-                if (why != null) {
-                    log.info("this node keeps leading although its disk is low: " + why.getMessage());
+            var unused = transfer.future().whenComplete((done, cause) -> {
+                if (cause != null) {
+                    log.info("this node keeps leading although its disk is low: " + cause.getMessage());
                 }
             });
             protocol.put(transfer);

@@ -70,7 +70,7 @@ final class InflightProposals {
 
     /** Returns the proposal with this sequence. Apply thread. */
     @Nullable
-    PendingProposal applied(long sequence) {
+    PendingProposal bySequence(long sequence) {
         return ring.get((int) sequence & mask);
     }
 

@@ -5,5 +5,5 @@ import io.zab.protocol.Peer;
 /** An input for the protocol, queued in its mailbox. */
 interface Input {
     /** Passes this input to the peer. Protocol thread. */
-    void giveTo(Peer peer);
+    void deliverTo(Peer peer);
 }

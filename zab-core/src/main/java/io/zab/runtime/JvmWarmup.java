@@ -125,7 +125,7 @@ final class JvmWarmup {
         final Peer peer;
         private final Applier applier;
         private final ArrayDeque<Batch> unapplied = new ArrayDeque<>();
-        private long asked;
+        private long lastSubmitted;
         private long stored;
 
         Actor(PeerSettings settings) {
@@ -138,8 +138,8 @@ final class JvmWarmup {
         }
 
         void work() {
-            if (stored < asked) {
-                stored = asked;
+            if (stored < lastSubmitted) {
+                stored = lastSubmitted;
                 peer.stored(stored);
             }
             if (!unapplied.isEmpty()) {
@@ -159,7 +159,7 @@ final class JvmWarmup {
 
         @Override
         public void store(long number, StoreOp op) {
-            asked = number;
+            lastSubmitted = number;
         }
 
         @Override
@@ -178,7 +178,7 @@ final class JvmWarmup {
         public void completed(long sequence, Zxid zxid, byte[] result) {}
 
         @Override
-        public void disconnect(PeerId peer, long link, String why) {}
+        public void disconnect(PeerId peer, long link, String reason) {}
 
         @Override
         public void read(long id, ReadOp op) {}
@@ -193,7 +193,7 @@ final class JvmWarmup {
         public void settle(Request request, Outcome outcome) {}
 
         @Override
-        public void transferred(Transfer wish, @Nullable String why) {}
+        public void transferred(Transfer transfer, @Nullable String reason) {}
 
         @Override
         public void barrierReached(Barrier barrier, Zxid point) {}
@@ -209,7 +209,7 @@ final class JvmWarmup {
         public void step(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {}
 
         @Override
-        public void dropped(PeerId from, Message message, Dropped why) {}
+        public void dropped(PeerId from, Message message, Dropped reason) {}
 
         @Override
         public void mark(Mark mark) {}

@@ -50,10 +50,10 @@ final class LinkInputs implements LinkListener {
     }
 
     @Override
-    public void unreachable(@Nullable PeerId peer, String why) {
-        peerErrors.recordUnreachable(peer, why);
+    public void unreachable(@Nullable PeerId peer, String reason) {
+        peerErrors.recordUnreachable(peer, reason);
         // DEBUG only, because a transport normally logs this itself.
-        log.debug("peer {} cannot be reached: {}", peer == null ? "(unknown)" : peer, why);
+        log.debug("peer {} cannot be reached: {}", peer == null ? "(unknown)" : peer, reason);
     }
 
     @Override

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Writes the log with group commit: it performs all queued operations in order, fsyncs once, and reports them durable.
  *
  * <p>Any failure stops the node. A failed fsync is never retried, because the unwritten pages may already be marked
- * clean; the next start rewrites the unproven records. This thread is never interrupted, because that would close the
- * file being written.
+ * clean; the next start rewrites the records that may not have been fsynced. This thread is never interrupted, because
+ * that would close the file being written.
  */
 final class LogThread implements Runnable {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
@@ -26,10 +26,10 @@ final class LogThread implements Runnable {
     private final NodeLog log;
     private final StoreUsers users;
     private final DiskSpace space;
-    private List<List<LogWork>> inHand = List.of();
-    private long nextSecondNanos = System.nanoTime();
-    private boolean condemned;
-    private volatile @Nullable Throwable failed;
+    private List<List<LogWork>> inProgress = List.of();
+    private long nextPeriodicNanos = System.nanoTime();
+    private boolean rollbackMarkerWritten;
+    private volatile @Nullable Throwable failure;
 
     LogThread(
             Store store,
@@ -47,7 +47,7 @@ final class LogThread implements Runnable {
     }
 
     /** Queues the work of one protocol round. The caller must not modify the list afterwards. Protocol thread. */
-    void hand(List<LogWork> round) {
+    void enqueue(List<LogWork> round) {
         if (!work.put(round)) {
             logIfMarkerUnwritten(List.of(round));
         }
@@ -62,14 +62,14 @@ final class LogThread implements Runnable {
     public void run() {
         try {
             while (!work.ended()) {
-                if (System.nanoTime() - nextSecondNanos >= 0) {
-                    eachSecond();
+                if (System.nanoTime() - nextPeriodicNanos >= 0) {
+                    runPeriodicTasks();
                 }
-                inHand = work.take(nextSecondNanos);
-                carryOut(inHand);
+                inProgress = work.take(nextPeriodicNanos);
+                execute(inProgress);
             }
         } catch (Throwable t) {
-            failed = t;
+            failure = t;
             work.close();
             RuntimeMark.LOG_FAILED.hit();
             fatalErrors.stop(
@@ -79,8 +79,8 @@ final class LogThread implements Runnable {
                             + " files are corrupt, the restart quarantines them and this node fetches the state from"
                             + " the others",
                     t);
-            if (!condemned) {
-                logIfMarkerUnwritten(inHand);
+            if (!rollbackMarkerWritten) {
+                logIfMarkerUnwritten(inProgress);
                 logIfMarkerUnwritten(work.poll());
             }
         } finally {
@@ -88,10 +88,10 @@ final class LogThread implements Runnable {
         }
     }
 
-    private void eachSecond() throws IOException {
-        store.prove();
-        space.look();
-        nextSecondNanos = System.nanoTime() + SECOND;
+    private void runPeriodicTasks() throws IOException {
+        store.prove(); // Lets recovery distinguish lost durable records from a torn write.
+        space.measure();
+        nextPeriodicNanos = System.nanoTime() + SECOND;
     }
 
     /**
@@ -107,19 +107,19 @@ final class LogThread implements Runnable {
                                     + " written, so the next start would trust it. Delete the directory or move it"
                                     + " away before restarting. Evidence of the rollback: "
                                     + condemn.why(),
-                            failed);
+                            failure);
                 }
             }
         }
     }
 
-    private void carryOut(List<List<LogWork>> rounds) throws Exception {
+    private void execute(List<List<LogWork>> rounds) throws Exception {
         long performed = 0;
         for (List<LogWork> round : rounds) {
             for (LogWork next : round) {
                 if (next instanceof LogWork.Perform perform) {
                     store.perform(perform.op());
-                    condemned |= perform.op() instanceof StoreOp.Condemn;
+                    rollbackMarkerWritten |= perform.op() instanceof StoreOp.Condemn;
                     performed = perform.number();
                 } else if (next instanceof LogWork.Read read) {
                     // Answer before the sync: the data that is read need not be durable on this node.
@@ -136,7 +136,7 @@ final class LogThread implements Runnable {
     }
 
     private void closeStore() {
-        users.awaitNone();
+        users.closeAndAwait();
         try {
             store.close();
         } catch (Exception e) {

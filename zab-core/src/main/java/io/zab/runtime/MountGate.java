@@ -153,11 +153,11 @@ final class MountGate implements ApplyThread.Announcements {
             return false;
         }
         String notReady = board.missing();
-        String why = notReady != null
-                ? board.named() + " is not ready: " + notReady
+        String reason = notReady != null
+                ? board.nodeLabel() + " is not ready: " + notReady
                 : activation.describeMissing(proposal.mount(), isActive(proposal) ? neededByQueue : proposal.since());
         proposal.fail(() -> new DeadlinePassedException(RequestExceptions.NOT_APPLIED + "the deadline of "
-                + Nanos.millis(proposal.deadline()) + " ms passed; " + why + ". It is safe to retry"));
+                + Nanos.millis(proposal.deadline()) + " ms passed; " + reason + ". It is safe to retry"));
         effects.settle(proposal, EXPIRED);
         return true;
     }
@@ -173,7 +173,7 @@ final class MountGate implements ApplyThread.Announcements {
             proposal.target(MountVersion.ACTIVATION_MOUNT, 0);
         }
         if (permits.tryTakeControl(reservedPermits) && !mailbox.put(proposal)) {
-            permits.giveBackControl(1);
+            permits.releaseControl(1);
         }
     }
 
@@ -205,7 +205,8 @@ final class MountGate implements ApplyThread.Announcements {
                 TimeUnit.NANOSECONDS.timedWait(this, until - System.nanoTime());
             }
             if (missing != null && !stopped) {
-                throw new TimeoutException(board.named() + " waited " + Nanos.millis(timeout) + " ms, but " + missing);
+                throw new TimeoutException(
+                        board.nodeLabel() + " waited " + Nanos.millis(timeout) + " ms, but " + missing);
             }
             if (missing == null) {
                 return;

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A node's state machines, and the replicated record of which mounts are active. It routes transactions and combines the
- * machines' snapshots. Confined to the apply thread.
+ * A node's state machines, and the replicated record of which mounts are active. It routes transactions and combines
+ * the machines' snapshots. Confined to the apply thread.
  *
  * <p>A snapshot of format 1 is the bytes of the application's {@link StateMachine}. Format 2 is a 32-bit count, then a
  * {@link MountVersion} and a {@link SnapshotSection} for each state machine.
@@ -88,8 +88,8 @@ final class MountTable {
 
     private static StateMachineFailure mismatch(String what) {
         return new StateMachineFailure(
-                what
-                        + ". This node stops; its data is intact. Start it with the same state machines as the other nodes",
+                what + ". This node stops; its data is intact. Start it with the same state machines as the other"
+                        + " nodes",
                 new IllegalStateException(what));
     }
 

@@ -94,8 +94,8 @@ final class Node implements ZabNode, DriverControl {
         Objects.requireNonNull(payload, "payload");
         PendingProposal proposal = new PendingProposal(payload, deadline, until(deadline));
         if (!hasStateMachine) {
-            return CompletableFuture.failedFuture(new NotAppliedException(RequestExceptions.NOT_APPLIED + board.named()
-                    + " has no stateMachine(...). Propose through one of its mounts instead"));
+            return CompletableFuture.failedFuture(new NotAppliedException(RequestExceptions.NOT_APPLIED
+                    + board.nodeLabel() + " has no stateMachine(...). Propose through one of its mounts instead"));
         }
         return submit(proposal);
     }
@@ -104,10 +104,10 @@ final class Node implements ZabNode, DriverControl {
         if (proposal.size() > payloadBytesMax) {
             return CompletableFuture.failedFuture(exceptions.tooLarge(proposal.size()));
         }
-        DiskSpace.Room room = space.room();
-        if (room.low() && proposal.lane() != Lane.CONTROL) {
+        DiskSpace.Measurement free = space.latest();
+        if (free.low() && proposal.lane() != Lane.CONTROL) {
             return CompletableFuture.failedFuture(
-                    exceptions.storageLow(room.usableBytes(), space.reserveBytes(), space.enoughAgainBytes()));
+                    exceptions.storageLow(free.usableBytes(), space.reserveBytes(), space.resumeBytes()));
         }
         return admission.admit(proposal, RequestExceptions.NOT_APPLIED);
     }
@@ -188,7 +188,7 @@ final class Node implements ZabNode, DriverControl {
 
     @Override
     public NodeStatus status() {
-        return board.status(store.syncs(), space.room());
+        return board.status(store.syncs(), space.latest());
     }
 
     @Override
@@ -212,7 +212,7 @@ final class Node implements ZabNode, DriverControl {
         if (!mailbox.put(transfer)) {
             pendingTransfers.decrementAndGet();
             return CompletableFuture.failedFuture(
-                    exceptions.transferFailed(target, RequestExceptions.ended(stop.what())));
+                    exceptions.transferFailed(target, RequestExceptions.describeEnd(stop.describeFailure())));
         }
         return transfer.future();
     }
@@ -224,7 +224,7 @@ final class Node implements ZabNode, DriverControl {
         if (first) {
             mountEvents.publish(MountListener::onClosing);
             mountsClosing.countDown();
-        } else if (!threads.isOfStateMachine()) {
+        } else if (!threads.isApplyThread()) {
             // The mounts may still propose their last commands.
             Waiting.uninterruptibly(
                     now + MOUNTS_CLOSING_NANOS, left -> mountsClosing.await(left, TimeUnit.NANOSECONDS));
@@ -233,7 +233,7 @@ final class Node implements ZabNode, DriverControl {
         permits.close();
         // The state machine cannot wait for in-flight requests, because it would have to apply them. Any other second
         // caller, such as a shutdown hook, waits for the first instead of cutting the graceful shutdown short.
-        if (threads.isOfStateMachine() || !mailbox.put(Peer::leave)) {
+        if (threads.isApplyThread() || !mailbox.put(Peer::leave)) {
             stop.close();
         }
         threads.awaitEnd(now);

@@ -84,7 +84,7 @@ final class NodeEffects implements Effects {
     /** Queues the work collected in this round. */
     void flush() {
         if (!forLog.isEmpty()) {
-            logThread.hand(forLog);
+            logThread.enqueue(forLog);
             forLog = new ArrayList<>();
         }
         if (readsExpired) {
@@ -92,11 +92,11 @@ final class NodeEffects implements Effects {
             forApply.add(new ApplyWork.ForgetReads());
         }
         if (!forApply.isEmpty()) {
-            applyThread.hand(forApply);
+            applyThread.enqueue(forApply);
             forApply = new ArrayList<>();
         }
         if (!done.isEmpty()) {
-            callbacks.done(done);
+            callbacks.markDone(done);
             done = new ArrayList<>();
         }
         if (!settled.isEmpty()) {
@@ -129,25 +129,25 @@ final class NodeEffects implements Effects {
     }
 
     /** Records a rejection. Most are a normal part of elections; only those that need an operator are warnings. */
-    private void reportRejection(PeerId peer, Message.Rejection reason, String why) {
-        board.peerErrors().recordRejection(peer, reason, why);
-        String refused = "peer " + peer + " is rejected: " + why;
+    private void reportRejection(PeerId peer, Message.Rejection reason, String detail) {
+        board.peerErrors().recordRejection(peer, reason, detail);
+        String refused = "peer " + peer + " is rejected: " + detail;
         switch (reason) {
             case ROLLED_BACK ->
-                log.limited(
+                log.warnRateLimited(
                         "rolled back " + peer,
                         refused
                                 + ". Restart it after it has stopped: it then quarantines its directory and fetches"
                                 + " the state again. Never restore a peer's directory from a copy; delete it instead");
-            case FOREIGN_HISTORY -> log.limited("foreign " + peer, refused);
+            case FOREIGN_HISTORY -> log.warnRateLimited("foreign " + peer, refused);
             default -> log.debug("{}, {}", refused, reason);
         }
     }
 
     @Override
-    public void disconnect(PeerId peer, long link, String why) {
-        log.limited("disconnect " + peer, "closing the link to peer " + peer + ": " + why);
-        endpoint.disconnect(peer, link, why);
+    public void disconnect(PeerId peer, long link, String reason) {
+        log.warnRateLimited("disconnect " + peer, "closing the link to peer " + peer + ": " + reason);
+        endpoint.disconnect(peer, link, reason);
     }
 
     // ---- Log and application
@@ -190,43 +190,44 @@ final class NodeEffects implements Effects {
             done.add(pending);
         }
         PeerStatus then = board.peer();
-        String stoppedBy = stop.what();
+        String stoppedBy = stop.describeFailure();
         // If the outcome is already decided, the proposal was applied. Deliver it from here too, because a hanging next
         // transaction may be holding it back.
-        pending.fail(() -> exceptions.settled(outcome, pending.deadline(), sequence, then, stoppedBy));
+        pending.fail(() -> exceptions.proposalFailed(outcome, pending.deadline(), sequence, then, stoppedBy));
         settled.add(pending);
     }
 
     /** Releases these requests at shutdown, when no more sequences will be consumed and no more reads will run. */
-    void done(List<? extends PendingOperation<?>> rest) {
+    void releaseAtShutdown(List<? extends PendingOperation<?>> rest) {
         done.addAll(rest);
     }
 
     // ---- Leadership transfer
 
     /** Registers a transfer request, so that it is answered even if the node stops. */
-    void asked(PendingTransfer transfer) {
+    void registerTransfer(PendingTransfer transfer) {
         transfers.add(transfer);
     }
 
     @Override
-    public void transferred(Transfer transfer, @Nullable String why) {
+    public void transferred(Transfer transfer, @Nullable String reason) {
         // The protocol knows that it stopped, but not why the node did.
-        boolean ends = why != null && stop.get() != null;
-        answer(transfer, ends ? why + "; " + RequestExceptions.ended(stop.what()) : why);
+        boolean ends = reason != null && stop.get() != null;
+        completeTransfer(
+                transfer, ends ? reason + "; " + RequestExceptions.describeEnd(stop.describeFailure()) : reason);
     }
 
     /** Fails all pending transfer requests at shutdown. */
     void failTransfers() {
-        String why = RequestExceptions.ended(stop.what());
-        List.copyOf(transfers).forEach(transfer -> answer(transfer, why));
+        String reason = RequestExceptions.describeEnd(stop.describeFailure());
+        List.copyOf(transfers).forEach(transfer -> completeTransfer(transfer, reason));
     }
 
-    private void answer(Transfer transfer, @Nullable String why) {
+    private void completeTransfer(Transfer transfer, @Nullable String reason) {
         if (transfers.remove(transfer)) {
             PendingTransfer pending = (PendingTransfer) transfer;
-            pending.answered();
-            callbacks.deliver(pending, why == null ? null : exceptions.transferFailed(pending.target(), why));
+            pending.markAnswered();
+            callbacks.deliver(pending, reason == null ? null : exceptions.transferFailed(pending.target(), reason));
         }
     }
 
@@ -249,8 +250,8 @@ final class NodeEffects implements Effects {
             readsExpired = true;
         }
         PeerStatus then = board.peer();
-        String stoppedBy = stop.what();
-        read.fail(() -> exceptions.unread(cause, phase, read.deadline(), then, stoppedBy));
+        String stoppedBy = stop.describeFailure();
+        read.fail(() -> exceptions.readFailed(cause, phase, read.deadline(), then, stoppedBy));
         settled.add(read); // as in settle: the next read may be hanging
     }
 
@@ -261,21 +262,21 @@ final class NodeEffects implements Effects {
             Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {
         long now = System.nanoTime();
         RoleChange change = new RoleChange(Instant.now(), from, to, reason, leader, epoch, last, detail);
-        log.role(change, board.peer().committed(), (now - roleSinceNanos) / 1_000_000);
+        log.logRoleChange(change, board.peer().committed(), (now - roleSinceNanos) / 1_000_000);
         roleSinceNanos = now;
         String often = to == Role.LOOKING ? flapDetector.recordLoss(reason, now) : null;
         if (often != null) {
-            log.limited("leader losses", often);
+            log.warnRateLimited("leader losses", often);
         }
         board.add(change);
         events.add(listener -> listener.onRoleChange(change));
         if (to == Role.STOPPED && stop.get() == null) {
-            stopsItself(reason, detail);
+            onProtocolStop(reason, detail);
         }
     }
 
     /** Handles a stop that the protocol decided on its own. */
-    private void stopsItself(Reason reason, String detail) {
+    private void onProtocolStop(Reason reason, String detail) {
         String what = switch (reason) {
             case SUPERSEDED ->
                 "another process with this peer's id has joined the cluster. Two processes must never share"
@@ -293,30 +294,30 @@ final class NodeEffects implements Effects {
         Throwable failure = stop.failure();
         if (failure != null) {
             // Publish the failure before the role, so that awaitReady can report the cause.
-            board.failed(failure);
+            board.publishFailure(failure);
         }
     }
 
     @Override
     public void step(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {
-        tell(new FailoverStep(Instant.now(), System.nanoTime(), kind, peer, epoch, zxid, detail));
+        publishStep(new FailoverStep(Instant.now(), System.nanoTime(), kind, peer, epoch, zxid, detail));
     }
 
     /** Records that the first transaction of an epoch has been applied. */
-    void firstWrite(Zxid zxid, long nanos) {
+    void recordFirstWrite(Zxid zxid, long nanos) {
         Instant at = Instant.now().minusNanos(System.nanoTime() - nanos);
-        tell(new FailoverStep(at, nanos, FailoverStep.Kind.FIRST_WRITE, null, zxid.epoch(), zxid, ""));
+        publishStep(new FailoverStep(at, nanos, FailoverStep.Kind.FIRST_WRITE, null, zxid.epoch(), zxid, ""));
     }
 
-    private void tell(FailoverStep step) {
-        log.step(step);
+    private void publishStep(FailoverStep step) {
+        log.logStep(step);
         board.add(step);
         events.add(listener -> listener.onFailoverStep(step));
     }
 
     @Override
-    public void dropped(PeerId from, Message message, Dropped why) {
-        log.debug("dropped {} from peer {}: {}", message.getClass().getSimpleName(), from, why);
+    public void dropped(PeerId from, Message message, Dropped reason) {
+        log.debug("dropped {} from peer {}: {}", message.getClass().getSimpleName(), from, reason);
     }
 
     @Override

@@ -30,7 +30,7 @@ final class NodeLog {
 
     private final String cluster;
     private final PeerId self;
-    private final Map<String, LastWarning> told = new HashMap<>();
+    private final Map<String, LastWarning> lastWarnings = new HashMap<>();
 
     NodeLog(String cluster, PeerId self) {
         this.cluster = cluster;
@@ -81,7 +81,7 @@ final class NodeLog {
     }
 
     /** Logs a role change with fixed, machine-readable keys. */
-    void role(RoleChange change, Zxid committed, long elapsedMillis) {
+    void logRoleChange(RoleChange change, Zxid committed, long elapsedMillis) {
         write(
                 Level.INFO,
                 "role={} from={} cause={} epoch={} leader={} lastLogged={} committed={} elapsedMs={}{}",
@@ -99,7 +99,7 @@ final class NodeLog {
     /**
      * Logs that the node is serving, with its downtime and epoch. The role line is written before the epoch is known.
      */
-    void ready(PeerStatus status, long downMillis) {
+    void logReady(PeerStatus status, long downMillis) {
         write(
                 Level.INFO,
                 "ready=true role={} epoch={} leader={} lastLogged={} committed={} downMs={}",
@@ -112,11 +112,11 @@ final class NodeLog {
     }
 
     /** Logs a failover step: synchronisation plans and abandoned transfers at INFO, the rest at DEBUG. */
-    void step(FailoverStep step) {
-        boolean told =
+    void logStep(FailoverStep step) {
+        boolean important =
                 step.kind() == FailoverStep.Kind.SYNCHRONISING || step.kind() == FailoverStep.Kind.HAND_OVER_GIVEN_UP;
         write(
-                told ? Level.INFO : Level.DEBUG,
+                important ? Level.INFO : Level.DEBUG,
                 "step={} peer={} epoch={} zxid={} detail=\"{}\"",
                 step.kind(),
                 step.peer(),
@@ -126,18 +126,18 @@ final class NodeLog {
     }
 
     /** Logs a warning at most every 10 s per kind, with the number of suppressed repeats. */
-    void limited(String kind, String text) {
+    void warnRateLimited(String kind, String text) {
         int suppressed;
-        synchronized (told) {
+        synchronized (lastWarnings) {
             long now = System.nanoTime();
-            String key = told.size() < KINDS_MAX || told.containsKey(kind) ? kind : "";
-            LastWarning before = told.get(key);
+            String key = lastWarnings.size() < KINDS_MAX || lastWarnings.containsKey(kind) ? kind : "";
+            LastWarning before = lastWarnings.get(key);
             if (before != null && now - before.atNanos < REPEAT_NANOS) {
-                told.put(key, new LastWarning(before.atNanos, before.suppressed + 1));
+                lastWarnings.put(key, new LastWarning(before.atNanos, before.suppressed + 1));
                 return;
             }
             suppressed = before == null ? 0 : before.suppressed;
-            told.put(key, new LastWarning(now, 0));
+            lastWarnings.put(key, new LastWarning(now, 0));
         }
         write(Level.WARN, "{}{}", text, suppressed == 0 ? "" : " (" + suppressed + " similar warnings suppressed)");
     }

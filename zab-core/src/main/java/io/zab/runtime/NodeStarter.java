@@ -56,7 +56,7 @@ public final class NodeStarter {
         this.permits = new Permits(config.outstandingRequestsMax(), config.outstandingBytesMax());
         this.board = new StatusBoard(
                 config.cluster(), config.self(), permits, recovered.quarantineFolder(), beforeStart(recovered));
-        this.stop = new StopSignal(mailbox, board.named(), log);
+        this.stop = new StopSignal(mailbox, board.nodeLabel(), log);
         int controlPermits =
                 config.mounts().isEmpty() ? 0 : MountHost.CONTROL_PERMITS + MountGate.reservedPermits(config);
         this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
@@ -199,7 +199,7 @@ public final class NodeStarter {
             if (t instanceof StartException rejectedByMount) {
                 throw rejectedByMount;
             }
-            throw new StartException("Cannot start the threads of " + board.named() + ": " + t, t);
+            throw new StartException("Cannot start the threads of " + board.nodeLabel() + ": " + t, t);
         }
         return node;
     }
@@ -281,7 +281,7 @@ public final class NodeStarter {
                 NodeEffects target = effects;
                 // Transactions of older epochs are only catch-up.
                 if (target != null && peer.status().epoch() == zxid.epoch()) {
-                    target.firstWrite(zxid, nanos);
+                    target.recordFirstWrite(zxid, nanos);
                 }
             });
         }

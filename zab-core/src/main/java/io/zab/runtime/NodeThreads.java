@@ -48,7 +48,7 @@ final class NodeThreads {
         try {
             body.run();
         } finally {
-            stop.threadEnds();
+            stop.onThreadExit();
         }
     }
 
@@ -68,12 +68,12 @@ final class NodeThreads {
     }
 
     /** Whether the current thread is running the state machine or a callback. */
-    boolean isOfApplication() {
+    boolean isApplicationThread() {
         return Thread.currentThread() == apply || callbacks.isCurrent();
     }
 
     /** Whether the current thread is the apply thread. */
-    boolean isOfStateMachine() {
+    boolean isApplyThread() {
         return Thread.currentThread() == apply;
     }
 
@@ -83,7 +83,7 @@ final class NodeThreads {
      * @param since the {@link System#nanoTime} at which the stop was requested
      */
     void awaitEnd(long since) {
-        if (isOfStateMachine()) {
+        if (isApplyThread()) {
             RuntimeMark.CLOSED_BY_THE_STATE_MACHINE.hit();
         }
         long interruptAt = since + INTERRUPT_NANOS;
@@ -99,8 +99,8 @@ final class NodeThreads {
         // All callbacks have been posted by now, unless the state machine is hanging.
         if (callbacks.isCurrent()) {
             RuntimeMark.CLOSED_BY_A_CALLBACK.hit();
-            callbacks.leaveExecutor();
-        } else if (!callbacks.awaitQuiet(interruptAt)) {
+            callbacks.switchToFallback();
+        } else if (!callbacks.awaitIdle(interruptAt)) {
             nodeLog.warn("application callbacks have not returned; close() stops waiting for them", null);
         }
         if (callbackThread != null && callback != null) {
@@ -108,7 +108,7 @@ final class NodeThreads {
             await(callback, interruptAt, end, left);
         }
         if (!left.isEmpty()) {
-            callbacks.leaveExecutor();
+            callbacks.switchToFallback();
         }
         for (Thread thread : left) {
             nodeLog.warn(

@@ -19,7 +19,7 @@ final class OpenReads {
     }
 
     /** Returns the remaining reads at shutdown. Protocol thread. */
-    List<PendingRead<?>> rest() {
+    List<PendingRead<?>> remaining() {
         return List.copyOf(open);
     }
 }

@@ -25,17 +25,17 @@ final class PeerErrors {
      * Records a connection failure; {@code peer} is null if the other side did not identify itself. A failure under the
      * id of a connected peer comes from another process and is ignored.
      */
-    synchronized void recordUnreachable(@Nullable PeerId peer, String why) {
+    synchronized void recordUnreachable(@Nullable PeerId peer, String reason) {
         if (peer == null) {
-            unidentifiedError = why;
+            unidentifiedError = reason;
         } else if (!linked.contains(peer)) {
-            links.put(peer, why);
+            links.put(peer, reason);
         }
     }
 
-    synchronized void recordLinkDown(PeerId peer, String why) {
+    synchronized void recordLinkDown(PeerId peer, String reason) {
         linked.remove(peer);
-        links.put(peer, why);
+        links.put(peer, reason);
     }
 
     synchronized void recordLinkUp(PeerId peer) {
@@ -44,8 +44,8 @@ final class PeerErrors {
         unidentifiedError = null;
     }
 
-    synchronized void recordRejection(PeerId peer, Message.Rejection reason, String why) {
-        rejections.put(peer, new Rejected(reason, why));
+    synchronized void recordRejection(PeerId peer, Message.Rejection reason, String detail) {
+        rejections.put(peer, new Rejected(reason, detail));
     }
 
     /** Drops stale rejections. Only a leader rejects peers, and a peer that has acknowledged a record has a session. */
@@ -77,11 +77,12 @@ final class PeerErrors {
     /** Returns all errors, each preceded by a semicolon for appending to a message; empty if there are none. */
     synchronized String describeAll() {
         StringBuilder text = new StringBuilder();
-        Set<PeerId> troubled = new TreeSet<>(links.keySet());
-        troubled.addAll(rejections.keySet());
-        for (PeerId id : troubled) {
-            String why = String.valueOf(of(id));
-            text.append(why.startsWith("peer ") ? "; " : "; peer " + id + ": ").append(why);
+        Set<PeerId> peersWithErrors = new TreeSet<>(links.keySet());
+        peersWithErrors.addAll(rejections.keySet());
+        for (PeerId id : peersWithErrors) {
+            String reason = String.valueOf(of(id));
+            text.append(reason.startsWith("peer ") ? "; " : "; peer " + id + ": ")
+                    .append(reason);
         }
         if (unidentifiedError != null) {
             text.append("; ").append(unidentifiedError);

@@ -105,13 +105,13 @@ abstract class PendingOperation<T extends @Nullable Object> {
     }
 
     /** Records that no queue holds it any more; returns true if the permit must now be released. */
-    boolean done() {
-        return lastOf(DONE, DELIVERED);
+    boolean markDone() {
+        return markAndCheckBoth(DONE, DELIVERED);
     }
 
     /** Records that the outcome is being delivered; returns true if the permit must now be released. */
-    boolean delivering() {
-        return lastOf(DELIVERED, DONE);
+    boolean markDelivering() {
+        return markAndCheckBoth(DELIVERED, DONE);
     }
 
     /** Completes the future. The application's dependent stages run inside this call. */
@@ -139,7 +139,7 @@ abstract class PendingOperation<T extends @Nullable Object> {
         return (marks.getAndUpdate(old -> old | bit) & bit) == 0;
     }
 
-    private boolean lastOf(int bit, int other) {
+    private boolean markAndCheckBoth(int bit, int other) {
         int old = marks.getAndUpdate(bits -> bits | bit);
         return (old & bit) == 0 && (old & other) != 0;
     }

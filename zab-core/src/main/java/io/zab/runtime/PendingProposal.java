@@ -69,7 +69,7 @@ final class PendingProposal extends PendingOperation<Applied> implements Request
     }
 
     @Override
-    public void giveTo(Peer peer) {
+    public void deliverTo(Peer peer) {
         peer.submit(this);
     }
 

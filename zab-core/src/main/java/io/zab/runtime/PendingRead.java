@@ -33,7 +33,7 @@ final class PendingRead<T extends @Nullable Object> extends PendingOperation<T> 
     }
 
     @Override
-    public void giveTo(Peer peer) {
+    public void deliverTo(Peer peer) {
         if (point == null) {
             peer.barrier(this);
         } else {

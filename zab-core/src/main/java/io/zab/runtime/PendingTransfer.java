@@ -9,13 +9,13 @@ import org.jspecify.annotations.Nullable;
 /** Combines the protocol's {@link Transfer} request with the application's future. */
 final class PendingTransfer implements Transfer, Input {
     private final @Nullable PeerId target;
-    private final Runnable answered;
+    private final Runnable onAnswered;
     private final CompletableFuture<@Nullable Void> future = new CompletableFuture<>();
 
-    /** Creates a request. The protocol thread runs {@code answered} once, when the request has been answered. */
-    PendingTransfer(@Nullable PeerId target, Runnable answered) {
+    /** Creates a request. The protocol thread runs {@code onAnswered} once, when the request has been answered. */
+    PendingTransfer(@Nullable PeerId target, Runnable onAnswered) {
         this.target = target;
-        this.answered = answered;
+        this.onAnswered = onAnswered;
     }
 
     @Override
@@ -24,12 +24,12 @@ final class PendingTransfer implements Transfer, Input {
     }
 
     @Override
-    public void giveTo(Peer peer) {
+    public void deliverTo(Peer peer) {
         peer.transfer(this);
     }
 
-    void answered() {
-        answered.run();
+    void markAnswered() {
+        onAnswered.run();
     }
 
     CompletableFuture<@Nullable Void> future() {

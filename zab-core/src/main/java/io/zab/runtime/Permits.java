@@ -22,7 +22,7 @@ final class Permits {
     private final AtomicLong bytes = new AtomicLong();
 
     private final ReentrantLock lock = new ReentrantLock(true);
-    private final Condition room = lock.newCondition();
+    private final Condition capacityAvailable = lock.newCondition();
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile boolean closed;
 
@@ -53,7 +53,7 @@ final class Permits {
         return control.getAndUpdate(taken -> taken < limit ? taken + 1 : taken) < limit;
     }
 
-    void giveBackControl(int count) {
+    void releaseControl(int count) {
         control.addAndGet(-count);
     }
 
@@ -91,7 +91,7 @@ final class Permits {
                 if (left <= 0) {
                     return false;
                 }
-                room.awaitNanos(left);
+                capacityAvailable.awaitNanos(left);
             }
             return false;
         } finally {
@@ -103,7 +103,7 @@ final class Permits {
     /**
      * Releases the permits of {@code count} requests of {@code size} bytes in total, and of {@code local} local reads.
      */
-    void giveBack(int count, long size, int local) {
+    void release(int count, long size, int local) {
         requests.addAndGet(-count);
         localReads.addAndGet(-local);
         bytes.addAndGet(-size);
@@ -121,7 +121,7 @@ final class Permits {
     private void wakeAll() {
         lock.lock();
         try {
-            room.signalAll();
+            capacityAvailable.signalAll();
         } finally {
             lock.unlock();
         }

@@ -91,7 +91,7 @@ final class ProtocolThread implements Runnable {
             missingNanos = unreadyNanos;
             peer.start(unreadyNanos);
             effects.flush();
-            show(peer.status(), unreadyNanos);
+            publishAndNotify(peer.status(), unreadyNanos);
             while (stop.get() == null) {
                 round(mailbox.take(System.nanoTime() + roundNanos));
             }
@@ -110,7 +110,7 @@ final class ProtocolThread implements Runnable {
             if (input instanceof PendingProposal request) {
                 inflight.add(request);
             } else if (input instanceof PendingTransfer transfer) {
-                effects.asked(transfer);
+                effects.registerTransfer(transfer);
             } else if (input instanceof PendingRead<?> read) {
                 reads.add(read);
             }
@@ -119,7 +119,7 @@ final class ProtocolThread implements Runnable {
             if (input instanceof PendingProposal request) {
                 mounts.submit(request, peer);
             } else {
-                input.giveTo(peer);
+                input.deliverTo(peer);
             }
         }
         mounts.advance(peer, effects, now);
@@ -146,7 +146,7 @@ final class ProtocolThread implements Runnable {
                                     + " for this peer. It replicates from the leader and serves requests, and becomes"
                                     + " a voting member once the leader has registered the directory");
         }
-        show(status, now);
+        publishAndNotify(status, now);
         if (status.ready()) {
             missingNanos = now;
         } else if (now - missingNanos >= (now - unreadyNanos < MINUTE_NANOS ? MISSING_NANOS : MINUTE_NANOS)) {
@@ -156,11 +156,11 @@ final class ProtocolThread implements Runnable {
     }
 
     /** Publishes the status, then notifies the listener, reporting what ended before what began. */
-    private void show(PeerStatus status, long now) {
+    private void publishAndNotify(PeerStatus status, long now) {
         boolean ready = status.ready();
         boolean turned = board.peer().ready() != ready;
         if (turned && ready) {
-            log.ready(status, (now - unreadyNanos) / 1_000_000);
+            log.logReady(status, (now - unreadyNanos) / 1_000_000);
         }
         board.publish(status, now);
         // A leader that is stalled for a while keeps its term, so that onLeading never repeats an epoch.
@@ -188,12 +188,12 @@ final class ProtocolThread implements Runnable {
      * Shuts the node down. Every step runs even if an earlier one fails, so that no future or thread is left hanging.
      */
     private void end() {
-        stop.threadEnds();
-        StopSignal.Stop why = stop.get();
-        Reason reason = why == null ? Reason.CLOSED : why.reason();
+        stop.onThreadExit();
+        StopSignal.Stop request = stop.get();
+        Reason reason = request == null ? Reason.CLOSED : request.reason();
         Throwable failure = stop.failure();
         if (failure != null) {
-            board.failed(failure);
+            board.publishFailure(failure);
         }
         List<Input> late = new ArrayList<>();
         attempt("drain the mailbox", () -> {
@@ -203,7 +203,7 @@ final class ProtocolThread implements Runnable {
         attempt("end the role", () -> peer.close(reason));
         attempt("settle requests", () -> RequestShutdown.settle(late, inflight, reads, effects));
         attempt("fail transfer requests", effects::failTransfers);
-        attempt("publish the final status", () -> show(peer.status(), System.nanoTime()));
+        attempt("publish the final status", () -> publishAndNotify(peer.status(), System.nanoTime()));
         attempt("notify the listeners", () -> effects.publishEvents(this::notifyListeners));
         attempt("flush pending work", effects::flush);
         if (failure != null) {
@@ -216,7 +216,7 @@ final class ProtocolThread implements Runnable {
 
     private void notifyListeners(Consumer<NodeListener> event) {
         mountEvents.publish(event);
-        callbacks.tell(event);
+        callbacks.notifyListener(event);
     }
 
     private void attempt(String what, Runnable action) {

@@ -11,14 +11,14 @@ final class ReadFailure {
     private @Nullable IOException first;
 
     /** Wraps a stream to record its first failure. */
-    InputStream noting(InputStream in) {
+    InputStream wrap(InputStream in) {
         return new FilterInputStream(in) {
             @Override
             public int read() throws IOException {
                 try {
                     return super.read();
                 } catch (IOException e) {
-                    throw noted(e);
+                    throw recordFailure(e);
                 }
             }
 
@@ -27,7 +27,7 @@ final class ReadFailure {
                 try {
                     return super.read(bytes, offset, length);
                 } catch (IOException e) {
-                    throw noted(e);
+                    throw recordFailure(e);
                 }
             }
 
@@ -36,13 +36,13 @@ final class ReadFailure {
                 try {
                     return super.skip(count);
                 } catch (IOException e) {
-                    throw noted(e);
+                    throw recordFailure(e);
                 }
             }
         };
     }
 
-    private IOException noted(IOException e) {
+    private IOException recordFailure(IOException e) {
         if (first == null) {
             first = e;
         }

@@ -64,7 +64,7 @@ final class ReadRunner {
             return;
         }
         List<PendingRead<?>> ran = done;
-        callbacks.done(ran);
+        callbacks.markDone(ran);
         if (!decided.isEmpty()) {
             callbacks.deliver(decided);
             decided = new ArrayList<>();

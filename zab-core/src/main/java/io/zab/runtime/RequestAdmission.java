@@ -55,7 +55,7 @@ final class RequestAdmission {
     <T extends @Nullable Object, A extends PendingOperation<T> & Input> CompletableFuture<T> admit(
             A operation, String prefix) {
         if (isClosed()) {
-            return failed(exceptions.closed(prefix, stop.what()));
+            return failed(exceptions.closed(prefix, stop.describeFailure()));
         }
         if (operation.deadline().isZero() || operation.deadline().isNegative()) {
             return failed(exceptions.deadlineBeforeStart(prefix, operation.deadline()));
@@ -76,8 +76,8 @@ final class RequestAdmission {
             }
         }
         if (!mailbox.put(operation)) {
-            permits.giveBack(operation.isLocal() ? 0 : 1, operation.size(), operation.isLocal() ? 1 : 0);
-            return failed(exceptions.closed(prefix, stop.what()));
+            permits.release(operation.isLocal() ? 0 : 1, operation.size(), operation.isLocal() ? 1 : 0);
+            return failed(exceptions.closed(prefix, stop.describeFailure()));
         }
         return operation.future();
     }
@@ -89,8 +89,8 @@ final class RequestAdmission {
                     + " permits of the control lane are in use. Retry when some operations have completed"));
         }
         if (!mailbox.put(operation)) {
-            permits.giveBackControl(1);
-            return failed(exceptions.closed(prefix, stop.what()));
+            permits.releaseControl(1);
+            return failed(exceptions.closed(prefix, stop.describeFailure()));
         }
         return operation.future();
     }
@@ -98,11 +98,11 @@ final class RequestAdmission {
     /** Returns null once a permit is taken, or the exception to fail with. */
     private @Nullable ZabException awaitCapacity(PendingOperation<?> operation, String prefix) {
         // The apply thread and callbacks release the permits, so they must not wait for one.
-        if (!waitForRoom || operation.lane() != Lane.DEFAULT || threads.isOfApplication()) {
-            RuntimeMark.REFUSED_FOR_ROOM.hit();
+        if (!waitForRoom || operation.lane() != Lane.DEFAULT || threads.isApplicationThread()) {
+            RuntimeMark.REJECTED_AS_OVERLOADED.hit();
             return exceptions.overloaded(prefix, operation.isLocal(), "");
         }
-        RuntimeMark.WAITED_FOR_ROOM.hit();
+        RuntimeMark.WAITED_FOR_CAPACITY.hit();
         try {
             if (permits.take(operation.size(), operation.isLocal(), operation.deadlineNanos())) {
                 return null;
@@ -113,7 +113,7 @@ final class RequestAdmission {
                     prefix, operation.isLocal(), "; the thread was interrupted while waiting for capacity");
         }
         return isClosed()
-                ? exceptions.closed(prefix, stop.what())
+                ? exceptions.closed(prefix, stop.describeFailure())
                 : exceptions.overloaded(
                         prefix,
                         operation.isLocal(),
@@ -121,7 +121,7 @@ final class RequestAdmission {
                                 + " ms");
     }
 
-    private static <T extends @Nullable Object> CompletableFuture<T> failed(ZabException why) {
-        return CompletableFuture.failedFuture(why);
+    private static <T extends @Nullable Object> CompletableFuture<T> failed(ZabException cause) {
+        return CompletableFuture.failedFuture(cause);
     }
 }

@@ -44,9 +44,9 @@ final class RequestExceptions {
      */
     ZabException overloaded(String prefix, boolean local, String how) {
         String taken = local
-                ? permits.localReads() + " local reads of " + named() + " are outstanding, and the limit is "
+                ? permits.localReads() + " local reads of " + nodeLabel() + " are outstanding, and the limit is "
                         + permits.requestsMax()
-                : permits.requests() + " requests and reads with " + permits.bytes() + " bytes of " + named()
+                : permits.requests() + " requests and reads with " + permits.bytes() + " bytes of " + nodeLabel()
                         + " are outstanding, and the limit is " + permits.requestsMax() + " requests or "
                         + permits.bytesMax() + " bytes";
         return new OverloadedException(prefix + taken + how
@@ -54,14 +54,14 @@ final class RequestExceptions {
     }
 
     ZabException storageLow(long usableBytes, long reserveBytes, long enoughAgainBytes) {
-        return new StorageLowException("Not applied: the disk of " + named() + " has only " + usableBytes
+        return new StorageLowException("Not applied: the disk of " + nodeLabel() + " has only " + usableBytes
                 + " bytes free, below the reserve of " + reserveBytes
                 + " bytes. Phase: not accepted. Retry on another node, or on this one once it has "
                 + enoughAgainBytes + " bytes free");
     }
 
     ZabException closed(String prefix, @Nullable String stoppedBy) {
-        return new NodeClosedException(prefix + board.named()
+        return new NodeClosedException(prefix + board.nodeLabel()
                 + (stoppedBy == null ? " is closed" : " has stopped: " + stoppedBy)
                 + ". Phase: not accepted. Retrying on another node is safe");
     }
@@ -74,11 +74,11 @@ final class RequestExceptions {
     /**
      * Creates the exception for a failed leadership transfer.
      *
-     * @param why the reason, as a clause
+     * @param reason the reason, as a clause
      */
-    ZabException transferFailed(@Nullable PeerId target, String why) {
-        return new ZabException("Leadership of " + board.clusterNamed() + " was not transferred to "
-                + (target == null ? "another peer" : "peer " + target) + ": " + why);
+    ZabException transferFailed(@Nullable PeerId target, String reason) {
+        return new ZabException("Leadership of " + board.clusterLabel() + " was not transferred to "
+                + (target == null ? "another peer" : "peer " + target) + ": " + reason);
     }
 
     /**
@@ -87,7 +87,7 @@ final class RequestExceptions {
      * @param sequence its sequence number, or 0 if it was never sent to a leader
      * @param then the peer's status at that moment
      */
-    ZabException settled(
+    ZabException proposalFailed(
             Outcome outcome, Duration deadline, long sequence, PeerStatus then, @Nullable String stoppedBy) {
         if (outcome instanceof Outcome.NotApplied notApplied) {
             if (notApplied.cause() == Outcome.Cause.DEADLINE) {
@@ -95,14 +95,14 @@ final class RequestExceptions {
                         + " ms passed before a leader accepted the request. Phase: queued at " + position(then)
                         + ". Retrying is safe");
             }
-            return new NodeClosedException("Not applied: " + ended(stoppedBy)
+            return new NodeClosedException("Not applied: " + describeEnd(stoppedBy)
                     + " before a leader accepted the request. Phase: queued at " + position(then)
                     + ". Retrying on another node is safe");
         }
         if (outcome instanceof Outcome.Unknown unknown) {
             String what = unknown.cause() == Outcome.Cause.DEADLINE
                     ? "the deadline of " + Nanos.millis(deadline) + " ms passed"
-                    : ended(stoppedBy);
+                    : describeEnd(stoppedBy);
             return new OutcomeUnknownException("Outcome unknown: " + what
                     + " after the request was sent to a leader. Phase: sent as request " + sequence + " of "
                     + position(then)
@@ -120,7 +120,7 @@ final class RequestExceptions {
      *
      * @param then the peer's status at that moment
      */
-    ZabException unread(
+    ZabException readFailed(
             Outcome.Cause cause, Barrier.Phase phase, Duration deadline, PeerStatus then, @Nullable String stoppedBy) {
         String how = switch (phase) {
             case WAITING -> "before a leader was asked. Phase: queued at ";
@@ -131,23 +131,23 @@ final class RequestExceptions {
         return cause == Outcome.Cause.DEADLINE
                 ? new DeadlinePassedException(NOT_READ + "the deadline of " + Nanos.millis(deadline) + " ms passed "
                         + how + position(then) + ". Retrying is safe")
-                : new NodeClosedException(NOT_READ + ended(stoppedBy) + " " + how + position(then)
+                : new NodeClosedException(NOT_READ + describeEnd(stoppedBy) + " " + how + position(then)
                         + ". Retrying on another node is safe");
     }
 
     /** Describes how the node ended, as a clause. {@code stoppedBy} is null if it was closed. */
-    static String ended(@Nullable String stoppedBy) {
+    static String describeEnd(@Nullable String stoppedBy) {
         return stoppedBy == null ? "the node was closed" : "the node has stopped (" + stoppedBy + ")";
     }
 
     private String position(PeerStatus then) {
-        return named() + " (" + then.role() + ", epoch " + then.epoch()
+        return nodeLabel() + " (" + then.role() + ", epoch " + then.epoch()
                 + (then.leader() == null ? "" : ", leader " + then.leader())
                 + (then.missing() == null ? "" : ", " + then.missing()) + ")";
     }
 
     /** The node's name for use in mid-sentence. */
-    private String named() {
-        return board.named().replaceFirst("^P", "p");
+    private String nodeLabel() {
+        return board.nodeLabel().replaceFirst("^P", "p");
     }
 }

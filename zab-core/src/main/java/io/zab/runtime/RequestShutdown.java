@@ -22,7 +22,7 @@ final class RequestShutdown {
             if (input instanceof PendingProposal request) {
                 effects.settle(request, NOT_APPLIED);
             } else if (input instanceof PendingTransfer transfer) {
-                effects.asked(transfer);
+                effects.registerTransfer(transfer);
             } else if (input instanceof PendingRead<?> read) {
                 reads.add(read);
             }
@@ -32,8 +32,8 @@ final class RequestShutdown {
             effects.settle(request, request.sequence == 0 ? NOT_APPLIED : UNKNOWN);
         }
         // No no-op record will consume their sequences now.
-        effects.done(rest);
-        List<PendingRead<?>> unread = reads.rest();
+        effects.releaseAtShutdown(rest);
+        List<PendingRead<?>> unread = reads.remaining();
         unread.forEach(read -> effects.barrierFailed(read, Outcome.Cause.CLOSED, Barrier.Phase.WAITING));
     }
 }

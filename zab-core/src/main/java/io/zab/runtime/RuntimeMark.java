@@ -9,9 +9,9 @@ import org.slf4j.LoggerFactory;
  */
 public enum RuntimeMark {
     /** A caller waited for a permit. */
-    WAITED_FOR_ROOM,
+    WAITED_FOR_CAPACITY,
     /** A caller was rejected because no permit was available. */
-    REFUSED_FOR_ROOM,
+    REJECTED_AS_OVERLOADED,
     /** A proposal was applied after its outcome had been reported as unknown. */
     APPLIED_AFTER_ITS_OUTCOME,
     /** The deadline of a read passed while it waited for the state machine. */
@@ -33,9 +33,9 @@ public enum RuntimeMark {
     /** Free disk space was below the reserve. */
     DISK_LOW,
     /** A low disk has enough free space again. */
-    DISK_HAS_ROOM_AGAIN,
+    DISK_NO_LONGER_LOW,
     /** A leader with a low disk requested a leadership transfer. */
-    LOW_LEADER_MAKES_WAY,
+    TRANSFER_FOR_LOW_DISK,
     /** The application's executor rejected a task. */
     EXECUTOR_REFUSED,
     /** A closing node took over callbacks that its executor had not started. */

@@ -10,8 +10,8 @@ import java.io.OutputStream;
 import java.util.Objects;
 
 /**
- * The framing of one state machine's bytes within a snapshot of format 2: chunks with a 32-bit length, ended by a length
- * of 0. A state machine can neither read nor close beyond its own section.
+ * The framing of one state machine's bytes within a snapshot of format 2: chunks with a 32-bit length, ended by a
+ * length of 0. A state machine can neither read nor close beyond its own section.
  */
 final class SnapshotSection {
     private SnapshotSection() {}

@@ -80,7 +80,7 @@ final class SnapshotWriter {
     }
 
     /** Counts an applied batch and starts a snapshot if one is due. State machine failures propagate. Apply thread. */
-    void applied(Batch batch, Applier applier) {
+    void onApplied(Batch batch, Applier applier) {
         transactions += weight(batch);
         bytes += batch.lengthBytes();
         if (failed) {
@@ -89,7 +89,7 @@ final class SnapshotWriter {
             // Restore the count, so that the snapshot is due as soon as the retry delay ends.
             transactions = Math.max(transactions, everyTransactions);
         }
-        if ((transactions >= everyTransactions || bytes >= everyBytes) && isFree()) {
+        if ((transactions >= everyTransactions || bytes >= everyBytes) && checkCanStart()) {
             SnapshotHeader header = applier.snapshotHeader();
             if (header != null) {
                 take(header);
@@ -107,12 +107,12 @@ final class SnapshotWriter {
     }
 
     /** Resets the counters after a snapshot was restored. Apply thread. */
-    void restored() {
+    void onRestored() {
         transactions = 0;
         bytes = 0;
     }
 
-    private boolean isFree() {
+    private boolean checkCanStart() {
         long now = System.nanoTime();
         Thread thread = writing;
         if (thread != null) {
@@ -141,7 +141,7 @@ final class SnapshotWriter {
         } catch (OutOfMemoryError e) {
             // No thread could be created. Treat it like any other failed snapshot.
             writing = null;
-            failed(header.zxid(), e);
+            onFailure(header.zxid(), e);
         }
     }
 
@@ -164,13 +164,13 @@ final class SnapshotWriter {
             failures.set(0);
             protocol.put(peer -> peer.snapshotWritten(zxid));
         } catch (Throwable t) {
-            failed(header.zxid(), t);
+            onFailure(header.zxid(), t);
         } finally {
             writing = null;
         }
     }
 
-    private void failed(Zxid zxid, Throwable why) {
+    private void onFailure(Zxid zxid, Throwable cause) {
         failures.incrementAndGet();
         failedNanos = System.nanoTime();
         failed = true;
@@ -182,7 +182,7 @@ final class SnapshotWriter {
                     "the snapshot at " + zxid
                             + " could not be written; the node keeps running and its log grows. The next attempt is in "
                             + retrySeconds() + " s at the earliest",
-                    why);
+                    cause);
         }
     }
 
@@ -196,15 +196,15 @@ final class SnapshotWriter {
     }
 
     private void writeFile(SnapshotHeader header, int format, Snapshot view) throws IOException {
-        long leftToLog = space.leftToLog();
-        Output output = new Output(store.writeSnapshot(header, format), leftToLog);
+        long logReserveBytes = space.logReserveBytes();
+        Output output = new Output(store.writeSnapshot(header, format), logReserveBytes);
         // Closing makes the file durable. An abandoned snapshot is closed too, but never reported.
         try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(output, 1 << 16))) {
             view.writeTo(out);
             // If the application closed the stream and then wrote more, flushing exposes the error.
             out.flush();
         }
-        output.requireWhole();
+        output.requireComplete();
     }
 
     /** Abandons the snapshot in progress. Any thread. */
@@ -224,13 +224,13 @@ final class SnapshotWriter {
      */
     private final class Output extends OutputStream {
         private final OutputStream file;
-        private final long leftToLog;
-        private long unlookedBytes;
+        private final long logReserveBytes;
+        private long bytesSinceSpaceCheck;
         private @Nullable Throwable failure;
 
-        Output(OutputStream file, long leftToLog) {
+        Output(OutputStream file, long logReserveBytes) {
             this.file = file;
-            this.leftToLog = leftToLog;
+            this.logReserveBytes = logReserveBytes;
         }
 
         @Override
@@ -240,9 +240,9 @@ final class SnapshotWriter {
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            requireWhole();
+            requireComplete();
             try {
-                leaveRoomForTheLog(length);
+                checkFreeSpace(length);
                 file.write(bytes, offset, length);
             } catch (Throwable t) {
                 failure = t;
@@ -260,16 +260,16 @@ final class SnapshotWriter {
             }
         }
 
-        private void leaveRoomForTheLog(int length) throws IOException {
-            unlookedBytes += length;
-            if (unlookedBytes >= LOOK_BYTES) {
-                unlookedBytes = 0;
-                space.require(leftToLog);
+        private void checkFreeSpace(int length) throws IOException {
+            bytesSinceSpaceCheck += length;
+            if (bytesSinceSpaceCheck >= LOOK_BYTES) {
+                bytesSinceSpaceCheck = 0;
+                space.require(logReserveBytes);
             }
         }
 
         /** Throws if the snapshot is incomplete, even if the application noticed no error. */
-        void requireWhole() throws IOException {
+        void requireComplete() throws IOException {
             if (closed) {
                 throw new IOException("the node is closing");
             }

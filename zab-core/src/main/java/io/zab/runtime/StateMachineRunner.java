@@ -40,11 +40,12 @@ final class StateMachineRunner {
         } catch (StateMachineFailure e) {
             throw e;
         } catch (Throwable t) {
-            throw new StateMachineFailure(failed(mount, transaction, "threw " + t), t);
+            throw new StateMachineFailure(applyFailureMessage(mount, transaction, "threw " + t), t);
         }
         if (mount == 0 && result == null) {
             throw new StateMachineFailure(
-                    failed(mount, transaction, "returned null"), new NullPointerException("apply returned null"));
+                    applyFailureMessage(mount, transaction, "returned null"),
+                    new NullPointerException("apply returned null"));
         }
         if (transaction.zxid().epoch() != epoch) {
             epoch = transaction.zxid().epoch();
@@ -53,7 +54,7 @@ final class StateMachineRunner {
         return result;
     }
 
-    private String failed(int mount, Transaction transaction, String how) {
+    private String applyFailureMessage(int mount, Transaction transaction, String how) {
         return machines.describe(mount) + " " + how + " while applying transaction " + transaction.zxid() + " of peer "
                 + transaction.proposer() + " (" + transaction.payload().limit()
                 + " bytes). This node stops because its state may now differ from the others'; its data is intact."
@@ -66,11 +67,11 @@ final class StateMachineRunner {
         try {
             view = machines.snapshot();
         } catch (Throwable t) {
-            throw new StateMachineFailure(noView(zxid, "threw " + t), t);
+            throw new StateMachineFailure(snapshotFailureMessage(zxid, "threw " + t), t);
         }
         if (view == null) {
             throw new StateMachineFailure(
-                    noView(zxid, "returned null"), new NullPointerException("snapshot returned null"));
+                    snapshotFailureMessage(zxid, "returned null"), new NullPointerException("snapshot returned null"));
         }
         return view;
     }
@@ -80,7 +81,7 @@ final class StateMachineRunner {
         return machines.snapshotFormat();
     }
 
-    private static String noView(Zxid zxid, String how) {
+    private static String snapshotFailureMessage(Zxid zxid, String how) {
         return "the state machine " + how + " while taking a snapshot after " + zxid
                 + ", so its state is unknown. This node stops; its data is intact. Fix the state machine and restart";
     }
@@ -102,7 +103,7 @@ final class StateMachineRunner {
         try {
             int format = opening(zxid, () -> store.snapshotFormat(zxid));
             try (DataInputStream in =
-                    new DataInputStream(failure.noting(opening(zxid, () -> store.openSnapshot(zxid))))) {
+                    new DataInputStream(failure.wrap(opening(zxid, () -> store.openSnapshot(zxid))))) {
                 machines.restore(format, in);
             }
         } catch (StoreFailure | StateMachineFailure e) {

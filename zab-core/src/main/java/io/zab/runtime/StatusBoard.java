@@ -73,7 +73,7 @@ final class StatusBoard {
     }
 
     /** Publishes the last applied zxid. Apply thread. */
-    void applied(Zxid zxid) {
+    void publishApplied(Zxid zxid) {
         applied = zxid;
     }
 
@@ -103,7 +103,7 @@ final class StatusBoard {
     }
 
     /** Publishes the failure that stopped the node. */
-    void failed(Throwable cause) {
+    void publishFailure(Throwable cause) {
         failure = cause;
         signal();
     }
@@ -151,14 +151,14 @@ final class StatusBoard {
                     throw new ZabException("Will not become ready: " + cause.getMessage(), cause);
                 }
                 if (peer.role() == Role.STOPPED) {
-                    throw new ZabException(named() + " is closed and will not become ready. Build a new one");
+                    throw new ZabException(nodeLabel() + " is closed and will not become ready. Build a new one");
                 }
                 if (peer.ready()) {
                     return;
                 }
                 if (left <= 0) {
                     throw new TimeoutException(
-                            named() + " is not ready after " + Nanos.millis(timeout) + " ms: " + missing(peer));
+                            nodeLabel() + " is not ready after " + Nanos.millis(timeout) + " ms: " + missing(peer));
                 }
                 left = changed.awaitNanos(left);
             }
@@ -168,16 +168,16 @@ final class StatusBoard {
     }
 
     /** {@code cluster "orders"}. */
-    String clusterNamed() {
+    String clusterLabel() {
         return "cluster \"" + cluster + "\"";
     }
 
     /** {@code Peer 1 of cluster "orders"}. */
-    String named() {
+    String nodeLabel() {
         return "Peer " + self + " of cluster \"" + cluster + "\"";
     }
 
-    NodeStatus status(long syncs, DiskSpace.Room room) {
+    NodeStatus status(long syncs, DiskSpace.Measurement measurement) {
         Published now = published;
         PeerStatus peer = now.peer;
         // The apply and protocol threads publish at different times. Anything applied is also committed and logged.
@@ -204,8 +204,8 @@ final class StatusBoard {
                     permits.requests() + permits.localReads(),
                     permits.bytes(),
                     syncs,
-                    room.usableBytes(),
-                    room.low(),
+                    measurement.usableBytes(),
+                    measurement.low(),
                     others(peer, System.nanoTime() - now.atNanos),
                     List.copyOf(roleChanges),
                     List.copyOf(steps),

@@ -17,23 +17,24 @@ final class StopSignal implements FatalErrorHandler {
             Reason reason, @Nullable String what, @Nullable Throwable failure) {}
 
     private final Mailbox<Input> mailbox;
-    private final String named;
+    private final String nodeLabel;
     private final NodeLog log;
     private final AtomicReference<@Nullable Stop> stop = new AtomicReference<>();
     private final Stop preallocatedStop;
 
-    StopSignal(Mailbox<Input> mailbox, String named, NodeLog log) {
+    StopSignal(Mailbox<Input> mailbox, String nodeLabel, NodeLog log) {
         this.mailbox = mailbox;
-        this.named = named;
+        this.nodeLabel = nodeLabel;
         this.log = log;
         String what =
                 "this process is out of memory and cannot report where. The data is intact. Increase the heap (-Xmx)";
-        this.preallocatedStop = new Stop(Reason.OUT_OF_MEMORY, what, new ZabException(named + " has stopped: " + what));
+        this.preallocatedStop =
+                new Stop(Reason.OUT_OF_MEMORY, what, new ZabException(nodeLabel + " has stopped: " + what));
     }
 
     /** Records that the application closed the node. */
     void close() {
-        give(new Stop(Reason.CLOSED, null, null));
+        request(new Stop(Reason.CLOSED, null, null));
     }
 
     @Override
@@ -47,7 +48,7 @@ final class StopSignal implements FatalErrorHandler {
                             + " and restart the process, because other threads may have died too. First detected here: "
                             + what,
                     cause);
-        } else if (give(new Stop(reason, what, new ZabException(named + " has stopped: " + what, cause)))) {
+        } else if (request(new Stop(reason, what, new ZabException(nodeLabel + " has stopped: " + what, cause)))) {
             log.fatal("stopped, reason=" + reason + ": " + what, cause);
         } else {
             log.debug("failed after it was stopped: {}", what);
@@ -58,12 +59,12 @@ final class StopSignal implements FatalErrorHandler {
      * Called when an essential thread ends. A reason is normally set already. If memory ran out before that, this sets
      * a preallocated one, which the protocol thread sees in its next round.
      */
-    void threadEnds() {
+    void onThreadExit() {
         stop.compareAndSet(null, preallocatedStop);
     }
 
-    private boolean give(Stop why) {
-        boolean first = stop.compareAndSet(null, why);
+    private boolean request(Stop reason) {
+        boolean first = stop.compareAndSet(null, reason);
         if (first) {
             // Wake the protocol thread. If the mailbox is closed, that thread is already shutting down.
             mailbox.put(peer -> {});
@@ -79,15 +80,15 @@ final class StopSignal implements FatalErrorHandler {
 
     /** The cause of the failure as a clause, or null if the node has not failed. */
     @Nullable
-    String what() {
-        Stop why = stop.get();
-        return why == null ? null : why.what();
+    String describeFailure() {
+        Stop reason = stop.get();
+        return reason == null ? null : reason.what();
     }
 
     /** The failure that stopped the node, or null. */
     @Nullable
     Throwable failure() {
-        Stop why = stop.get();
-        return why == null ? null : why.failure();
+        Stop reason = stop.get();
+        return reason == null ? null : reason.failure();
     }
 }

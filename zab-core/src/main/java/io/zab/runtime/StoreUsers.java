@@ -24,7 +24,7 @@ final class StoreUsers {
     }
 
     /** Rejects new users and waits a limited time for the current ones. */
-    void awaitNone() {
+    void closeAndAwait() {
         long until = System.nanoTime() + TIMEOUT_NANOS;
         int taken = permits.drainPermits();
         int missing = ALL - taken;

@@ -8,13 +8,13 @@ final class Corruption extends IOException {
 
     private final String file;
     private final long offset;
-    private final String why;
+    private final String reason;
 
-    Corruption(String file, long offset, String why) {
-        super(file + " is corrupt at offset " + offset + ": " + why);
+    Corruption(String file, long offset, String reason) {
+        super(file + " is corrupt at offset " + offset + ": " + reason);
         this.file = file;
         this.offset = offset;
-        this.why = why;
+        this.reason = reason;
     }
 
     String file() {
@@ -25,7 +25,7 @@ final class Corruption extends IOException {
         return offset;
     }
 
-    String why() {
-        return why;
+    String reason() {
+        return reason;
     }
 }

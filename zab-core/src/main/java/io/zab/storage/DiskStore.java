@@ -35,7 +35,7 @@ public final class DiskStore implements Store {
     private Identity identity;
     private Meta meta;
     /** Whether both meta slots are equal except for the bound, so that losing either is harmless. */
-    private boolean isMetaProven;
+    private boolean metaSlotsMatch;
 
     private @Nullable Throwable failure;
 
@@ -142,7 +142,7 @@ public final class DiskStore implements Store {
     }
 
     private void proveDurable() throws IOException {
-        if (!isMetaProven || meta.bound().isBefore(log.durable())) {
+        if (!metaSlotsMatch || meta.bound().isBefore(log.durable())) {
             writeMeta(meta.withBound(log.durable()));
         }
     }
@@ -180,7 +180,7 @@ public final class DiskStore implements Store {
     private void writeMeta(Meta next) throws IOException {
         MetaFile.write(metaFile, next);
         syncs.incrementAndGet();
-        isMetaProven = next.differsOnlyInBound(meta);
+        metaSlotsMatch = next.differsOnlyInBound(meta);
         meta = next;
     }
 
@@ -206,8 +206,8 @@ public final class DiskStore implements Store {
         Segment next = log.prepare(new SegmentName(to, meta.generation() + 1));
         // Write the slot before truncating. In the other order, a crash in between would leave a log that ends before
         // its durable bound.
-        writeMeta(meta.cutTo(to, committed));
-        log.replaceBehind(next);
+        writeMeta(meta.truncatedTo(to, committed));
+        log.replaceTail(next);
     }
 
     private void install(SnapshotHeader header) throws IOException {

@@ -20,7 +20,7 @@ final class Inspector {
     private static final StorageId UNKNOWN = new StorageId(new UUID(0, 0));
 
     private final Disk disk;
-    private final List<Inspection.Found> damages = new ArrayList<>();
+    private final List<Inspection.Found> problems = new ArrayList<>();
     private final List<String> notes = new ArrayList<>();
     private final List<Zxid> snapshots = new ArrayList<>();
     private final List<String> quarantine = new ArrayList<>();
@@ -68,7 +68,7 @@ final class Inspector {
                 meta == null ? Zxid.NONE : meta.base(),
                 snapshots,
                 quarantine,
-                damages,
+                problems,
                 notes);
     }
 
@@ -78,19 +78,19 @@ final class Inspector {
             quarantine.add(Quarantine.path(number));
         }
         if (Quarantine.isUnfinished(disk)) {
-            notes.add(Quarantine.WHY_UNFINISHED + ". The next start quarantines the remaining files");
+            notes.add(Quarantine.UNFINISHED_REASON + ". The next start quarantines the remaining files");
         }
         if (RollbackMarker.exists(disk)) {
-            damages.add(new Inspection.Found(
+            problems.add(new Inspection.Found(
                     RollbackMarker.NAME, -1, RollbackMarker.read(disk) + ". The next start quarantines the directory"));
         }
     }
 
-    private void found(Corruption corruption) {
-        Inspection.Found found = new Inspection.Found(corruption.file(), corruption.offset(), corruption.why());
-        if (damages.stream()
+    private void addProblem(Corruption corruption) {
+        Inspection.Found found = new Inspection.Found(corruption.file(), corruption.offset(), corruption.reason());
+        if (problems.stream()
                 .noneMatch(known -> known.file().equals(found.file()) && known.offset() == found.offset())) {
-            damages.add(found);
+            problems.add(found);
         }
     }
 
@@ -99,7 +99,7 @@ final class Inspector {
             requireFile(Identity.NAME);
             return Identity.read(disk);
         } catch (Corruption e) {
-            found(e);
+            addProblem(e);
             return null;
         }
     }
@@ -119,7 +119,7 @@ final class Inspector {
                 return found.meta();
             }
         } catch (Corruption e) {
-            found(e);
+            addProblem(e);
             return null;
         }
     }
@@ -137,7 +137,7 @@ final class Inspector {
             readSnapshot(zxid, meta != null && zxid.equals(meta.base()));
         }
         if (meta != null && !meta.base().equals(Zxid.NONE) && !snapshots.contains(meta.base())) {
-            found(new Corruption(Snapshots.path(meta.base()), 0, "the file is missing"));
+            addProblem(new Corruption(Snapshots.path(meta.base()), 0, "the file is missing"));
         }
     }
 
@@ -149,7 +149,7 @@ final class Inspector {
                 base = header;
             }
         } catch (Corruption e) {
-            found(e);
+            addProblem(e);
         }
     }
 
@@ -165,7 +165,7 @@ final class Inspector {
             describe(scan);
             scan.close();
         } catch (Corruption e) {
-            found(e);
+            addProblem(e);
         }
         walk(meta, torn);
     }
@@ -187,7 +187,7 @@ final class Inspector {
         try {
             names = SegmentChain.of(disk, meta).segments();
         } catch (Corruption e) {
-            found(e);
+            addProblem(e);
             return;
         }
         for (int i = 0; i < names.size(); i++) {
@@ -218,14 +218,14 @@ final class Inspector {
                     }
                     for (Groups.Placed placed :
                             Groups.read(name.path(), window, position, header, stop == null ? header.last() : stop)) {
-                        take(placed);
+                        addBatch(placed);
                         at = placed.batch().last();
                     }
                 } catch (Corruption e) {
                     if (endsTorn) {
                         return;
                     }
-                    found(e);
+                    addProblem(e);
                 }
                 position = header != null
                         ? GroupHeader.align(position + GroupHeader.BYTES + header.length())
@@ -237,7 +237,7 @@ final class Inspector {
         }
     }
 
-    private void take(Groups.Placed placed) {
+    private void addBatch(Groups.Placed placed) {
         if (records == 0) {
             first = placed.batch().first();
         }

@@ -105,15 +105,15 @@ final class LogScan {
             GroupHeader header = Groups.headerAt(window, position);
             if (header == null) {
                 if (window.isZeroFrom(position)) {
-                    endedCleanly(index, position, stop);
+                    onEndOfGroups(index, position, stop);
                 } else {
-                    bad(index, position, position, "no group header with a valid checksum");
+                    classifyInvalid(index, position, position, "no group header with a valid checksum");
                 }
                 return;
             }
             String mismatch = mismatch(header, segment.name(), index);
             if (mismatch != null) {
-                bad(index, position, position, mismatch);
+                classifyInvalid(index, position, position, mismatch);
                 return;
             }
             SegmentChain.checkSlot(header, meta);
@@ -121,10 +121,10 @@ final class LogScan {
             try {
                 batches = Groups.read(segment.path(), window, position, header, stop == null ? header.last() : stop);
             } catch (Corruption e) {
-                bad(index, position, e.offset(), e.why());
+                classifyInvalid(index, position, e.offset(), e.reason());
                 return;
             }
-            take(segment, header, position, batches);
+            addGroup(segment, header, position, batches);
         }
     }
 
@@ -148,7 +148,7 @@ final class LogScan {
         return null;
     }
 
-    private void take(Segment segment, GroupHeader header, long position, List<Groups.Placed> batches)
+    private void addGroup(Segment segment, GroupHeader header, long position, List<Groups.Placed> batches)
             throws Corruption {
         boolean current = isCurrent(segment.name());
         if (current) {
@@ -157,8 +157,8 @@ final class LogScan {
         long groupEnd = position + GroupHeader.BYTES + header.length();
         for (Groups.Placed placed : batches) {
             Batch batch = placed.batch();
-            segment.noted(batch, placed.position(), groupEnd);
-            learn(segment.path(), placed);
+            segment.register(batch, placed.position(), groupEnd);
+            addToSummary(segment.path(), placed);
             at = batch.last();
             baseSeen |= at.equals(meta.base());
             if (current) {
@@ -169,7 +169,7 @@ final class LogScan {
         groupNumber = header.number();
     }
 
-    private void learn(String file, Groups.Placed placed) throws Corruption {
+    private void addToSummary(String file, Groups.Placed placed) throws Corruption {
         try {
             summary.add(placed.batch());
         } catch (MalformedBatchException | BufferUnderflowException e) {
@@ -182,27 +182,34 @@ final class LogScan {
     }
 
     /** Handles the end of a segment's groups. */
-    private void endedCleanly(int index, long position, @Nullable Zxid stop) throws IOException {
+    private void onEndOfGroups(int index, long position, @Nullable Zxid stop) throws IOException {
         if (stop != null) {
-            bad(index, position, position, "the segment ends at " + at + ", but the next segment starts at " + stop);
+            classifyInvalid(
+                    index,
+                    position,
+                    position,
+                    "the segment ends at " + at + ", but the next segment starts at " + stop);
         }
     }
 
     /** Classifies invalid bytes as a torn tail or as corruption. */
-    private void bad(int index, long group, long offset, String why) throws IOException {
+    private void classifyInvalid(int index, long group, long offset, String reason) throws IOException {
         String file = names.get(index).path();
         if (at.isBefore(bound)) {
-            throw new Corruption(file, offset, why + ", after " + at + "; everything up to " + bound + " was durable");
+            throw new Corruption(
+                    file, offset, reason + ", after " + at + "; everything up to " + bound + " was durable");
         }
         if (index < names.size() - 1) {
             throw new Corruption(
-                    file, offset, why + ", after " + at + "; this is not a torn tail, because a later segment exists");
+                    file,
+                    offset,
+                    reason + ", after " + at + "; this is not a torn tail, because a later segment exists");
         }
         if (isFollowedByGroup(group)) {
             throw new Corruption(
-                    file, offset, why + ", after " + at + "; this is not a torn tail, because a later group exists");
+                    file, offset, reason + ", after " + at + "; this is not a torn tail, because a later group exists");
         }
-        torn = new Torn(file, offset, why);
+        torn = new Torn(file, offset, reason);
     }
 
     /**
@@ -289,7 +296,7 @@ final class LogScan {
         return generation == meta.generation() ? groupNumber : 0;
     }
 
-    LogSummary facts() {
+    LogSummary summary() {
         return summary;
     }
 }

@@ -42,7 +42,7 @@ record Meta(
     }
 
     /** Truncates the log after {@code to}. */
-    Meta cutTo(Zxid to, Zxid known) {
+    Meta truncatedTo(Zxid to, Zxid known) {
         return new Meta(number + 1, promise, generation + 1, to, to, base, to, Zxid.max(committed, known));
     }
 

@@ -20,7 +20,7 @@ final class Quarantine {
     static final String FOLDER = "quarantine";
 
     /** Describes {@link #isUnfinished}, whose two causes cannot be distinguished. */
-    static final String WHY_UNFINISHED = "the file " + Identity.NAME + " is missing and the folder " + FOLDER
+    static final String UNFINISHED_REASON = "the file " + Identity.NAME + " is missing and the folder " + FOLDER
             + " exists: a quarantine was interrupted, or the file was deleted";
 
     /** The top-level files to move, in order. Unknown files stay. */
@@ -55,11 +55,11 @@ final class Quarantine {
      *
      * @return the number of the folder
      */
-    static int setAside(Disk disk) throws IOException {
+    static int moveFiles(Disk disk) throws IOException {
         List<String> names = names(disk);
         int newest = newest(disk);
-        int number = newest > 0 && isOpen(disk, newest, names) ? newest : newest + 1;
-        disk.mark(number == 1 ? StorageMark.SET_ASIDE : StorageMark.SET_ASIDE_AGAIN);
+        int number = newest > 0 && belongsInFolder(disk, newest, names) ? newest : newest + 1;
+        disk.mark(number == 1 ? StorageMark.SET_ASIDE : StorageMark.QUARANTINED_AGAIN);
         makeFolders(disk, path(number));
         for (String name : names) {
             if (disk.exists(path(number) + "/" + name)) {
@@ -117,9 +117,9 @@ final class Quarantine {
     }
 
     /** Whether the files belong in the existing folder. A folder holds one incident, and no file is overwritten. */
-    private static boolean isOpen(Disk disk, int number, List<String> names) throws IOException {
+    private static boolean belongsInFolder(Disk disk, int number, List<String> names) throws IOException {
         if (names.contains(Identity.NAME)) {
-            return holdsNothing(disk, path(number));
+            return hasNoFiles(disk, path(number));
         }
         for (String name : names) {
             if (disk.exists(path(number) + "/" + name) && !isEmpty(disk, name)) {
@@ -135,7 +135,7 @@ final class Quarantine {
         }
     }
 
-    private static boolean holdsNothing(Disk disk, String folder) throws IOException {
+    private static boolean hasNoFiles(Disk disk, String folder) throws IOException {
         for (String each : FOLDERS) {
             if (!disk.list(folder + "/" + each).isEmpty()) {
                 return false;

@@ -64,10 +64,10 @@ final class Recovery {
                     return read(cluster, peer);
                 }
                 Identity.read(disk).check(cluster, peer, disk.describe());
-                int number = setAside(RollbackMarker.read(disk));
+                int number = quarantine(RollbackMarker.read(disk));
                 format(new Identity(cluster, peer, newStorageId.get(), number));
             } catch (Corruption corruption) {
-                int number = setAside(corruption.getMessage() + CHECK_THE_DISK);
+                int number = quarantine(corruption.getMessage() + CHECK_THE_DISK);
                 format(new Identity(cluster, peer, newStorageId.get(), number));
             }
             return read(cluster, peer);
@@ -93,7 +93,7 @@ final class Recovery {
             LogScan scan = LogScan.read(disk, found.meta(), new LogSummary(snapshot));
             found.notes().forEach(note -> warn("{}: {}", disk.describe(), note));
             try {
-                return putInOrder(identity, metaFile, found.meta(), snapshot, scan);
+                return repair(identity, metaFile, found.meta(), snapshot, scan);
             } catch (IOException | RuntimeException e) {
                 scan.close();
                 throw e;
@@ -113,15 +113,15 @@ final class Recovery {
             return;
         }
         Quarantine.resume(disk);
-        if (whyNotNew() != null || isMetaLeft()) {
-            setAside(Quarantine.WHY_UNFINISHED);
+        if (notNewReason() != null || isCorruptMetaLeft()) {
+            quarantine(Quarantine.UNFINISHED_REASON);
         }
     }
 
     /**
      * Whether a corrupt meta file has yet to be moved. It looks like a torn first write, but must not be overwritten.
      */
-    private boolean isMetaLeft() throws IOException {
+    private boolean isCorruptMetaLeft() throws IOException {
         int number = Quarantine.newest(disk);
         if (!disk.exists(MetaFile.NAME) || disk.exists(Quarantine.path(number) + "/" + MetaFile.NAME)) {
             return false;
@@ -132,13 +132,13 @@ final class Recovery {
     }
 
     /** Quarantines the directory's files and returns the number of the folder. */
-    private int setAside(String why) throws IOException {
+    private int quarantine(String reason) throws IOException {
         int number;
         try {
-            number = Quarantine.setAside(disk);
+            number = Quarantine.moveFiles(disk);
         } catch (IOException e) {
             throw new DataDirectoryException(
-                    "In " + disk.describe() + ", " + why + ". Its files could not be moved to "
+                    "In " + disk.describe() + ", " + reason + ". Its files could not be moved to "
                             + Quarantine.FOLDER + ": " + e
                             + ". No file is lost, and the next start resumes the move:"
                             + " check the disk, permissions and free space, then start again",
@@ -150,7 +150,7 @@ final class Recovery {
                         + " was elected without it, and then becomes a voting member automatically. After that, the"
                         + " quarantined files may be deleted",
                 disk.describe(),
-                why,
+                reason,
                 Quarantine.path(number));
         return number;
     }
@@ -194,9 +194,9 @@ final class Recovery {
     }
 
     private void requireNeverFormed() throws IOException {
-        String why = whyNotNew();
-        if (why != null) {
-            throw new Corruption(Identity.NAME, 0, "the file is missing, but " + why);
+        String reason = notNewReason();
+        if (reason != null) {
+            throw new Corruption(Identity.NAME, 0, "the file is missing, but " + reason);
         }
     }
 
@@ -204,7 +204,7 @@ final class Recovery {
      * Returns why a directory without an identity cannot be new, or null if it holds only what an interrupted
      * {@link #format} leaves.
      */
-    private @Nullable String whyNotNew() throws IOException {
+    private @Nullable String notNewReason() throws IOException {
         if (RollbackMarker.exists(disk)) {
             return "the directory is marked as rolled back";
         }
@@ -245,7 +245,7 @@ final class Recovery {
     }
 
     /** The second phase: validation has passed, and the directory may now be modified. */
-    private Opened putInOrder(
+    private Opened repair(
             Identity identity, DiskFile metaFile, Meta found, @Nullable SnapshotHeader snapshot, LogScan scan)
             throws IOException {
         // A copy of the directory may omit this folder if it was empty, which would make every snapshot fail.
@@ -269,13 +269,13 @@ final class Recovery {
             log.close(); // the scan does not own the newly created segment
             throw e;
         }
-        HistoryRange range = new HistoryRange(log.base(), scan.facts().ends());
+        HistoryRange range = new HistoryRange(log.base(), scan.summary().ends());
         Recovered recovered = new Recovered(
                 identity.storage(),
                 meta.promise(),
                 snapshot,
                 range,
-                scan.facts().configurations(),
+                scan.summary().configurations(),
                 meta.committed(),
                 identity.quarantine());
         return new Opened(identity, metaFile, meta, log, recovered);
@@ -337,7 +337,7 @@ final class Recovery {
         Meta again = meta.withBound(scan.last());
         MetaFile.write(metaFile, again);
         syncs.addAndGet(2);
-        log.replaceBehind(copies);
+        log.replaceTail(copies);
         return again;
     }
 

@@ -18,10 +18,10 @@ final class RollbackMarker {
     private RollbackMarker() {}
 
     /** Durably marks the directory as rolled back. */
-    static void write(Disk disk, String why) throws IOException {
+    static void write(Disk disk, String reason) throws IOException {
         try (DiskFile file = disk.open(NAME, true)) {
             file.setSize(0);
-            file.write(0, ByteBuffer.wrap((why + "\n").getBytes(StandardCharsets.UTF_8)));
+            file.write(0, ByteBuffer.wrap((reason + "\n").getBytes(StandardCharsets.UTF_8)));
             file.sync();
         }
         disk.syncDirectory("");
@@ -36,9 +36,9 @@ final class RollbackMarker {
         try (DiskFile file = disk.open(NAME, false)) {
             ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(file.size(), MAX_BYTES));
             file.read(0, bytes);
-            String why = new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8).strip();
+            String reason = new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8).strip();
             return "the directory was rolled back to an older state than other peers observed"
-                    + (why.isEmpty() ? "" : ": " + why);
+                    + (reason.isEmpty() ? "" : ": " + reason);
         }
     }
 }

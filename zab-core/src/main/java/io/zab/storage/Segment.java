@@ -64,7 +64,7 @@ final class Segment {
     }
 
     /** Registers the next batch, which is stored at {@code position}. */
-    void noted(Batch batch, long position, long groupEnd) {
+    void register(Batch batch, long position, long groupEnd) {
         index.offer(batch.previous(), position, groupEnd);
         last = batch.last();
         end = position + batch.lengthBytes();
@@ -82,7 +82,7 @@ final class Segment {
         long groupEnd = position + GroupHeader.BYTES + header.length();
         long at = position + GroupHeader.BYTES;
         for (Batch batch : batches) {
-            noted(batch, at, groupEnd);
+            register(batch, at, groupEnd);
             at += batch.lengthBytes();
         }
         staging.clear();
@@ -124,7 +124,7 @@ final class Segment {
     }
 
     /** Durably truncates the segment after {@code to}, which must end a batch. No more writes may follow. */
-    void cutAfter(Zxid to) throws IOException {
+    void truncateAfter(Zxid to) throws IOException {
         end = to.equals(name.start()) ? 0 : endOf(to);
         last = to;
         file.setSize(end);

@@ -134,7 +134,7 @@ final class SegmentedLog implements AutoCloseable {
 
     /**
      * Creates an empty segment with a durable name. Its content is ignored until {@code meta} refers to it. After that,
-     * {@link #roll}, {@link #replaceBehind} or {@link #replaceAll} starts using it.
+     * {@link #roll}, {@link #replaceTail} or {@link #replaceAll} starts using it.
      *
      * <p>The folder sync also makes earlier deletions durable, so no file of an older generation can reappear.
      */
@@ -158,16 +158,16 @@ final class SegmentedLog implements AutoCloseable {
     void roll(Segment next) throws IOException {
         Segment before = newest();
         if (before.name().equals(next.name())) {
-            disk.mark(StorageMark.EMPTY_SEGMENT_MADE_ANEW);
+            disk.mark(StorageMark.EMPTY_SEGMENT_RECREATED);
             segments.remove(before); // it was empty and has just been recreated
             before.close();
         } else {
             before.trim();
         }
-        use(next);
+        switchTo(next);
     }
 
-    private void use(Segment next) {
+    private void switchTo(Segment next) {
         segments.add(next);
         prepared = null;
     }
@@ -201,7 +201,7 @@ final class SegmentedLog implements AutoCloseable {
      * Removes everything after the start of {@code next}, the first segment of a new generation, and continues there.
      * {@code meta} already excludes that data. Removing it durably keeps a later generation from treating it as valid.
      */
-    void replaceBehind(Segment next) throws IOException {
+    void replaceTail(Segment next) throws IOException {
         Zxid to = next.name().start();
         while (!segments.isEmpty() && !newest().name().start().isBefore(to)) {
             disk.mark(StorageMark.CUT_WHOLE_SEGMENTS);
@@ -209,7 +209,7 @@ final class SegmentedLog implements AutoCloseable {
         }
         if (!segments.isEmpty() && newest().last().isAfter(to)) {
             disk.mark(StorageMark.CUT_IN_THE_MIDDLE);
-            newest().cutAfter(to);
+            newest().truncateAfter(to);
             syncs.incrementAndGet();
         }
         startGeneration(next);
@@ -225,7 +225,7 @@ final class SegmentedLog implements AutoCloseable {
 
     private void startGeneration(Segment next) throws IOException {
         syncFolder();
-        use(next);
+        switchTo(next);
         groupNumber = next.last().equals(next.name().start()) ? 0 : 1;
         last = next.last();
         durable = last;

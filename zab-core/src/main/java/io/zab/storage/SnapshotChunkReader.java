@@ -61,30 +61,30 @@ final class SnapshotChunkReader {
         return piece.flip().asReadOnlyBuffer();
     }
 
-    /** Loads the part that contains offset {@code at}. All chunks but the last are full, so it can be computed. */
+    /** Loads the part that contains offset {@code at}. All chunks but the last are full, so their offsets are known. */
     private void load(long at) throws IOException {
         long end = size - SnapshotFormat.END_BYTES;
         if (at < headBytes) {
-            byte[] head = bytes(0, headBytes);
+            byte[] head = readBytes(0, headBytes);
             SnapshotFormat.decodeHead(name, ByteBuffer.wrap(head));
-            keep(0, head);
+            cache(0, head);
         } else if (at < end) {
             long number = (at - headBytes) / FULL_CHUNK_BYTES;
             long from = headBytes + number * FULL_CHUNK_BYTES;
             int length = (int) Math.min(FULL_CHUNK_BYTES, end - from);
-            keep(from, chunk(from, length, number, length - SnapshotFormat.CHUNK_HEAD_BYTES));
+            cache(from, readChunk(from, length, number, length - SnapshotFormat.CHUNK_HEAD_BYTES));
         } else {
             long chunks = (end - headBytes + FULL_CHUNK_BYTES - 1) / FULL_CHUNK_BYTES;
-            keep(end, chunk(end, SnapshotFormat.END_BYTES, chunks, 0));
+            cache(end, readChunk(end, SnapshotFormat.END_BYTES, chunks, 0));
         }
     }
 
-    private void keep(long from, byte[] verified) {
+    private void cache(long from, byte[] verified) {
         part = verified;
         start = from;
     }
 
-    private byte[] bytes(long from, int length) throws IOException {
+    private byte[] readBytes(long from, int length) throws IOException {
         byte[] bytes = new byte[length];
         if (file.read(from, ByteBuffer.wrap(bytes)) < length) {
             throw new Corruption(name, from, "unexpected end of file");
@@ -92,18 +92,18 @@ final class SnapshotChunkReader {
         return bytes;
     }
 
-    /** Reads and verifies a chunk whose length field must equal {@code data}, which is 0 for the end marker. */
-    private byte[] chunk(long from, int length, long number, int data) throws IOException {
+    /** Reads and verifies a chunk whose length field must equal {@code dataLength}, which is 0 for the end marker. */
+    private byte[] readChunk(long from, int length, long number, int dataLength) throws IOException {
         if (length < SnapshotFormat.CHUNK_HEAD_BYTES) {
             throw new Corruption(name, from, "the file ends within chunk " + number);
         }
-        byte[] bytes = bytes(from, length);
+        byte[] bytes = readBytes(from, length);
         ByteBuffer head = ByteBuffer.wrap(bytes);
-        if (head.getInt(0) != data) {
+        if (head.getInt(0) != dataLength) {
             throw new Corruption(name, from, "chunk " + number + " claims " + head.getInt(0) + " bytes");
         }
         int computed =
-                SnapshotFormat.chunkChecksum(header.zxid(), number, data, bytes, SnapshotFormat.CHUNK_HEAD_BYTES);
+                SnapshotFormat.chunkChecksum(header.zxid(), number, dataLength, bytes, SnapshotFormat.CHUNK_HEAD_BYTES);
         if (head.getInt(4) != computed) {
             throw new Corruption(
                     name,

@@ -39,8 +39,8 @@ final class SnapshotInput extends InputStream {
         this.file = file;
         this.name = name;
         this.onClose = onClose;
-        ByteBuffer prefix = exactly(0, ByteBuffer.allocate(SnapshotFormat.HEAD_PREFIX_BYTES));
-        ByteBuffer head = exactly(0, ByteBuffer.allocate(boundedBySize(SnapshotFormat.headLength(name, prefix))));
+        ByteBuffer prefix = readFully(0, ByteBuffer.allocate(SnapshotFormat.HEAD_PREFIX_BYTES));
+        ByteBuffer head = readFully(0, ByteBuffer.allocate(boundedBySize(SnapshotFormat.headLength(name, prefix))));
         header = SnapshotFormat.decodeHead(name, head);
         if (!header.zxid().equals(zxid)) {
             throw new Corruption(name, 0, "the file contains the snapshot at " + header.zxid());
@@ -108,7 +108,7 @@ final class SnapshotInput extends InputStream {
     }
 
     private void nextChunk() throws IOException {
-        exactly(position, small.clear().limit(SnapshotFormat.CHUNK_HEAD_BYTES));
+        readFully(position, small.clear().limit(SnapshotFormat.CHUNK_HEAD_BYTES));
         int length = small.getInt(0);
         int stored = small.getInt(4);
         if (length < 0 || length > SnapshotFormat.CHUNK_BYTES) {
@@ -118,7 +118,7 @@ final class SnapshotInput extends InputStream {
         if (chunk.length < data) {
             chunk = new byte[data];
         }
-        exactly(position + SnapshotFormat.CHUNK_HEAD_BYTES, ByteBuffer.wrap(chunk, 0, data));
+        readFully(position + SnapshotFormat.CHUNK_HEAD_BYTES, ByteBuffer.wrap(chunk, 0, data));
         int computed = SnapshotFormat.chunkChecksum(header.zxid(), chunks, length, chunk, 0);
         if (stored != computed) {
             throw new Corruption(
@@ -159,7 +159,7 @@ final class SnapshotInput extends InputStream {
         ended = true;
     }
 
-    private ByteBuffer exactly(long from, ByteBuffer into) throws IOException {
+    private ByteBuffer readFully(long from, ByteBuffer into) throws IOException {
         int wanted = into.remaining();
         int count = file.read(from, into);
         if (count < wanted) {

@@ -173,7 +173,7 @@ final class Snapshots implements AutoCloseable {
 
     /** Returns the header of an open snapshot. */
     synchronized SnapshotHeader header(Zxid zxid) throws IOException {
-        return pieces(zxid, Objects.requireNonNull(opened.get(zxid))).header();
+        return chunkReader(zxid, Objects.requireNonNull(opened.get(zxid))).header();
     }
 
     /**
@@ -183,10 +183,10 @@ final class Snapshots implements AutoCloseable {
      */
     synchronized @Nullable ByteBuffer read(Zxid zxid, long offset, int maxBytes) throws IOException {
         Opened entry = opened.get(zxid);
-        return entry == null ? null : pieces(zxid, entry).read(offset, maxBytes);
+        return entry == null ? null : chunkReader(zxid, entry).read(offset, maxBytes);
     }
 
-    private static SnapshotChunkReader pieces(Zxid zxid, Opened entry) throws IOException {
+    private static SnapshotChunkReader chunkReader(Zxid zxid, Opened entry) throws IOException {
         SnapshotChunkReader chunks = entry.chunks;
         if (chunks == null) {
             chunks = new SnapshotChunkReader(entry.file, path(zxid), zxid);

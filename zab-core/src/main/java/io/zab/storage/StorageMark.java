@@ -17,11 +17,11 @@ public enum StorageMark {
     /** A directory was quarantined. */
     SET_ASIDE,
     /** A directory was quarantined for at least the second time. */
-    SET_ASIDE_AGAIN,
+    QUARANTINED_AGAIN,
     /** A segment was full and a new one was started. */
     ROLLED,
     /** The newest segment was empty and was recreated. */
-    EMPTY_SEGMENT_MADE_ANEW,
+    EMPTY_SEGMENT_RECREATED,
     /** A truncation ended inside a segment. */
     CUT_IN_THE_MIDDLE,
     /** A truncation removed whole segments. */

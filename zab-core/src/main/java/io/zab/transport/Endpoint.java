@@ -23,9 +23,9 @@ public interface Endpoint extends AutoCloseable {
      *
      * @param peer the peer at the other end
      * @param link the link number from {@link LinkListener#linkUp}
-     * @param why the reason, logged on both sides
+     * @param reason the reason, logged on both sides
      */
-    void disconnect(PeerId peer, long link, String why);
+    void disconnect(PeerId peer, long link, String reason);
 
     /**
      * Stops listening and connecting, and breaks all links. Idempotent.

@@ -167,8 +167,8 @@ public final class InMemoryNetwork {
     private void rescheduleHandshakes() {
         links.forEach((pair, link) -> {
             for (MemoryLane lane : List.of(link.lowToHigh, link.highToLow)) {
-                if (lane.beginsAnew()) {
-                    timeline.at(lane.due(faults.delayNanos(pair)), () -> deliver(link, lane));
+                if (lane.resetIfUnused()) {
+                    timeline.at(lane.reserveArrivalTime(faults.delayNanos(pair)), () -> deliver(link, lane));
                 }
             }
         });
@@ -202,7 +202,7 @@ public final class InMemoryNetwork {
                 return;
             }
             MemoryLane lane = link.outOf(from);
-            long due = lane.due(faults.delayNanos(Pair.of(from.peer, to)));
+            long due = lane.reserveArrivalTime(faults.delayNanos(Pair.of(from.peer, to)));
             if (lane.add(message, due)) {
                 timeline.at(due, () -> deliver(link, lane));
             } else {
@@ -211,11 +211,11 @@ public final class InMemoryNetwork {
         }
     }
 
-    void disconnect(MemoryEndpoint from, PeerId to, long number, String why) {
+    void disconnect(MemoryEndpoint from, PeerId to, long number, String reason) {
         synchronized (lock) {
             MemoryLink link = link(from, to, number);
             if (link != null) {
-                breakFrom(from, link, why);
+                breakFrom(from, link, reason);
             }
         }
     }
@@ -231,16 +231,16 @@ public final class InMemoryNetwork {
         }
         boolean byListener = timeline.isCurrent();
         if (first && byListener) {
-            endpoint.fallSilent();
+            endpoint.finishClose();
         } else if (first) {
-            timeline.soon(endpoint::fallSilent);
+            timeline.soon(endpoint::finishClose);
         }
         long until = Timeline.now() + CLOSE_NANOS;
-        if (!byListener && !endpoint.awaitSilence(until)) {
+        if (!byListener && !endpoint.awaitCloseFinished(until)) {
             LOG.warn(
                     "Peer {}: close() gave up waiting for a listener call to return; {}",
                     endpoint.peer,
-                    timeline.whereItIs());
+                    timeline.stackTrace());
         }
         if (first) {
             timeline.release(until);
@@ -289,34 +289,35 @@ public final class InMemoryNetwork {
         return link != null && link.outOf(from).from == from && link.outOf(from).linkOfSender == number ? link : null;
     }
 
-    private void breakFrom(MemoryEndpoint breaker, MemoryLink link, String why) {
-        String there = "peer " + breaker.peer + " broke the link: " + why;
+    private void breakFrom(MemoryEndpoint breaker, MemoryLink link, String reason) {
+        String there = "peer " + breaker.peer + " broke the link: " + reason;
         if (breaker == link.lowToHigh.from) {
-            breakLink(link, LinkLoss.BROKEN_HERE, why, LinkLoss.RESET, there);
+            breakLink(link, LinkLoss.BROKEN_HERE, reason, LinkLoss.RESET, there);
         } else {
-            breakLink(link, LinkLoss.RESET, there, LinkLoss.BROKEN_HERE, why);
+            breakLink(link, LinkLoss.RESET, there, LinkLoss.BROKEN_HERE, reason);
         }
     }
 
-    private void breakLink(MemoryLink link, LinkLoss atLow, String whyLow, LinkLoss atHigh, String whyHigh) {
+    private void breakLink(MemoryLink link, LinkLoss atLow, String lowReason, LinkLoss atHigh, String highReason) {
         link.broken = true;
         Pair pair = Pair.of(link.lowToHigh.from.peer, link.lowToHigh.to.peer);
         links.remove(pair);
-        reportDown(link.highToLow, atLow, whyLow);
-        reportDown(link.lowToHigh, atHigh, whyHigh);
+        reportDown(link.highToLow, atLow, lowReason);
+        reportDown(link.lowToHigh, atHigh, highReason);
         timeline.at(Timeline.now() + REDIAL_NANOS, () -> connect(pair));
     }
 
     /** Reports the link as down to the receiver of {@code lane}, if it was reported as up. */
     private void reportDown(MemoryLane lane, LinkLoss loss, String detail) {
-        if (!lane.upTold) {
+        if (!lane.upReported) {
             return;
         }
-        Runnable tell = () -> lane.to.tell(to -> to.linkDown(lane.from.peer, lane.linkOfReceiver, loss, detail));
+        Runnable report =
+                () -> lane.to.notifyListener(to -> to.linkDown(lane.from.peer, lane.linkOfReceiver, loss, detail));
         if (lane.to.closing) {
-            lane.to.farewell.add(tell);
+            lane.to.closingCalls.add(report);
         } else {
-            timeline.soon(tell);
+            timeline.soon(report);
         }
     }
 
@@ -334,20 +335,20 @@ public final class InMemoryNetwork {
     }
 
     private void refuseSecondProcess(MemoryEndpoint newcomer) {
-        String why = "a second process with the id " + newcomer.peer + " is refused while the first one lives. "
+        String reason = "a second process with the id " + newcomer.peer + " is refused while the first one lives. "
                 + "Two peers must never share an id: correct id(...), or stop one of them";
         for (PeerId other : newcomer.others) {
             MemoryEndpoint refusing = peerAt(other);
             if (refusing != null) {
-                reportUnreachable(refusing, newcomer.peer, why);
-                reportUnreachable(newcomer, other, "peer " + other + " refused this peer: " + why);
+                reportUnreachable(refusing, newcomer.peer, reason);
+                reportUnreachable(newcomer, other, "peer " + other + " refused this peer: " + reason);
             }
         }
     }
 
-    private void reportUnreachable(@Nullable MemoryEndpoint endpoint, PeerId peer, String why) {
+    private void reportUnreachable(@Nullable MemoryEndpoint endpoint, PeerId peer, String reason) {
         if (endpoint != null) {
-            timeline.soon(() -> endpoint.tell(to -> to.unreachable(peer, why)));
+            timeline.soon(() -> endpoint.notifyListener(to -> to.unreachable(peer, reason)));
         }
     }
 
@@ -361,20 +362,21 @@ public final class InMemoryNetwork {
             if (link.broken || faults.holdsBack(lane.from.peer, lane.to.peer)) {
                 return;
             }
-            up = !lane.upTold;
-            lane.upTold = true;
+            up = !lane.upReported;
+            lane.upReported = true;
             message = up ? null : lane.take();
             heard = message != null
-                    && lane.tellHeard(link.helloOfReceiver(lane).heartbeat().toNanos());
+                    && lane.tryReportHeard(
+                            link.helloOfReceiver(lane).heartbeat().toNanos());
         }
         if (up) {
-            lane.to.tell(to -> to.linkUp(lane.linkOfReceiver, link.helloOfSender(lane)));
+            lane.to.notifyListener(to -> to.linkUp(lane.linkOfReceiver, link.helloOfSender(lane)));
         }
         if (heard) {
-            lane.to.tell(to -> to.heard(lane.from.peer, lane.linkOfReceiver));
+            lane.to.notifyListener(to -> to.heard(lane.from.peer, lane.linkOfReceiver));
         }
         if (message != null) {
-            lane.to.tell(to -> to.message(lane.from.peer, lane.linkOfReceiver, message));
+            lane.to.notifyListener(to -> to.message(lane.from.peer, lane.linkOfReceiver, message));
         }
     }
 
@@ -415,7 +417,7 @@ public final class InMemoryNetwork {
     private void link(Pair pair, MemoryLink link) {
         links.put(pair, link);
         for (MemoryLane lane : List.of(link.lowToHigh, link.highToLow)) {
-            timeline.at(lane.due(faults.delayNanos(pair)), () -> deliver(link, lane));
+            timeline.at(lane.reserveArrivalTime(faults.delayNanos(pair)), () -> deliver(link, lane));
         }
     }
 
@@ -426,7 +428,7 @@ public final class InMemoryNetwork {
             MemoryEndpoint open = low != null ? low : high;
             PeerId absent = low != null ? pair.high() : pair.low();
             if (open != null && !faults.isCut(pair) && !faults.isSilent(pair)) {
-                timeline.soon(() -> open.tell(to -> to.connectionRefused(absent)));
+                timeline.soon(() -> open.notifyListener(to -> to.connectionRefused(absent)));
             }
             reportUnreachable(low, pair.high(), "peer " + pair.high() + " is not open in this in-memory network");
             reportUnreachable(high, pair.low(), "peer " + pair.low() + " is not open in this in-memory network");
@@ -440,10 +442,10 @@ public final class InMemoryNetwork {
         return faults.isSilent(pair) || links.containsKey(pair) ? null : new Parties(low, high);
     }
 
-    private void reportRefusal(MemoryEndpoint refusing, MemoryEndpoint refused, @Nullable String why) {
-        if (why != null) {
-            reportUnreachable(refusing, refused.peer, "peer " + refused.peer + " is refused: " + why);
-            reportUnreachable(refused, refusing.peer, "peer " + refusing.peer + " refused this peer: " + why);
+    private void reportRefusal(MemoryEndpoint refusing, MemoryEndpoint refused, @Nullable String reason) {
+        if (reason != null) {
+            reportUnreachable(refusing, refused.peer, "peer " + refused.peer + " is refused: " + reason);
+            reportUnreachable(refused, refusing.peer, "peer " + refusing.peer + " refused this peer: " + reason);
         }
     }
 }

@@ -31,9 +31,9 @@ public interface LinkListener {
      * or the hellos do not match.
      *
      * @param peer the other peer, or null if it did not identify itself
-     * @param why a readable reason
+     * @param reason a readable reason
      */
-    void unreachable(@Nullable PeerId peer, String why);
+    void unreachable(@Nullable PeerId peer, String reason);
 
     /**
      * The peer's host refused a connection, so no process listens on its port. A transport calls this in addition to

@@ -27,10 +27,10 @@ final class MemoryEndpoint implements Endpoint {
     boolean closing;
 
     /** The listener calls to make during closing. Filled under the network's lock when {@link #closing} is set. */
-    final List<Runnable> farewell = new ArrayList<>();
+    final List<Runnable> closingCalls = new ArrayList<>();
 
     // Confined to the network's thread. Once set, the listener is never called again.
-    private boolean silent;
+    private boolean closeFinished;
 
     MemoryEndpoint(
             InMemoryNetwork network,
@@ -52,8 +52,8 @@ final class MemoryEndpoint implements Endpoint {
     }
 
     @Override
-    public void disconnect(PeerId other, long link, String why) {
-        network.disconnect(this, other, link, why);
+    public void disconnect(PeerId other, long link, String reason) {
+        network.disconnect(this, other, link, reason);
     }
 
     @Override
@@ -62,8 +62,8 @@ final class MemoryEndpoint implements Endpoint {
     }
 
     /** Calls the listener. Must run on the network's thread. */
-    void tell(Consumer<LinkListener> call) {
-        if (silent) {
+    void notifyListener(Consumer<LinkListener> call) {
+        if (closeFinished) {
             return;
         }
         try {
@@ -75,14 +75,14 @@ final class MemoryEndpoint implements Endpoint {
     }
 
     /** Makes the final listener calls and marks the endpoint as closed. Must run on the network's thread. */
-    void fallSilent() {
-        farewell.forEach(Runnable::run);
-        silent = true;
+    void finishClose() {
+        closingCalls.forEach(Runnable::run);
+        closeFinished = true;
         closed.countDown();
     }
 
     /** Waits until {@code untilNanos} for the final listener call, and returns whether it was made. */
-    boolean awaitSilence(long untilNanos) {
+    boolean awaitCloseFinished(long untilNanos) {
         return Waiting.uninterruptibly(untilNanos, left -> closed.await(left, TimeUnit.NANOSECONDS));
     }
 }

@@ -29,7 +29,7 @@ final class MemoryLane {
     final long linkOfReceiver;
 
     /** Whether the receiver has been notified that the link is up. */
-    boolean upTold;
+    boolean upReported;
 
     private final ArrayDeque<InFlight> urgent = new ArrayDeque<>();
     private final ArrayDeque<InFlight> ordinary = new ArrayDeque<>();
@@ -47,7 +47,7 @@ final class MemoryLane {
     }
 
     /** Returns the arrival time of a message sent now. */
-    long due(long delayNanos) {
+    long reserveArrivalTime(long delayNanos) {
         long due = Timeline.now() + delayNanos;
         if (due - lastDueNanos > 0) {
             lastDueNanos = due;
@@ -56,8 +56,8 @@ final class MemoryLane {
     }
 
     /** Resets the due time of an unused lane. Returns false if the link was announced or has messages in flight. */
-    boolean beginsAnew() {
-        if (upTold || size() > 0) {
+    boolean resetIfUnused() {
+        if (upReported || size() > 0) {
             return false;
         }
         lastDueNanos = Timeline.now();
@@ -97,7 +97,7 @@ final class MemoryLane {
     }
 
     /** Returns whether to call {@link LinkListener#heard} now: at most four times per heartbeat interval. */
-    boolean tellHeard(long heartbeatNanos) {
+    boolean tryReportHeard(long heartbeatNanos) {
         long now = Timeline.now();
         if (now - heardNanos < heartbeatNanos / 4) {
             return false;

@@ -63,7 +63,7 @@ final class Timeline {
     }
 
     /** Returns the thread's stack trace, for the log. */
-    synchronized String whereItIs() {
+    synchronized String stackTrace() {
         return thread == null ? "its thread has ended" : Waiting.at(thread);
     }
 

@@ -91,9 +91,9 @@ class BatchTest {
         for (byte[] intact : List.of(bytesOf(batch()), bytesOf(epoch))) {
             for (int i = 0; i < intact.length; i++) {
                 for (int bit = 0; bit < 8; bit++) {
-                    byte[] damaged = intact.clone();
-                    damaged[i] ^= (byte) (1 << bit);
-                    refused(damaged);
+                    byte[] corrupt = intact.clone();
+                    corrupt[i] ^= (byte) (1 << bit);
+                    refused(corrupt);
                 }
             }
         }
@@ -230,10 +230,10 @@ class BatchTest {
         requests().body().get(intact);
         for (int i = 0; i < intact.length; i++) {
             for (int bit = 0; bit < 8; bit++) {
-                byte[] damaged = intact.clone();
-                damaged[i] ^= (byte) (1 << bit);
+                byte[] corrupt = intact.clone();
+                corrupt[i] ^= (byte) (1 << bit);
                 try {
-                    new RequestBlock(3, ByteBuffer.wrap(damaged)).check(2);
+                    new RequestBlock(3, ByteBuffer.wrap(corrupt)).check(2);
                 } catch (MalformedBatchException expected) {
                     assertThat(expected).hasMessageContaining(" ");
                 }
@@ -283,10 +283,10 @@ class BatchTest {
         ByteBuffer encoded = configuration().encode();
         for (int i = 0; i < encoded.remaining(); i++) {
             for (int bit = 0; bit < 8; bit++) {
-                ByteBuffer damaged = configuration().encode();
-                damaged.put(i, (byte) (damaged.get(i) ^ 1 << bit));
+                ByteBuffer corrupt = configuration().encode();
+                corrupt.put(i, (byte) (corrupt.get(i) ^ 1 << bit));
                 try {
-                    Configuration.decode(damaged);
+                    Configuration.decode(corrupt);
                 } catch (MalformedBatchException expected) {
                     assertThat(expected).hasMessageContaining(" ");
                 }

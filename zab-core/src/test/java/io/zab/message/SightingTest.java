@@ -77,11 +77,11 @@ class SightingTest {
 
     @Test
     void rollbackMarkIsPermanent() {
-        Sighting forgetful = NONE.holding(3, z("3:5")).forgetful();
-        assertThat(forgetful.isForgetful()).isTrue();
-        assertThat(forgetful.exceeds(9, z("9:0"))).isTrue();
-        assertThat(forgetful.and(NONE.promised(4)).isForgetful()).isTrue();
-        assertThat(NONE.promised(4).and(forgetful).isForgetful()).isTrue();
-        assertThat(forgetful).hasToString("detected as rolled back");
+        Sighting rolledBack = NONE.holding(3, z("3:5")).forgetful();
+        assertThat(rolledBack.isForgetful()).isTrue();
+        assertThat(rolledBack.exceeds(9, z("9:0"))).isTrue();
+        assertThat(rolledBack.and(NONE.promised(4)).isForgetful()).isTrue();
+        assertThat(NONE.promised(4).and(rolledBack).isForgetful()).isTrue();
+        assertThat(rolledBack).hasToString("detected as rolled back");
     }
 }

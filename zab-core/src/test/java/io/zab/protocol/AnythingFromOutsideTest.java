@@ -286,9 +286,9 @@ class AnythingFromOutsideTest {
         private long session = 1;
         private long applied;
 
-        Fuzzer(SplittableRandom random, boolean virgin) {
+        Fuzzer(SplittableRandom random, boolean unconfigured) {
             this.random = random;
-            peer = virgin ? new OnePeer(1, 3, Recovered.empty(OnePeer.storage(1))) : fresh(1);
+            peer = unconfigured ? new OnePeer(1, 3, Recovered.empty(OnePeer.storage(1))) : fresh(1);
         }
 
         void step() {

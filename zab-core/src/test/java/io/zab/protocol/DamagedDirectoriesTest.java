@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Empty directories that replace quarantined ones must not be taken for a new cluster. */
 class DamagedDirectoriesTest {
-    private static Recovered inPlaceOfDamaged(int id) {
+    private static Recovered replacingCorrupt(int id) {
         Recovered empty = Recovered.empty(OnePeer.storage(id));
         return new Recovered(empty.storage(), empty.promise(), null, empty.range(), List.of(), Zxid.NONE, 1);
     }
@@ -62,12 +62,12 @@ class DamagedDirectoriesTest {
 
     @Test
     void refusesBootstrapIfLeaderHasQuarantinedData() {
-        refuses(leads(inPlaceOfDamaged(3), false, true), "[2, 3]");
+        refuses(leads(replacingCorrupt(3), false, true), "[2, 3]");
     }
 
     @Test
     void refusesBootstrapIfAllPeersHaveQuarantinedData() {
-        refuses(leads(inPlaceOfDamaged(3), true, true), "[1, 2, 3]");
+        refuses(leads(replacingCorrupt(3), true, true), "[1, 2, 3]");
     }
 
     /** The next attempt starts automatically once the operator has deleted a directory, and not before. */
@@ -78,7 +78,7 @@ class DamagedDirectoriesTest {
         long tried = leader.peer.status().promisedEpoch();
         leader.pass(60_000, 1, 2);
         assertThat(leader.role()).isEqualTo(Role.LOOKING);
-        assertThat(leader.sent(Message.Notify.class)).last().matches(said -> !said.candidate());
+        assertThat(leader.sent(Message.Notify.class)).last().matches(sent -> !sent.candidate());
         assertThat(leader.peer.status().promisedEpoch()).isEqualTo(tried);
         leader.linkDown(1).linkUp(1, OnePeer.storage(11));
         leader.receive(1, leader.notify(1, PeerState.LOOKING, "0:0", null, null, 0))
@@ -110,14 +110,14 @@ class DamagedDirectoriesTest {
 
     @Test
     void followerReportsQuarantineToLeader() {
-        OnePeer follower = new OnePeer(1, 3, inPlaceOfDamaged(1));
+        OnePeer follower = new OnePeer(1, 3, replacingCorrupt(1));
         follower.linkUp(3).receive(3, follower.notify(3, PeerState.LEADING_ESTABLISHED, "2:3", null, 3, 2));
         assertThat(follower.only(Message.FollowerInfo.class).replacesDamaged()).isTrue();
     }
 
     @Test
     void statusExplainsOwnQuarantineWhileNoPeerHasData() {
-        OnePeer alone = new OnePeer(1, 3, inPlaceOfDamaged(1));
+        OnePeer alone = new OnePeer(1, 3, replacingCorrupt(1));
         assertThat(alone.peer.status().missing()).contains("This peer's directory was corrupt", "quarantine");
         alone.linkUp(PeerId.of(2).value());
         assertThat(alone.peer.status().missing()).contains("This peer's directory was corrupt");

@@ -23,15 +23,15 @@ class DurableGateTest {
     @Test
     void holdsMessageUntilItsOperationIsDurable() {
         gate.hold(3, TWO, 7, ack(3));
-        gate.durableThrough(2);
+        gate.releaseThrough(2);
         assertThat(left).isEmpty();
-        gate.durableThrough(3);
+        gate.releaseThrough(3);
         assertThat(left).containsExactly("2/7 " + ack(3));
     }
 
     @Test
     void releasesMessageAtOnceIfAlreadyDurable() {
-        gate.durableThrough(3);
+        gate.releaseThrough(3);
         gate.hold(3, TWO, 7, ack(3));
         assertThat(left).hasSize(1);
     }
@@ -41,9 +41,9 @@ class DurableGateTest {
         gate.hold(1, TWO, 7, ack(1));
         gate.hold(2, TWO, 7, ack(2));
         gate.hold(3, TWO, 7, ack(3));
-        gate.durableThrough(2);
+        gate.releaseThrough(2);
         assertThat(left).containsExactly("2/7 " + ack(2));
-        gate.durableThrough(3);
+        gate.releaseThrough(3);
         assertThat(left).hasSize(2);
     }
 
@@ -54,7 +54,7 @@ class DurableGateTest {
         gate.hold(1, THREE, 8, ack(1));
         gate.hold(2, TWO, 7, offer);
         gate.hold(2, THREE, 8, offer);
-        gate.durableThrough(9);
+        gate.releaseThrough(9);
         assertThat(left).containsExactly("2/7 " + ack(1), "3/8 " + ack(1), "2/7 " + offer, "3/8 " + offer);
     }
 
@@ -62,7 +62,7 @@ class DurableGateTest {
     void clearDiscardsHeldMessages() {
         gate.hold(1, TWO, 7, ack(1));
         gate.clear();
-        gate.durableThrough(1);
+        gate.releaseThrough(1);
         assertThat(left).isEmpty();
     }
 }

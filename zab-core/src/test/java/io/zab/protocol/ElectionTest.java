@@ -48,16 +48,16 @@ class ElectionTest {
     /** Proposes a request at that peer and waits until it is applied there. */
     private void write(int at) {
         LocalCluster.TextRequest request = cluster.node(at).propose("at " + at);
-        cluster.until(() -> request.result instanceof Zxid);
+        cluster.runUntil(() -> request.result instanceof Zxid);
     }
 
     @Test
     void failoverAfterLeaderCrashWaitsForNoTimeout() {
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         write(1);
         long before = cluster.now();
         cluster.isolate(5);
-        cluster.until(
+        cluster.runUntil(
                 () -> role(4) == Role.LEADING && cluster.node(4).peer.status().established());
         assertThat(cluster.now() - before).isLessThan(20_000_000);
         assertThat(cluster.node(4).reasons).contains(Reason.LEADER_LINK_LOST, Reason.ELECTED);
@@ -65,15 +65,15 @@ class ElectionTest {
 
     @Test
     void hubLeadsInStarTopology() {
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         write(3);
         leave("1-2", "1-3", "1-4", "1-5");
-        cluster.until(
+        cluster.runUntil(
                 () -> role(1) == Role.LEADING && cluster.node(1).peer.status().established());
         write(1);
         write(4);
         long epoch = cluster.node(1).peer.status().epoch();
-        cluster.rounds(5000);
+        cluster.runRounds(5000);
         assertThat(cluster.node(1).peer.status().epoch())
                 .as("the hub keeps leading")
                 .isEqualTo(epoch);
@@ -82,7 +82,7 @@ class ElectionTest {
     /** Only the hub can lead, so it must adopt the records that only the leaves have. */
     @Test
     void hubAdoptsNewerHistoryFromLeaves() {
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         cluster.isolate(1);
         for (int i = 0; i < 5; i++) {
             write(2);
@@ -91,7 +91,7 @@ class ElectionTest {
         for (int id = 2; id <= 5; id++) {
             cluster.connect(PeerId.of(1), PeerId.of(id));
         }
-        cluster.until(
+        cluster.runUntil(
                 () -> role(1) == Role.LEADING && cluster.node(1).peer.status().established());
         write(3);
         assertThat(cluster.node(1).state).hasSize(6).startsWith("at 2", "at 2", "at 2", "at 2", "at 2");
@@ -99,62 +99,62 @@ class ElectionTest {
 
     @Test
     void innerPeerLeadsStablyInChainTopology() {
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         leave("1-2", "2-3", "3-4", "4-5");
-        cluster.until(() -> cluster.leader() != null && cluster.leader().id.value() != 5 && role(5) != Role.LEADING);
-        cluster.rounds(3000);
+        cluster.runUntil(() -> cluster.leader() != null && cluster.leader().id.value() != 5 && role(5) != Role.LEADING);
+        cluster.runRounds(3000);
         LocalCluster.Node leader = cluster.leader();
         assertThat(leader.id.value()).isBetween(2, 4);
         write(leader.id.value());
         long epoch = epoch();
-        cluster.rounds(5000);
+        cluster.runRounds(5000);
         assertThat(cluster.leader()).isSameAs(leader);
         assertThat(epoch()).isEqualTo(epoch);
     }
 
     @Test
     void peerCutOffOnlyFromLeaderCausesNoElection() {
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         long epoch = epoch();
         cluster.disconnect(PeerId.of(1), PeerId.of(5));
-        cluster.rounds(5000);
+        cluster.runRounds(5000);
         assertThat(role(1)).isEqualTo(Role.LOOKING);
         assertThat(epoch()).isEqualTo(epoch);
         cluster.connect(PeerId.of(1), PeerId.of(5));
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         assertThat(epoch()).isEqualTo(epoch);
     }
 
     /** The follower returns to a leader that has no new records to send. */
     @Test
     void aFollowerThatLostItsLinkIsReadyAgainInAnIdleCluster() {
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         cluster.disconnect(PeerId.of(1), PeerId.of(5));
-        cluster.rounds(3);
+        cluster.runRounds(3);
         cluster.connect(PeerId.of(1), PeerId.of(5));
         long before = cluster.now();
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         assertThat(cluster.now() - before).isLessThan(200_000_000);
     }
 
     @Test
     void noEpochIsAcceptedWithoutQuorum() {
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         long promised = cluster.node(1).peer.status().promisedEpoch();
         leave("1-2", "3-4");
-        cluster.rounds(10_000);
+        cluster.runRounds(10_000);
         for (int id = 1; id <= 5; id++) {
             assertThat(role(id)).isEqualTo(Role.LOOKING);
             assertThat(cluster.node(id).peer.status().promisedEpoch()).isEqualTo(promised);
         }
         heal();
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         write(2);
     }
 
     @Test
     void requestsKeepTheirOrderAcrossLeaderChanges() {
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         List<LocalCluster.TextRequest> requests = new ArrayList<>();
         for (int round = 0; round < 8; round++) {
             for (LocalCluster.Node node : cluster.nodes.values()) {
@@ -162,15 +162,15 @@ class ElectionTest {
                     requests.add(node.propose(node.id + "." + requests.size()));
                 }
             }
-            cluster.rounds(round % 4);
+            cluster.runRounds(round % 4);
             int leader = cluster.leader() == null ? 1 : cluster.leader().id.value();
             cluster.isolate(leader);
-            cluster.rounds(300 * (round % 3));
+            cluster.runRounds(300 * (round % 3));
             heal();
-            cluster.rounds(20);
+            cluster.runRounds(20);
         }
-        cluster.until(() -> requests.stream().allMatch(request -> request.result instanceof Zxid));
-        cluster.until(() -> cluster.nodes.values().stream().allMatch(node -> node.state.size() == requests.size()));
+        cluster.runUntil(() -> requests.stream().allMatch(request -> request.result instanceof Zxid));
+        cluster.runUntil(() -> cluster.nodes.values().stream().allMatch(node -> node.state.size() == requests.size()));
         List<String> state = cluster.node(1).state;
         for (LocalCluster.Node node : cluster.nodes.values()) {
             assertThat(node.state).isEqualTo(state);

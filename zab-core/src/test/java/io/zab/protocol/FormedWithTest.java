@@ -58,9 +58,9 @@ class FormedWithTest {
         "1000, Records committed by other peers may be too large",
         "2000000, Records committed by this peer could be too large"
     })
-    void reportsDifferentPayloadLimitAndTheValueToSet(int limit, String why) {
+    void reportsDifferentPayloadLimitAndTheValueToSet(int limit, String reason) {
         assertThat(FormedWith.contradiction(settings(3, limit), sealed()))
-                .contains("1048576 bytes, here payloadBytesMax is " + limit, why, "set payloadBytesMax(1048576)");
+                .contains("1048576 bytes, here payloadBytesMax is " + limit, reason, "set payloadBytesMax(1048576)");
     }
 
     @Test

@@ -161,8 +161,8 @@ class LeaderCommitCheckTest {
     }
 
     private static boolean isCandidate(OnePeer leader) {
-        List<Message.Notify> said = leader.sent(Message.Notify.class);
-        return said.get(said.size() - 1).candidate();
+        List<Message.Notify> sent = leader.sent(Message.Notify.class);
+        return sent.get(sent.size() - 1).candidate();
     }
 
     /** Each attempt raises the epoch. After some days the record's holder would be too far behind to rejoin. */
@@ -271,7 +271,7 @@ class LeaderCommitCheckTest {
         leader.pass(5_000, 2, 3, 4);
         assertThat(leader.sent(Message.Notify.class))
                 .last()
-                .matches(said -> !said.candidate(), "not a candidate while all are connected");
+                .matches(sent -> !sent.candidate(), "not a candidate while all are connected");
         leader.linkDown(2).pass(5_000, 3, 4);
         assertThat(leader.role()).as("with only peers 3 and 4 connected").isEqualTo(Role.LOOKING);
         assertThat(leader.sent(Message.Notify.class)).last().matches(Message.Notify::candidate);

@@ -33,8 +33,8 @@ class LeaderRollbackCheckTest {
         return Zxid.parse(zxid);
     }
 
-    private static Message.AckEpoch ack(long session, long epoch, Sighting... witnessed) {
-        return new Message.AckEpoch(session, epoch, range("1:5"), Place.NONE, Place.NONE, List.of(witnessed));
+    private static Message.AckEpoch ack(long session, long epoch, Sighting... observations) {
+        return new Message.AckEpoch(session, epoch, range("1:5"), Place.NONE, Place.NONE, List.of(observations));
     }
 
     private static Sighting of(int peer, StorageId storage) {
@@ -72,7 +72,7 @@ class LeaderRollbackCheckTest {
         leader.leading(2, 3).linkUp(4).receive(4, forgotten(1));
         assertThat(leader.ops).last().isInstanceOf(StoreOp.Condemn.class);
         assertThat(leader.reasons).last().isEqualTo(Reason.ROLLED_BACK);
-        assertThat(leader.marks).contains(Mark.OWN_ROLL_BACK_TOLD);
+        assertThat(leader.marks).contains(Mark.OWN_ROLLBACK_REPORTED);
     }
 
     @Test
@@ -110,7 +110,7 @@ class LeaderRollbackCheckTest {
         assertThat(leader.sentTo(2, Message.NewEpoch.class))
                 .as("it is offered nothing")
                 .hasSize(1);
-        assertThat(leader.marks).contains(Mark.ROLL_BACK_SEEN);
+        assertThat(leader.marks).contains(Mark.ROLLBACK_OBSERVED);
     }
 
     private PeerStatus.Other statusOf(int peer) {
@@ -262,7 +262,7 @@ class LeaderRollbackCheckTest {
                 .hasSize(1);
         leader.receive(4, ack(4, 2));
         assertThat(leader.ops).as("1, 3 and 4 are a quorum").hasSize(2);
-        assertThat(leader.marks).contains(Mark.ROLL_BACK_TOLD);
+        assertThat(leader.marks).contains(Mark.ROLLBACK_REPORTED);
     }
 
     @Test
@@ -451,7 +451,7 @@ class LeaderRollbackCheckTest {
         leader.receive(2, ack(2, 2, of(1, storage(1)).holding(1, z("1:6"))));
         assertStoppedAsRolledBack();
         assertThat(leader.settled).as("the pending request is completed").hasSize(1);
-        assertThat(leader.marks).contains(Mark.OWN_ROLL_BACK_TOLD);
+        assertThat(leader.marks).contains(Mark.OWN_ROLLBACK_REPORTED);
     }
 
     @Test

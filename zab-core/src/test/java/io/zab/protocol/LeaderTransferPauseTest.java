@@ -41,7 +41,7 @@ class LeaderTransferPauseTest {
 
         /** Advances one millisecond and replaces each completed request with a new one. */
         void pass() {
-            cluster.rounds(1);
+            cluster.runRounds(1);
             for (LocalCluster.Node node : cluster.nodes.values()) {
                 LocalCluster.TextRequest request = open.get(node.id);
                 if (request != null && request.result != null) {
@@ -84,12 +84,12 @@ class LeaderTransferPauseTest {
     @Test
     void transferPausesWritesForLessThanAnyTimer() {
         LocalCluster cluster = new LocalCluster(3);
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         Load load = new Load(cluster);
         List<Long> pauses = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
             load.pass(AFTERWARDS_MS);
-            assertThat(load.takeLongestMillis()).as("without a hand-over").isBetween(1L, 20L);
+            assertThat(load.takeLongestMillis()).as("without a transfer").isBetween(1L, 20L);
             LocalCluster.Node leader = cluster.leader();
             PeerId target = PeerId.of(leader.id.value() % 3 + 1);
             leader.peer.transfer(new TransferRequest(target));
@@ -121,7 +121,7 @@ class LeaderTransferPauseTest {
         List<Long> pauses = new ArrayList<>();
         for (int round = 0; round < ROUNDS; round++) {
             LocalCluster cluster = new LocalCluster(3);
-            cluster.until(cluster::allReady);
+            cluster.runUntil(cluster::allReady);
             Load load = new Load(cluster);
             load.pass(AFTERWARDS_MS + 5 * round);
             assertThat(load.takeLongestMillis()).as("before it is closed").isBetween(1L, 20L);

@@ -137,7 +137,7 @@ class LeaderTransferTest {
                         "1: the disk of peer 1 is slow: a write has been waiting for 600 ms",
                         "null: no follower is an up-to-date voting member with a responsive disk");
         assertThat(peer.role()).isEqualTo(Role.LEADING);
-        assertThat(peer.marks).contains(Mark.HAND_OVER_TO_THE_UNFIT);
+        assertThat(peer.marks).contains(Mark.TRANSFER_TARGET_UNSUITABLE);
     }
 
     @Test

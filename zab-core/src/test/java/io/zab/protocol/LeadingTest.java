@@ -202,7 +202,7 @@ class LeadingTest {
         peer.pass(1200, 1, 2);
         assertThat(peer.reasons).last().isEqualTo(Reason.DISK_STALLED);
         peer.pass(3000, 1, 2);
-        assertThat(peer.sent(Message.Notify.class)).last().matches(said -> !said.candidate());
+        assertThat(peer.sent(Message.Notify.class)).last().matches(sent -> !sent.candidate());
         assertThat(peer.marks).contains(Mark.STEPPED_DOWN_FOR_ITS_DISK);
     }
 
@@ -273,20 +273,22 @@ class LeadingTest {
      */
     @Test
     void rejectsFollowerOfAnotherClusterAfterAdoption() {
-        OnePeer virgin = new OnePeer(3, 3, Recovered.empty(OnePeer.storage(3)));
-        virgin.linkUp(1).linkUp(2).peer.declareCandidate();
-        virgin.round(1);
-        virgin.receive(1, new Message.FollowerInfo(1, promise(1, 1), FORMATION));
-        virgin.receive(2, new Message.FollowerInfo(2, promise(1, 2), new FormationId(new UUID(6, 6))))
+        OnePeer unconfigured = new OnePeer(3, 3, Recovered.empty(OnePeer.storage(3)));
+        unconfigured.linkUp(1).linkUp(2).peer.declareCandidate();
+        unconfigured.round(1);
+        unconfigured.receive(1, new Message.FollowerInfo(1, promise(1, 1), FORMATION));
+        unconfigured
+                .receive(2, new Message.FollowerInfo(2, promise(1, 2), new FormationId(new UUID(6, 6))))
                 .durable();
-        virgin.receive(1, ackEpoch(1, 2, "1:0")).receive(2, ackEpoch(2, 2));
-        virgin.receive(1, new Message.Sync(1, 2, new SyncPlan.Diff(Zxid.NONE), null));
-        virgin.receive(1, new Message.Records(1, 2, HistoryTest.forming("0:0", "1:0", 3), Zxid.NONE, 0))
+        unconfigured.receive(1, ackEpoch(1, 2, "1:0")).receive(2, ackEpoch(2, 2));
+        unconfigured.receive(1, new Message.Sync(1, 2, new SyncPlan.Diff(Zxid.NONE), null));
+        unconfigured
+                .receive(1, new Message.Records(1, 2, HistoryTest.forming("0:0", "1:0", 3), Zxid.NONE, 0))
                 .durable();
-        assertThat(virgin.sentTo(2, Message.Reject.class))
+        assertThat(unconfigured.sentTo(2, Message.Reject.class))
                 .singleElement()
                 .matches(reject -> reject.reason() == Message.Rejection.FOREIGN_HISTORY);
-        assertThat(virgin.sentTo(2, Message.Sync.class)).isEmpty();
+        assertThat(unconfigured.sentTo(2, Message.Sync.class)).isEmpty();
     }
 
     @Test
@@ -447,28 +449,29 @@ class LeadingTest {
     // ---- bootstrap
 
     private static OnePeer forming() {
-        OnePeer virgin = new OnePeer(3, 3, Recovered.empty(OnePeer.storage(3)));
-        virgin.linkUp(1).linkUp(2).peer.declareCandidate();
-        virgin.round(1);
-        virgin.receive(1, new Message.FollowerInfo(1, Promise.NONE, null));
-        virgin.receive(2, new Message.FollowerInfo(2, Promise.NONE, null)).durable();
-        return virgin.receive(1, ackEpoch(1, 1)).receive(2, ackEpoch(2, 1));
+        OnePeer unconfigured = new OnePeer(3, 3, Recovered.empty(OnePeer.storage(3)));
+        unconfigured.linkUp(1).linkUp(2).peer.declareCandidate();
+        unconfigured.round(1);
+        unconfigured.receive(1, new Message.FollowerInfo(1, Promise.NONE, null));
+        unconfigured.receive(2, new Message.FollowerInfo(2, Promise.NONE, null)).durable();
+        return unconfigured.receive(1, ackEpoch(1, 1)).receive(2, ackEpoch(2, 1));
     }
 
     @Test
     void bootstrapWaitsForAllVoters() {
-        OnePeer virgin = new OnePeer(3, 3, Recovered.empty(OnePeer.storage(3)));
-        virgin.linkUp(1).linkUp(2).peer.declareCandidate();
-        virgin.round(1)
+        OnePeer unconfigured = new OnePeer(3, 3, Recovered.empty(OnePeer.storage(3)));
+        unconfigured.linkUp(1).linkUp(2).peer.declareCandidate();
+        unconfigured
+                .round(1)
                 .receive(1, new Message.FollowerInfo(1, Promise.NONE, null))
                 .durable();
-        assertThat(virgin.ops).isEmpty();
+        assertThat(unconfigured.ops).isEmpty();
     }
 
     @Test
     void bootstrapRecordRegistersAllDirectories() {
-        OnePeer virgin = forming();
-        StoreOp.Append append = (StoreOp.Append) virgin.ops.get(virgin.ops.size() - 1);
+        OnePeer unconfigured = forming();
+        StoreOp.Append append = (StoreOp.Append) unconfigured.ops.get(unconfigured.ops.size() - 1);
         Configuration configuration = Configuration.decode(append.batch().firstPayload());
         assertThat(configuration.voters())
                 .containsEntry(PeerId.of(1), OnePeer.storage(1))
@@ -478,20 +481,20 @@ class LeadingTest {
 
     @Test
     void sealsAfterAllVotersAcknowledgeAndBeforeAnyRequest() {
-        OnePeer virgin = forming();
-        virgin.propose("too early");
-        virgin.receive(1, ack(1, 1, "1:0")).durable().round(1);
-        assertThat(virgin.peer.status().established()).isFalse();
-        assertThat(virgin.peer.status().formed()).isFalse();
-        virgin.receive(2, ack(2, 1, "1:0"));
-        assertThat(virgin.peer.status().established()).isTrue();
-        StoreOp.Append append = (StoreOp.Append) virgin.ops.get(virgin.ops.size() - 1);
+        OnePeer unconfigured = forming();
+        unconfigured.propose("too early");
+        unconfigured.receive(1, ack(1, 1, "1:0")).durable().round(1);
+        assertThat(unconfigured.peer.status().established()).isFalse();
+        assertThat(unconfigured.peer.status().formed()).isFalse();
+        unconfigured.receive(2, ack(2, 1, "1:0"));
+        assertThat(unconfigured.peer.status().established()).isTrue();
+        StoreOp.Append append = (StoreOp.Append) unconfigured.ops.get(unconfigured.ops.size() - 1);
         assertThat(append.batch().kind()).isEqualTo(RecordKind.SEAL);
         assertThat(append.batch().firstPayload().getLong())
                 .isEqualTo(Zxid.of(1, 0).value());
-        assertThat(virgin.peer.status().committed()).isEqualTo(Zxid.of(1, 0));
-        virgin.receive(1, ack(1, 1, "1:1")).durable();
-        assertThat(virgin.peer.status().committed())
+        assertThat(unconfigured.peer.status().committed()).isEqualTo(Zxid.of(1, 0));
+        unconfigured.receive(1, ack(1, 1, "1:1")).durable();
+        assertThat(unconfigured.peer.status().committed())
                 .as("a majority holds the seal")
                 .isEqualTo(Zxid.of(1, 1));
     }

@@ -117,10 +117,10 @@ class LearnerPromotionTest {
     void usesLearnersRollbackReportOncePromoted() {
         // Regression, found by the simulator: a learner's rollback report was still ignored after its promotion.
         leader.established(range("1:5"), 2);
-        Sighting forgetful = Sighting.none(PeerId.of(2), storage(2)).forgetful();
+        Sighting rolledBack = Sighting.none(PeerId.of(2), storage(2)).forgetful();
         leader.linkUp(3, storage(33))
                 .receive(3, new Message.FollowerInfo(3, Promise.NONE, FORMATION))
-                .receive(3, new Message.AckEpoch(3, 2, range(), Place.NONE, Place.NONE, List.of(forgetful)))
+                .receive(3, new Message.AckEpoch(3, 2, range(), Place.NONE, Place.NONE, List.of(rolledBack)))
                 .round(1);
         acks(3, "2:0");
         leader.durable();
@@ -195,7 +195,7 @@ class LearnerPromotionTest {
         comes(3, storage(34));
         acks(3, "2:0");
         assertThat(bound(3)).containsExactly(storage(33), storage(34));
-        assertThat(leader.marks).contains(Mark.REBOUND_AGAIN);
+        assertThat(leader.marks).contains(Mark.PROMOTED_AGAIN);
     }
 
     @Test
@@ -220,6 +220,6 @@ class LearnerPromotionTest {
         Batch seal = ((StoreOp.Append) heir.ops.get(heir.ops.size() - 1)).batch();
         assertThat(seal.kind()).isEqualTo(RecordKind.SEAL);
         assertThat(seal.firstPayload().getLong()).isEqualTo(Zxid.of(1, 4).value());
-        assertThat(heir.marks).contains(Mark.REBINDING_INHERITED);
+        assertThat(heir.marks).contains(Mark.PROMOTION_INHERITED);
     }
 }

@@ -38,7 +38,7 @@ final class LocalCluster {
     private final ArrayDeque<Runnable> network = new ArrayDeque<>();
     private long now = 1;
     private long links;
-    boolean disksHold;
+    boolean disksPaused;
 
     LocalCluster(int size) {
         for (int i = 1; i <= size; i++) {
@@ -87,7 +87,7 @@ final class LocalCluster {
     }
 
     /** Runs rounds until {@code condition} holds. */
-    void until(BooleanSupplier condition) {
+    void runUntil(BooleanSupplier condition) {
         for (int round = 0; round < 20_000; round++) {
             if (condition.getAsBoolean()) {
                 return;
@@ -97,7 +97,7 @@ final class LocalCluster {
         throw new AssertionError("not reached; " + nodes.values());
     }
 
-    void rounds(int count) {
+    void runRounds(int count) {
         for (int i = 0; i < count; i++) {
             round();
         }
@@ -163,16 +163,16 @@ final class LocalCluster {
         final TreeMap<Long, TextRequest> requests = new TreeMap<>();
         private final ArrayDeque<Runnable> work = new ArrayDeque<>();
         private long storedThrough;
-        private long asked;
+        private long lastSubmitted;
 
         Node(PeerId id) {
             this.id = id;
             BootId boot = OnePeer.boot(id.value());
-            Recovered found = Recovered.empty(OnePeer.storage(id.value()));
-            this.opening = Opening.of(found, boot);
+            Recovered recovered = Recovered.empty(OnePeer.storage(id.value()));
+            this.opening = Opening.of(recovered, boot);
             PeerSettings settings =
                     new PeerSettings(id, voters, 0, boot, 1 << 20, OnePeer.TIMINGS, PeerSettings.Limits.defaults());
-            peer = new Peer(settings, found, this, new SplittableRandom(id.value()));
+            peer = new Peer(settings, recovered, this, new SplittableRandom(id.value()));
             applier = new Applier(id, boot, null);
         }
 
@@ -186,8 +186,8 @@ final class LocalCluster {
             for (int i = work.size(); i > 0; i--) {
                 work.removeFirst().run();
             }
-            if (!disksHold && storedThrough < asked) {
-                storedThrough = asked;
+            if (!disksPaused && storedThrough < lastSubmitted) {
+                storedThrough = lastSubmitted;
                 peer.stored(storedThrough);
             }
         }
@@ -202,13 +202,13 @@ final class LocalCluster {
         }
 
         @Override
-        public void disconnect(PeerId other, long link, String why) {
-            throw new AssertionError(why);
+        public void disconnect(PeerId other, long link, String reason) {
+            throw new AssertionError(reason);
         }
 
         @Override
         public void store(long number, StoreOp op) {
-            asked = number;
+            lastSubmitted = number;
             if (op instanceof StoreOp.Append append) {
                 log.add(append.batch());
             } else if (op instanceof StoreOp.Truncate truncate) {
@@ -266,8 +266,8 @@ final class LocalCluster {
         }
 
         @Override
-        public void transferred(Transfer wish, @Nullable String why) {
-            transferred.add(wish.target() + (why == null ? " leads" : ": " + why));
+        public void transferred(Transfer transfer, @Nullable String reason) {
+            transferred.add(transfer.target() + (reason == null ? " leads" : ": " + reason));
         }
 
         @Override
@@ -290,7 +290,7 @@ final class LocalCluster {
         public void step(FailoverStep.Kind kind, @Nullable PeerId other, long epoch, Zxid zxid, String detail) {}
 
         @Override
-        public void dropped(PeerId from, Message message, Dropped why) {}
+        public void dropped(PeerId from, Message message, Dropped reason) {}
 
         @Override
         public void mark(Mark mark) {}

@@ -42,14 +42,14 @@ class LookingTest {
     }
 
     private @Nullable Integer vote() {
-        List<Message.Notify> said = peer.sent(Message.Notify.class);
-        PeerId vote = said.get(said.size() - 1).vote();
+        List<Message.Notify> sent = peer.sent(Message.Notify.class);
+        PeerId vote = sent.get(sent.size() - 1).vote();
         return vote == null ? null : vote.value();
     }
 
     private boolean isCandidate() {
-        List<Message.Notify> said = peer.sent(Message.Notify.class);
-        return said.get(said.size() - 1).candidate();
+        List<Message.Notify> sent = peer.sent(Message.Notify.class);
+        return sent.get(sent.size() - 1).candidate();
     }
 
     @Test
@@ -366,7 +366,7 @@ class LookingTest {
         peer.pass(200, 1, 3, 4);
         assertThat(peer.sent(Message.Notify.class))
                 .isNotEmpty()
-                .allMatch(said -> !said.candidate() && said.vote() == null);
+                .allMatch(sent -> !sent.candidate() && sent.vote() == null);
         peer.receive(3, peer.notify(3, PeerState.LEADING_ESTABLISHED, "1:5", null, 3, 7))
                 .round(1);
         assertThat(peer.role()).isEqualTo(Role.LOOKING);

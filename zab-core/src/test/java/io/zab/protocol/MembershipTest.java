@@ -52,12 +52,12 @@ class MembershipTest {
 
     @Test
     void emptyLogAcceptsAnyDirectoryAndNeedsAllVoters() {
-        Membership virgin = of(3, "0:0");
-        assertThat(virgin.virgin()).isTrue();
-        assertThat(counts(virgin, 1, 77)).isTrue();
-        assertThat(counts(virgin, 4, 4)).isFalse();
-        assertThat(virgin.isQuorum(peers(1, 2))).isFalse();
-        assertThat(virgin.isQuorum(peers(1, 2, 3))).isTrue();
+        Membership unconfigured = of(3, "0:0");
+        assertThat(unconfigured.isUnconfigured()).isTrue();
+        assertThat(counts(unconfigured, 1, 77)).isTrue();
+        assertThat(counts(unconfigured, 4, 4)).isFalse();
+        assertThat(unconfigured.isQuorum(peers(1, 2))).isFalse();
+        assertThat(unconfigured.isQuorum(peers(1, 2, 3))).isTrue();
     }
 
     @Test

@@ -380,7 +380,7 @@ final class OnePeer implements Effects {
     }
 
     @Override
-    public void disconnect(PeerId other, long link, String why) {
+    public void disconnect(PeerId other, long link, String reason) {
         disconnected.add(other.value());
     }
 
@@ -416,8 +416,8 @@ final class OnePeer implements Effects {
     }
 
     @Override
-    public void transferred(Transfer wish, @Nullable String why) {
-        transferred.add(wish.target() + (why == null ? " leads" : ": " + why));
+    public void transferred(Transfer transfer, @Nullable String reason) {
+        transferred.add(transfer.target() + (reason == null ? " leads" : ": " + reason));
     }
 
     @Override
@@ -440,8 +440,8 @@ final class OnePeer implements Effects {
     public void step(FailoverStep.Kind kind, @Nullable PeerId other, long epoch, Zxid zxid, String detail) {}
 
     @Override
-    public void dropped(PeerId from, Message message, Dropped why) {
-        dropped.add(why);
+    public void dropped(PeerId from, Message message, Dropped reason) {
+        dropped.add(reason);
     }
 
     @Override

@@ -58,7 +58,7 @@ class ReadBarriersTest {
         answer(3, 2, 1, "2:2");
 
         assertThat(peer.barriers).containsExactly("a reached 2:2", "b reached 2:2");
-        assertThat(peer.marks).contains(Mark.READS_SHARED_A_QUESTION);
+        assertThat(peer.marks).contains(Mark.READS_SHARED_A_REQUEST);
     }
 
     @Test

@@ -281,13 +281,13 @@ class ReadRoundsTest {
         LeaderSessions sessions = new LeaderSessions(context);
         ReadRounds rounds = new ReadRounds(context, sessions, new LeaderReplication(context, sessions), 2);
         context.barriers.add(new OnePeer.Named("first", Long.MAX_VALUE));
-        rounds.ask(sessions.own(), context.barriers.ask());
+        rounds.addRequest(sessions.own(), context.barriers.startRequest());
         rounds.begin();
         assertThat(peer.barriers).containsExactly("first reached 1:0");
 
         context.savePromise(promise(3, 1));
         context.barriers.add(new OnePeer.Named("second", Long.MAX_VALUE));
-        rounds.ask(sessions.own(), context.barriers.ask());
+        rounds.addRequest(sessions.own(), context.barriers.startRequest());
         rounds.begin();
         assertThat(peer.barriers).hasSize(1);
     }

@@ -27,8 +27,8 @@ class RestoringTest {
     }
 
     private int priority() {
-        List<Message.Notify> told = peer.sent(Message.Notify.class);
-        return told.get(told.size() - 1).own().priority();
+        List<Message.Notify> sent = peer.sent(Message.Notify.class);
+        return sent.get(sent.size() - 1).own().priority();
     }
 
     @Test

@@ -15,7 +15,7 @@ class ThreePeersTest {
 
     @Test
     void equallyFreshPeersElectTheHighestIdAndAllBecomeReady() {
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
 
         assertThat(cluster.leader().id).isEqualTo(PeerId.of(3));
         assertThat(cluster.node(1).reasons).containsExactly(Reason.STARTUP, Reason.FOUND_LEADER);
@@ -24,16 +24,16 @@ class ThreePeersTest {
 
     @Test
     void requestsOfEveryPeerAreAppliedOnceInSubmissionOrderOnAllPeers() {
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         List<LocalCluster.TextRequest> requests = new ArrayList<>();
         for (int i = 0; i < 30; i++) {
             for (LocalCluster.Node node : cluster.nodes.values()) {
                 requests.add(node.propose(node.id + "." + i));
             }
-            cluster.rounds(i % 3);
+            cluster.runRounds(i % 3);
         }
-        cluster.until(() -> requests.stream().allMatch(request -> request.result instanceof Zxid));
-        cluster.until(() -> cluster.nodes.values().stream().allMatch(node -> node.state.size() == 90));
+        cluster.runUntil(() -> requests.stream().allMatch(request -> request.result instanceof Zxid));
+        cluster.runUntil(() -> cluster.nodes.values().stream().allMatch(node -> node.state.size() == 90));
 
         List<String> state = cluster.node(1).state;
         assertThat(cluster.node(2).state).isEqualTo(state);
@@ -49,23 +49,23 @@ class ThreePeersTest {
 
     @Test
     void isolatedLeaderStepsDownAndRequestsAreAppliedOnceByTheNext() {
-        cluster.until(cluster::allReady);
+        cluster.runUntil(cluster::allReady);
         LocalCluster.TextRequest before = cluster.node(1).propose("before");
-        cluster.until(() -> before.result != null);
+        cluster.runUntil(() -> before.result != null);
         LocalCluster.TextRequest during = cluster.node(1).propose("during");
         LocalCluster.TextRequest lonely = cluster.node(3).propose("lonely");
-        cluster.rounds(1);
+        cluster.runRounds(1);
         cluster.isolate(3);
 
-        cluster.until(() -> during.result instanceof Zxid);
-        cluster.until(() -> cluster.node(3).peer.status().role() == Role.LOOKING);
+        cluster.runUntil(() -> during.result instanceof Zxid);
+        cluster.runUntil(() -> cluster.node(3).peer.status().role() == Role.LOOKING);
         assertThat(cluster.leader().id).isEqualTo(PeerId.of(2));
         assertThat(cluster.node(3).reasons).last().isEqualTo(Reason.QUORUM_LOST);
 
         cluster.connect(PeerId.of(1), PeerId.of(3));
         cluster.connect(PeerId.of(2), PeerId.of(3));
-        cluster.until(() -> lonely.result instanceof Zxid);
-        cluster.until(
+        cluster.runUntil(() -> lonely.result instanceof Zxid);
+        cluster.runUntil(
                 () -> cluster.node(3).state.size() == 3 && cluster.node(1).state.size() == 3);
         assertThat(cluster.node(3).state)
                 .isEqualTo(cluster.node(1).state)
@@ -74,14 +74,14 @@ class ThreePeersTest {
 
     @Test
     void nothingIsCommittedBeforeItsRecordIsDurableOnAQuorum() {
-        cluster.until(cluster::allReady);
-        cluster.disksHold = true;
+        cluster.runUntil(cluster::allReady);
+        cluster.disksPaused = true;
         LocalCluster.TextRequest request = cluster.node(2).propose("x");
-        cluster.rounds(200);
+        cluster.runRounds(200);
         assertThat(request.result).isNull();
         assertThat(cluster.node(1).state).isEmpty();
 
-        cluster.disksHold = false;
-        cluster.until(() -> request.result instanceof Zxid);
+        cluster.disksPaused = false;
+        cluster.runUntil(() -> request.result instanceof Zxid);
     }
 }

@@ -145,7 +145,7 @@ class ApplyThreadTest {
     }
 
     private void hand(ApplyWork... work) {
-        apply.hand(List.of(work));
+        apply.enqueue(List.of(work));
     }
 
     private void applyAll(List<Batch> batches) {
@@ -283,7 +283,7 @@ class ApplyThreadTest {
         assertThat(calls).containsExactly("apply 1:2", "read 1 from 1:2", "apply 1:3");
         assertThat(read.future().join()).isOne();
         assertThat(permits.requests()).isZero();
-        assertThat(reads.rest()).isEmpty();
+        assertThat(reads.remaining()).isEmpty();
     }
 
     @Test
@@ -341,7 +341,7 @@ class ApplyThreadTest {
         PendingProposal lost = numbered(1);
         hand(new ApplyWork.Restore(header(Zxid.of(5, 5))));
 
-        runUntil(() -> inflight.applied(1) == null && !protocol.poll().isEmpty());
+        runUntil(() -> inflight.bySequence(1) == null && !protocol.poll().isEmpty());
 
         assertThat(calls).containsExactly("restore 5:5");
         assertThat(lost.future()).as("the protocol decides its outcome").isNotDone();
@@ -368,7 +368,7 @@ class ApplyThreadTest {
 
         assertThat(calls).isEmpty();
         assertThat(failures).containsExactly(Reason.STORAGE_FAILED);
-        assertThat(reads.rest()).as("left for node shutdown to fail").containsExactly(read);
+        assertThat(reads.remaining()).as("left for node shutdown to fail").containsExactly(read);
     }
 
     @Test
@@ -398,7 +398,7 @@ class ApplyThreadTest {
 
     @Test
     void nothingIsAppliedAfterRestoreFailsOnClosedStore() throws Exception {
-        users.awaitNone();
+        users.closeAndAwait();
         hand(new ApplyWork.Restore(header(Zxid.of(5, 5))), new ApplyWork.Apply(own(Zxid.of(5, 5), 10)));
 
         runUntil(() -> !failures.isEmpty() || !calls.isEmpty());

@@ -93,10 +93,10 @@ class CallbacksTest {
         Callbacks callbacks = callbacks(Runnable::run, CallbacksTest::never);
 
         callbacks.deliver(List.of(first, next));
-        callbacks.tell(listener -> {
+        callbacks.notifyListener(listener -> {
             throw new ThrowingMessage();
         });
-        callbacks.tell(listener -> seen.add("told"));
+        callbacks.notifyListener(listener -> seen.add("told"));
 
         assertThat(first.future()).isCompleted();
         assertThat(next.future()).isCompleted();
@@ -112,12 +112,12 @@ class CallbacksTest {
 
         for (int i = 0; i < 200; i++) {
             int number = i;
-            callbacks.tell(listener -> {
+            callbacks.notifyListener(listener -> {
                 seen.add("task " + number);
                 threads.add(Thread.currentThread().getName());
             });
         }
-        callbacks.tell(listener -> last.countDown());
+        callbacks.notifyListener(listener -> last.countDown());
 
         assertThat(last.await(20, TimeUnit.SECONDS)).isTrue();
         assertThat(seen).hasSize(200).startsWith("task 0", "task 1").endsWith("task 199");
@@ -130,8 +130,8 @@ class CallbacksTest {
         Deque<Runnable> spare = new ArrayDeque<>();
         Callbacks callbacks = callbacks(CallbacksTest::noThread, spare::add);
 
-        callbacks.tell(listener -> seen.add("first"));
-        callbacks.tell(listener -> seen.add("second"));
+        callbacks.notifyListener(listener -> seen.add("first"));
+        callbacks.notifyListener(listener -> seen.add("second"));
 
         assertThat(seen).isEmpty();
         assertThat(spare).hasSize(1);
@@ -143,13 +143,13 @@ class CallbacksTest {
     void tasksRunOnCallerWhenNoThreadCanBeCreated() {
         Callbacks callbacks = callbacks(CallbacksTest::noThread, CallbacksTest::noThread);
 
-        callbacks.tell(listener -> {
+        callbacks.notifyListener(listener -> {
             for (int i = 1; i <= 200; i++) {
                 int number = i;
-                callbacks.tell(again -> seen.add("task " + number));
+                callbacks.notifyListener(again -> seen.add("task " + number));
             }
         });
-        callbacks.tell(listener -> seen.add("next"));
+        callbacks.notifyListener(listener -> seen.add("next"));
 
         assertThat(seen).hasSize(201).startsWith("task 1", "task 2").endsWith("task 200", "next");
     }
@@ -162,10 +162,10 @@ class CallbacksTest {
         Callbacks callbacks = new Callbacks(dropped::add, new NodeListener() {}, permits, log);
         for (int i = 0; i < 200; i++) {
             int number = i;
-            callbacks.tell(listener -> seen.add("task " + number));
+            callbacks.notifyListener(listener -> seen.add("task " + number));
         }
 
-        assertThat(callbacks.awaitQuiet(System.nanoTime() + TimeUnit.SECONDS.toNanos(20)))
+        assertThat(callbacks.awaitIdle(System.nanoTime() + TimeUnit.SECONDS.toNanos(20)))
                 .isTrue();
 
         assertThat(seen).hasSize(200).startsWith("task 0", "task 1").endsWith("task 199");
@@ -179,10 +179,10 @@ class CallbacksTest {
         Deque<Runnable> turns = new ArrayDeque<>();
         Deque<Runnable> spare = new ArrayDeque<>();
         Callbacks callbacks = callbacks(turns::add, spare::add);
-        callbacks.tell(listener -> callbacks.leaveExecutor());
+        callbacks.notifyListener(listener -> callbacks.switchToFallback());
         for (int i = 0; i < 100; i++) {
             int number = i;
-            callbacks.tell(listener -> seen.add("task " + number));
+            callbacks.notifyListener(listener -> seen.add("task " + number));
         }
 
         turns.remove().run();
@@ -197,11 +197,11 @@ class CallbacksTest {
         Deque<Runnable> turns = new ArrayDeque<>();
         Deque<Runnable> spare = new ArrayDeque<>();
         Callbacks callbacks = callbacks(turns::add, spare::add);
-        callbacks.tell(listener -> seen.add("quiet: "
-                + CompletableFuture.supplyAsync(() -> callbacks.awaitQuiet(System.nanoTime()))
+        callbacks.notifyListener(listener -> seen.add("quiet: "
+                + CompletableFuture.supplyAsync(() -> callbacks.awaitIdle(System.nanoTime()))
                         .join()));
         for (int i = 0; i < 100; i++) {
-            callbacks.tell(listener -> seen.add("task"));
+            callbacks.notifyListener(listener -> seen.add("task"));
         }
 
         turns.remove().run();
@@ -222,12 +222,12 @@ class CallbacksTest {
                 },
                 taken::add);
 
-        callbacks.tell(listener -> seen.add("once"));
+        callbacks.notifyListener(listener -> seen.add("once"));
         taken.forEach(Runnable::run);
 
         assertThat(taken).hasSize(2);
         assertThat(seen).containsExactly("once");
-        callbacks.tell(listener -> seen.add("later"));
+        callbacks.notifyListener(listener -> seen.add("later"));
         taken.removeLast().run();
         assertThat(seen).containsExactly("once", "later");
     }

@@ -75,8 +75,8 @@ final class CountingTransport implements Transport {
             }
 
             @Override
-            public void disconnect(PeerId peer, long link, String why) {
-                endpoint.disconnect(peer, link, why);
+            public void disconnect(PeerId peer, long link, String reason) {
+                endpoint.disconnect(peer, link, reason);
             }
 
             @Override

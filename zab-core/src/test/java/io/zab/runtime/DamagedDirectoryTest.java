@@ -184,14 +184,14 @@ class DamagedDirectoryTest {
             });
             flipBits(leader, fileOf(leader, "snapshots", true), 200);
             start(cluster, behind);
-            ZabNode damaged = cluster.node(leader);
+            ZabNode corrupt = cluster.node(leader);
             cluster.await(
                     "the leader stops",
-                    () -> damaged.status().failure() != null && damaged.status().role() == Role.STOPPED);
-            assertThat(damaged.status().failure())
+                    () -> corrupt.status().failure() != null && corrupt.status().role() == Role.STOPPED);
+            assertThat(corrupt.status().failure())
                     .hasMessageContaining("snapshots/")
                     .hasMessageContaining("quarantines them");
-            assertThat(damaged.status().roleChanges())
+            assertThat(corrupt.status().roleChanges())
                     .last()
                     .satisfies(change -> assertThat(change.reason()).isEqualTo(Reason.STORAGE_FAILED));
             awaitVoting(cluster, behind);

@@ -144,7 +144,7 @@ class DiskSpaceTest {
 
     /** The other nodes may be just as full, and leadership must not circulate endlessly. */
     @Test
-    @Takes({RuntimeMark.DISK_LOW, RuntimeMark.DISK_HAS_ROOM_AGAIN, RuntimeMark.LOW_LEADER_MAKES_WAY})
+    @Takes({RuntimeMark.DISK_LOW, RuntimeMark.DISK_NO_LONGER_LOW, RuntimeMark.TRANSFER_FOR_LOW_DISK})
     void leaderRequestsTransferOncePerLowDiskPeriod() {
         DiskSpace space = alone(Role.LEADING);
         for (int look = 0; look < 5; look++) {
@@ -161,7 +161,7 @@ class DiskSpaceTest {
     void lowDiskFollowerRequestsNoTransfer() {
         DiskSpace space = alone(Role.FOLLOWING);
         space.update(0);
-        assertThat(space.room().low()).isTrue();
+        assertThat(space.latest().low()).isTrue();
         assertThat(protocol.poll()).isEmpty();
     }
 
@@ -169,11 +169,11 @@ class DiskSpaceTest {
     void lowDiskStateHasHysteresis() {
         DiskSpace space = alone(Role.FOLLOWING);
         space.update(RESERVE);
-        assertThat(space.room().low()).isFalse();
+        assertThat(space.latest().low()).isFalse();
         space.update(RESERVE - 1);
         space.update(RESERVE);
-        assertThat(space.room().low()).isTrue();
+        assertThat(space.latest().low()).isTrue();
         space.update(RESERVE + RESERVE / 8);
-        assertThat(space.room().low()).isFalse();
+        assertThat(space.latest().low()).isFalse();
     }
 }

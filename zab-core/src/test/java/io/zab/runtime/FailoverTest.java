@@ -45,15 +45,15 @@ class FailoverTest {
 
         private void run(int id) {
             // One semaphore per node, so that a node waiting for a leader does not block the others.
-            Semaphore room = new Semaphore(20);
+            Semaphore permits = new Semaphore(20);
             while (!done) {
-                room.acquireUninterruptibly();
+                permits.acquireUninterruptibly();
                 ZabNode node = cluster.node(id);
                 String line = id + "/" + next.incrementAndGet();
                 started.add(line);
                 CompletableFuture<Applied> future = node.propose(bytes(line)).whenComplete((applied, failure) -> {
                     outcomes.put(line, applied != null ? applied : failure);
-                    room.release();
+                    permits.release();
                     cluster.happened();
                 });
                 if (future.isCompletedExceptionally()) {

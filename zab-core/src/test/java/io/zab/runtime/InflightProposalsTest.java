@@ -38,10 +38,10 @@ class InflightProposalsTest {
         inflight.assignSequence(first, 1);
         inflight.assignSequence(second, 2);
 
-        assertThat(inflight.applied(2)).isSameAs(second);
+        assertThat(inflight.bySequence(2)).isSameAs(second);
         assertThat(doneThrough(1)).containsExactly(first);
         assertThat(doneThrough(1)).isEmpty();
-        assertThat(inflight.applied(1)).isNull();
+        assertThat(inflight.bySequence(1)).isNull();
         assertThat(doneThrough(2)).containsExactly(second);
         assertThat(inflight.drain()).isEmpty();
     }
@@ -82,13 +82,13 @@ class InflightProposalsTest {
     @Test
     void permitIsReleasedOnceAfterDeliveryAndDone() {
         PendingProposal expired = request();
-        assertThat(expired.delivering()).isFalse();
-        assertThat(expired.done()).isTrue();
-        assertThat(expired.done()).isFalse();
+        assertThat(expired.markDelivering()).isFalse();
+        assertThat(expired.markDone()).isTrue();
+        assertThat(expired.markDone()).isFalse();
 
         PendingProposal applied = request();
-        assertThat(applied.done()).isFalse();
-        assertThat(applied.delivering()).isTrue();
+        assertThat(applied.markDone()).isFalse();
+        assertThat(applied.markDelivering()).isTrue();
     }
 
     @Test

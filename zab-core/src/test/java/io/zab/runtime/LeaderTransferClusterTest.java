@@ -69,17 +69,17 @@ class LeaderTransferClusterTest {
             }
             CompletableFuture<Void> unused = cluster.node(at)
                     .propose(bytes(name + number))
-                    .handleAsync((applied, why) -> {
+                    .handleAsync((applied, cause) -> {
                         int next = number + 1;
                         int to = at;
-                        if (why == null) {
+                        if (cause == null) {
                             acknowledged.incrementAndGet();
-                        } else if (why instanceof NotAppliedException) {
+                        } else if (cause instanceof NotAppliedException) {
                             refused.incrementAndGet();
                             next = number;
                             to = at % 3 + 1;
                         } else {
-                            failed.add(why);
+                            failed.add(cause);
                         }
                         write(name, next, to, ended);
                         return null;
@@ -312,8 +312,8 @@ class LeaderTransferClusterTest {
                 }
 
                 @Override
-                public void disconnect(PeerId peer, long link, String why) {
-                    endpoint.disconnect(peer, link, why);
+                public void disconnect(PeerId peer, long link, String reason) {
+                    endpoint.disconnect(peer, link, reason);
                 }
 
                 @Override
@@ -367,11 +367,11 @@ class LeaderTransferClusterTest {
         assertThat(reasons.subList(1, reasons.size())).isNotEmpty().containsOnly(Reason.HANDED_OVER);
     }
 
-    private static void assertFails(CompletableFuture<Void> future, String words) {
+    private static void assertFails(CompletableFuture<Void> future, String expected) {
         assertThatThrownBy(() -> future.get(20, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .cause()
                 .isInstanceOf(ZabException.class)
-                .hasMessageContaining(words);
+                .hasMessageContaining(expected);
     }
 }

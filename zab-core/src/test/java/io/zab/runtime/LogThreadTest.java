@@ -63,7 +63,7 @@ class LogThreadTest {
 
     private static final StoreOp.Condemn CONDEMN = new StoreOp.Condemn("peer 1 was seen with a promise of epoch 7");
 
-    private static LogWork condemn(long number) {
+    private static LogWork markRolledBack(long number) {
         return new LogWork.Perform(number, CONDEMN);
     }
 
@@ -73,8 +73,8 @@ class LogThreadTest {
 
     @Test
     void oneSyncCoversAllQueuedOperations() {
-        log.hand(List.of(perform(1), perform(2)));
-        log.hand(List.of(perform(3)));
+        log.enqueue(List.of(perform(1), perform(2)));
+        log.enqueue(List.of(perform(3)));
         log.close();
 
         log.run();
@@ -88,7 +88,7 @@ class LogThreadTest {
     void idleLogIsProvenDurablePeriodically() throws InterruptedException {
         Thread thread = new Thread(log, "log");
         thread.start();
-        log.hand(List.of(perform(1)));
+        log.enqueue(List.of(perform(1)));
 
         int calls = 0;
         while (calls < 2) {
@@ -106,7 +106,7 @@ class LogThreadTest {
         store.deleted = true;
         Thread thread = new Thread(log, "log");
         thread.start();
-        log.hand(List.of(perform(1)));
+        log.enqueue(List.of(perform(1)));
         for (int i = 0; i < 2; i++) {
             store.proven.take();
         }
@@ -132,7 +132,7 @@ class LogThreadTest {
 
     @Test
     void readSeesEarlierOperationsBeforeSync() {
-        log.hand(List.of(perform(1), new LogWork.Read(7, new ReadOp.OpenSnapshot()), perform(2)));
+        log.enqueue(List.of(perform(1), new LogWork.Read(7, new ReadOp.OpenSnapshot()), perform(2)));
         log.close();
 
         log.run();
@@ -143,7 +143,7 @@ class LogThreadTest {
 
     @Test
     void readsAloneCauseNoSync() {
-        log.hand(List.of(new LogWork.Read(7, new ReadOp.OpenSnapshot())));
+        log.enqueue(List.of(new LogWork.Read(7, new ReadOp.OpenSnapshot())));
         log.close();
 
         log.run();
@@ -155,11 +155,11 @@ class LogThreadTest {
     @Takes(RuntimeMark.LOG_FAILED)
     void failedSyncIsNeverRetriedOrReportedDurable() {
         store.failAt = "sync";
-        log.hand(List.of(perform(1)));
+        log.enqueue(List.of(perform(1)));
 
         log.run();
 
-        log.hand(List.of(perform(2)));
+        log.enqueue(List.of(perform(2)));
         assertThat(store.calls).containsExactly("perform 1:1", "sync", "close");
         assertThat(protocol.poll()).isEmpty();
         assertThat(failures)
@@ -183,7 +183,7 @@ class LogThreadTest {
     @Test
     void logsAdviceIfRollbackMarkerWriteFails() {
         store.failAt = "perform " + CONDEMN;
-        log.hand(List.of(perform(1), condemn(2)));
+        log.enqueue(List.of(perform(1), markRolledBack(2)));
 
         log.run();
 
@@ -198,8 +198,8 @@ class LogThreadTest {
     @Test
     void logsAdviceIfOperationBeforeRollbackMarkerFails() {
         store.failAt = "perform 1:1";
-        log.hand(List.of(perform(1)));
-        log.hand(List.of(condemn(2)));
+        log.enqueue(List.of(perform(1)));
+        log.enqueue(List.of(markRolledBack(2)));
 
         log.run();
 
@@ -209,11 +209,11 @@ class LogThreadTest {
     @Test
     void logsAdviceIfLogFailedBeforeRollbackMarkerWasQueued() {
         store.failAt = "sync";
-        log.hand(List.of(perform(1)));
+        log.enqueue(List.of(perform(1)));
         log.run();
         assertThat(errors()).isEmpty();
 
-        log.hand(List.of(condemn(2)));
+        log.enqueue(List.of(markRolledBack(2)));
 
         assertLogsAdvice();
     }
@@ -221,7 +221,7 @@ class LogThreadTest {
     @Test
     void logsNoAdviceIfRollbackMarkerWasWritten() {
         store.failAt = "sync";
-        log.hand(List.of(condemn(1)));
+        log.enqueue(List.of(markRolledBack(1)));
 
         log.run();
 
@@ -232,7 +232,7 @@ class LogThreadTest {
     @Test
     void operationsAfterAFailureAreNotExecuted() {
         store.failAt = "perform 1:2";
-        log.hand(List.of(perform(1), perform(2), perform(3)));
+        log.enqueue(List.of(perform(1), perform(2), perform(3)));
 
         log.run();
 

@@ -110,8 +110,8 @@ class NodeLogTest {
         NodeLog log = new NodeLog("limited", PeerId.of(1));
 
         for (int i = 0; i < 100; i++) {
-            log.limited("kind a", "trouble a");
-            log.limited("kind b", "trouble b");
+            log.warnRateLimited("kind a", "trouble a");
+            log.warnRateLimited("kind b", "trouble b");
         }
 
         assertThat(lines).containsExactly("WARN [limited/1] trouble a", "WARN [limited/1] trouble b");

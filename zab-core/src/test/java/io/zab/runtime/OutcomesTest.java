@@ -149,7 +149,7 @@ class OutcomesTest {
     }
 
     @Test
-    @Takes(RuntimeMark.REFUSED_FOR_ROOM)
+    @Takes(RuntimeMark.REJECTED_AS_OVERLOADED)
     void proposalOverByteLimitFailsImmediately() throws Exception {
         try (TestCluster cluster = new TestCluster("bytes", 1)) {
             Held held = new Held();
@@ -165,7 +165,7 @@ class OutcomesTest {
     }
 
     @Test
-    @Takes(RuntimeMark.WAITED_FOR_ROOM)
+    @Takes(RuntimeMark.WAITED_FOR_CAPACITY)
     void waitForRoomBlocksUntilCapacityOrDeadline() throws Exception {
         try (TestCluster cluster = new TestCluster("room", 1)) {
             Held held = new Held();

@@ -31,7 +31,7 @@ class PermitsTest {
 
         assertThat(permits.tryTake(100, false)).isTrue();
         assertThat(permits.tryTake(0, false)).isTrue();
-        permits.giveBack(0, 0, 1);
+        permits.release(0, 0, 1);
         assertThat(permits.tryTake(0, false)).isFalse();
         assertThat(permits.tryTake(0, true)).isTrue();
     }
@@ -41,7 +41,7 @@ class PermitsTest {
         permits.tryTake(60, false);
         permits.tryTake(40, false);
 
-        permits.giveBack(2, 100, 0);
+        permits.release(2, 100, 0);
 
         assertThat(permits.tryTake(100, false)).isTrue();
         assertThat(permits.requests()).isEqualTo(1);
@@ -52,7 +52,7 @@ class PermitsTest {
         permits.tryTake(100, false);
         CompletableFuture<Boolean> waiting = waiting(50, TimeUnit.SECONDS.toNanos(20));
 
-        permits.giveBack(1, 100, 0);
+        permits.release(1, 100, 0);
 
         assertThat(waiting.get(20, TimeUnit.SECONDS)).isTrue();
     }
@@ -77,9 +77,9 @@ class PermitsTest {
                         throw new AssertionError(e);
                     }
                 });
-                one.giveBack(1, 1, 0);
+                one.release(1, 1, 0);
                 assertThat(waiting.get(25, TimeUnit.SECONDS)).as("time " + i).isTrue();
-                one.giveBack(1, 1, 0);
+                one.release(1, 1, 0);
             }
         } finally {
             stop.set(true);

@@ -34,7 +34,7 @@ class ReadFailureTest {
 
     private void assertNoted(Reading reading) {
         ReadFailure each = new ReadFailure();
-        try (DataInputStream in = new DataInputStream(each.noting(new FailingDisk()))) {
+        try (DataInputStream in = new DataInputStream(each.wrap(new FailingDisk()))) {
             reading.from(in);
         } catch (IOException e) {
             // Swallow it, as a careless state machine would.
@@ -55,7 +55,7 @@ class ReadFailureTest {
 
     @Test
     void endOfStreamIsNotAFailure() throws IOException {
-        InputStream in = failure.noting(new ByteArrayInputStream(new byte[2]));
+        InputStream in = failure.wrap(new ByteArrayInputStream(new byte[2]));
 
         in.skip(5);
         in.read();

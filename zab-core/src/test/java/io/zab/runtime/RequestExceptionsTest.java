@@ -108,7 +108,8 @@ class RequestExceptionsTest {
                 for (Barrier.Phase phase : Barrier.Phase.values()) {
                     cases.add(new Case(
                             "read, " + phase + ", " + when,
-                            EXCEPTIONS.unread(cause, phase, Duration.ofMillis(50), ApplyThreadTest.status(), stoppedBy),
+                            EXCEPTIONS.readFailed(
+                                    cause, phase, Duration.ofMillis(50), ApplyThreadTest.status(), stoppedBy),
                             cause == Outcome.Cause.DEADLINE ? DeadlinePassedException.class : NodeClosedException.class,
                             switch (phase) {
                                 case WAITING -> "queued at peer 1";
@@ -129,7 +130,7 @@ class RequestExceptionsTest {
     }
 
     private static ZabException settled(Outcome outcome, long sequence, @Nullable String stoppedBy) {
-        return EXCEPTIONS.settled(outcome, Duration.ofMillis(50), sequence, ApplyThreadTest.status(), stoppedBy);
+        return EXCEPTIONS.proposalFailed(outcome, Duration.ofMillis(50), sequence, ApplyThreadTest.status(), stoppedBy);
     }
 
     @ParameterizedTest

@@ -77,7 +77,7 @@ class RolledBackClusterTest {
             while (cluster.leader() != id) {
                 CompletableFuture<Void> transfer =
                         cluster.node(cluster.leader()).transferLeadership(PeerId.of(id));
-                assertThat(transfer.handle((done, why) -> true).get(20, TimeUnit.SECONDS))
+                assertThat(transfer.handle((done, cause) -> true).get(20, TimeUnit.SECONDS))
                         .isTrue();
             }
             cluster.await(

@@ -111,7 +111,7 @@ class SnapshotWriterTest {
 
     /** Applies a batch and waits for the resulting snapshot. */
     private void write() throws InterruptedException {
-        snapshots.applied(batch(RecordKind.TRANSACTION), applier);
+        snapshots.onApplied(batch(RecordKind.TRANSACTION), applier);
         Thread writing = snapshots.thread();
         if (writing != null) {
             writing.join();
@@ -131,10 +131,10 @@ class SnapshotWriterTest {
     void onlyOneSnapshotIsWrittenAtATime() throws Exception {
         Semaphore goOn = new Semaphore(0);
         meanwhile = goOn::acquireUninterruptibly;
-        snapshots.applied(batch(RecordKind.TRANSACTION), applier);
+        snapshots.onApplied(batch(RecordKind.TRANSACTION), applier);
         Thread writing = Objects.requireNonNull(snapshots.thread());
 
-        snapshots.applied(batch(RecordKind.TRANSACTION), applier);
+        snapshots.onApplied(batch(RecordKind.TRANSACTION), applier);
 
         assertThat(snapshots.thread()).isSameAs(writing);
         goOn.release();
@@ -157,7 +157,7 @@ class SnapshotWriterTest {
         SnapshotWriter seldom = writer(100_000);
         for (int i = 0; i < 100; i++) {
             assertThat(store.calls).as("after %s changes", i).isEmpty();
-            seldom.applied(batch(RecordKind.EPOCH), applier);
+            seldom.onApplied(batch(RecordKind.EPOCH), applier);
         }
 
         Thread writing = seldom.thread();

@@ -48,7 +48,7 @@ class StatusBoardTest {
     }
 
     private NodeStatus.Peer other() {
-        return board.status(0, new DiskSpace.Room(Long.MAX_VALUE, false))
+        return board.status(0, new DiskSpace.Measurement(Long.MAX_VALUE, false))
                 .peers()
                 .get(0);
     }

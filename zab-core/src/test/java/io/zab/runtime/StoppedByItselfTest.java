@@ -72,11 +72,11 @@ class StoppedByItselfTest {
         }
     }
 
-    private static void awaitStopped(TestCluster cluster, ZabNode node, Reason why) {
+    private static void awaitStopped(TestCluster cluster, ZabNode node, Reason reason) {
         cluster.await("it has stopped", () -> node.status().failure() != null);
         cluster.await("it reports the reason", () -> {
             var changes = node.status().roleChanges();
-            return changes.get(changes.size() - 1).reason() == why;
+            return changes.get(changes.size() - 1).reason() == reason;
         });
     }
 
@@ -215,8 +215,8 @@ class StoppedByItselfTest {
                 }
 
                 @Override
-                public void disconnect(PeerId peer, long link, String why) {
-                    endpoint.disconnect(peer, link, why);
+                public void disconnect(PeerId peer, long link, String reason) {
+                    endpoint.disconnect(peer, link, reason);
                 }
 
                 @Override

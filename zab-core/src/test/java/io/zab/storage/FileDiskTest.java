@@ -176,9 +176,9 @@ class FileDiskTest {
     private boolean anotherProcessCanLock() throws IOException, InterruptedException {
         Process holder = holder(ProcessBuilder.Redirect.DISCARD);
         holder.getOutputStream().close();
-        String said = new String(holder.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String sent = new String(holder.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         holder.waitFor();
-        return said.startsWith("locked");
+        return sent.startsWith("locked");
     }
 
     /** A separate process that holds the lock until its standard input is closed. */

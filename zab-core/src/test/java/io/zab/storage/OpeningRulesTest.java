@@ -19,9 +19,9 @@ class OpeningRulesTest {
 
     private final CrashingDisk disk = new CrashingDisk();
 
-    private void assertQuarantined(CrashingDisk where, String... words) throws IOException {
-        assertThat(Inspection.of(where).damages().toString()).contains(words);
-        Quarantined.checkAtStart(where, SEGMENT_BYTES, String.join(" ", words));
+    private void assertQuarantined(CrashingDisk where, String... expected) throws IOException {
+        assertThat(Inspection.of(where).damages().toString()).contains(expected);
+        Quarantined.checkAtStart(where, SEGMENT_BYTES, String.join(" ", expected));
     }
 
     @Test

@@ -89,17 +89,17 @@ class QuarantineTest {
     @Tag("long")
     void quarantineCompletesAfterCrashAtAnyOperation() throws IOException {
         for (Map.Entry<String, Fault> fault : faults().entrySet()) {
-            CrashingDisk damaged = stopped();
-            fault.getValue().on(damaged);
-            crashEverywhere(damaged, fault.getKey());
+            CrashingDisk corrupt = stopped();
+            fault.getValue().on(corrupt);
+            crashEverywhere(corrupt, fault.getKey());
         }
     }
 
     @Test
     void quarantinesCorruptMetaEvenWhenLogIsEmpty() throws IOException {
-        CrashingDisk damaged = promised();
-        corruptMeta(damaged);
-        crashEverywhere(damaged, "all of meta, and no log");
+        CrashingDisk corrupt = promised();
+        corruptMeta(corrupt);
+        crashEverywhere(corrupt, "all of meta, and no log");
     }
 
     /** Once the identity has moved, only the marker remains. It must move too, or it would mark the new directory. */
@@ -111,12 +111,12 @@ class QuarantineTest {
         crashEverywhere(disk.afterPowerLoss(new Random(1)), "condemned, and empty");
     }
 
-    private static void crashEverywhere(CrashingDisk damaged, String where) throws IOException {
-        Map<String, byte[]> before = Quarantined.files(damaged);
+    private static void crashEverywhere(CrashingDisk corrupt, String where) throws IOException {
+        Map<String, byte[]> before = Quarantined.files(corrupt);
         before.values().removeIf(bytes -> bytes.length == 0); // empty files hold nothing to lose
         Random random = new Random(where.hashCode());
         for (int operation = 1; ; operation++) {
-            CrashingDisk disk = damaged.afterKill();
+            CrashingDisk disk = corrupt.afterKill();
             disk.crashAt(operation);
             try {
                 reopen(disk, SEGMENT_BYTES);
@@ -171,11 +171,11 @@ class QuarantineTest {
 
     @Test
     void quarantineOnFullDiskLosesNothingAndResumesAtNextStart() throws IOException {
-        CrashingDisk damaged = stopped();
-        damaged.flip("identity", 40, 1);
-        Map<String, byte[]> before = Quarantined.files(damaged);
+        CrashingDisk corrupt = stopped();
+        corrupt.flip("identity", 40, 1);
+        Map<String, byte[]> before = Quarantined.files(corrupt);
         for (int change = 1; ; change++) {
-            CrashingDisk disk = damaged.afterKill();
+            CrashingDisk disk = corrupt.afterKill();
             int at = change;
             FullDisk full = new FullDisk(disk, at);
             try {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** Rule B9: a node marks its own directory as rolled back, and the next start quarantines it. */
 class RollbackMarkerTest {
     private static final long SEGMENT_BYTES = 1024;
-    private static final String WHY = "peer 1 was seen with a promise of epoch 7";
+    private static final String REASON = "peer 1 was seen with a promise of epoch 7";
 
     private static CrashingDisk directory() throws IOException {
         CrashingDisk disk = new CrashingDisk();
@@ -36,7 +36,7 @@ class RollbackMarkerTest {
 
     private static void markRolledBack(CrashingDisk disk) throws IOException {
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
-            store.perform(new StoreOp.Condemn(WHY));
+            store.perform(new StoreOp.Condemn(REASON));
         }
     }
 
@@ -46,7 +46,7 @@ class RollbackMarkerTest {
         markRolledBack(disk);
         Quarantined.checkAtStart(disk, SEGMENT_BYTES, "condemned");
         assertThat(new String(disk.bytes("quarantine/1/condemned"), StandardCharsets.UTF_8))
-                .isEqualTo(WHY + "\n");
+                .isEqualTo(REASON + "\n");
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
             assertThat(store.recovered().storage()).as("quarantined only once").isEqualTo(Histories.NEXT_STORAGE);
             assertThat(store.recovered().replacesDamaged()).isTrue();
@@ -58,7 +58,7 @@ class RollbackMarkerTest {
         InMemoryDisk disk = new InMemoryDisk();
         try (DiskStore store = open(disk, SEGMENT_BYTES)) {
             promise(store, 1);
-            store.perform(new StoreOp.Condemn(WHY));
+            store.perform(new StoreOp.Condemn(REASON));
         }
         try (DiskStore store = reopen(disk, SEGMENT_BYTES)) {
             assertThat(store.recovered().storage()).isEqualTo(Histories.NEXT_STORAGE);
@@ -76,7 +76,7 @@ class RollbackMarkerTest {
             disk.crashAt(operation);
             boolean crashed = false;
             try {
-                store.perform(new StoreOp.Condemn(WHY));
+                store.perform(new StoreOp.Condemn(REASON));
             } catch (CrashingDisk.PowerLoss crash) {
                 crashed = true;
             }
@@ -132,7 +132,7 @@ class RollbackMarkerTest {
                 .contains(
                         "condemned",
                         "older state than other peers observed",
-                        WHY,
+                        REASON,
                         "The next start quarantines the directory");
     }
 }

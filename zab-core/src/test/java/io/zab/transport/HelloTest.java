@@ -48,8 +48,8 @@ class HelloTest {
         return hello(peer, "orders", ids(1, 2, 3), ONE, 1000);
     }
 
-    private static void assertRefused(Hello one, Hello other, String... words) {
-        assertThat(Hello.whyNotLinked(one, other)).contains(words);
+    private static void assertRefused(Hello one, Hello other, String... expected) {
+        assertThat(Hello.whyNotLinked(one, other)).contains(expected);
         assertThat(Hello.whyNotLinked(other, one))
                 .as("refused in the other direction too")
                 .isNotNull();

@@ -349,6 +349,6 @@ class InMemoryNetworkTest {
         public void linkDown(PeerId peer, long link, LinkLoss loss, String detail) {}
 
         @Override
-        public void unreachable(PeerId peer, String why) {}
+        public void unreachable(PeerId peer, String reason) {}
     }
 }

@@ -1,6 +1,9 @@
 package io.zab.testkit;
 
-/** The size of the long test tier. The system property {@code zab.long.size} is {@code full} (the default) or {@code ci}. */
+/**
+ * The size of the long test tier. The system property {@code zab.long.size} is {@code full} (the default) or {@code
+ * ci}.
+ */
 public final class TestSize {
     private TestSize() {}
 

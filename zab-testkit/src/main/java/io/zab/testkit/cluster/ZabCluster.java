@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <pre>{@code
  * @Test
  * @ZabCluster
- * void survivesTheLeadersDeath(TestCluster<Counter> cluster) { ... }
+ * void survivesLeaderCrash(TestCluster<Counter> cluster) { ... }
  * }</pre>
  *
  * <p>Put the annotation on a test method or class; the nearest one applies. A test method and its {@code @BeforeEach}

@@ -12,12 +12,12 @@ final class Contiguity extends Predicate {
     }
 
     @Override
-    public void appending(ModelPeer peer, Batch bytes, @Nullable ModelBatch made) {
+    public void appending(ModelPeer peer, Batch batch, @Nullable ModelBatch original) {
         check(
-                bytes.previous().equals(peer.asked().tip().last()),
+                batch.previous().equals(peer.asked().tip().last()),
                 "%s appends %s, which must follow %s",
                 peer,
-                bytes,
-                bytes.previous());
+                batch,
+                batch.previous());
     }
 }

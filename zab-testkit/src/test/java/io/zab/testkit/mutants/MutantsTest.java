@@ -23,6 +23,7 @@ class MutantsTest {
     private static final Path MUTANTS = Path.of("mutants");
 
     private static final Path CATALOGUE = MUTANTS.resolve("README.md");
+    private static final Path RULES = ROOT.resolve("docs/internals/rules.md");
     private static final Pattern NAME = Pattern.compile("`([a-z0-9]+(?:-[a-z0-9]+)+)`");
 
     @TempDir
@@ -59,7 +60,9 @@ class MutantsTest {
     @Test
     void catalogueNamesOnlyExistingMutants() throws IOException {
         Set<String> listed = new TreeSet<>();
-        NAME.matcher(Files.readString(CATALOGUE)).results().forEach(name -> listed.add(name.group(1)));
+        NAME.matcher(Files.readString(CATALOGUE) + Files.readString(RULES))
+                .results()
+                .forEach(name -> listed.add(name.group(1)));
         assertThat(listed)
                 .isNotEmpty()
                 .isSubsetOf(Mutant.all(MUTANTS).stream().map(Mutant::name).toList());

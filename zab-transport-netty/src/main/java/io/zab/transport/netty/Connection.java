@@ -41,7 +41,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     /** Switches to the next phase once the peer is identified, and raises the size limits. */
     void become(Phase next, int rawBytesMax) {
         phase = next;
-        reader.limits(PEER_FRAME_BYTES_MAX, rawBytesMax, PEER_TRUSTED_BYTES);
+        reader.setLimits(PEER_FRAME_BYTES_MAX, rawBytesMax, PEER_TRUSTED_BYTES);
     }
 
     Channel channel() {
@@ -143,7 +143,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        lose("the other side closed the connection");
+        closeAsLost("the other side closed the connection");
     }
 
     @Override
@@ -152,13 +152,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
             LOG.error("Unexpected error on the connection to {}", remote(), cause);
         }
         String message = cause.getMessage();
-        lose(message == null ? cause.toString() : message);
+        closeAsLost(message == null ? cause.toString() : message);
     }
 
-    private void lose(String why) {
+    private void closeAsLost(String reason) {
         if (!closed) {
             close();
-            phase.lost(why);
+            phase.lost(reason);
         }
     }
 }

@@ -60,7 +60,7 @@ final class FrameReader {
     private int frameFilled;
 
     // The unread raw bytes that follow the last frame.
-    private int rawHereLeft;
+    private int rawLeftInFrame;
 
     // The message being reassembled, or null.
     private Wire.@Nullable Frame assembled;
@@ -75,7 +75,7 @@ final class FrameReader {
     }
 
     /** Sets the limits for later frames. They are tighter during the handshake. */
-    void limits(int frameBytes, int rawBytes, int trusted) {
+    void setLimits(int frameBytes, int rawBytes, int trusted) {
         this.frameBytesMax = frameBytes;
         this.rawBytesMax = rawBytes;
         this.trustedBytes = trusted;
@@ -89,7 +89,7 @@ final class FrameReader {
     /** Reads all of {@code in}. */
     void read(ByteBuf in) throws MalformedFrameException {
         while (!stopped && in.isReadable()) {
-            if (rawHereLeft > 0) {
+            if (rawLeftInFrame > 0) {
                 readRaw(in);
             } else if (headerFilled < HEADER_BYTES) {
                 readHeader(in);
@@ -217,15 +217,15 @@ final class FrameReader {
             throw new MalformedFrameException("A piece of " + Integer.toUnsignedString(here)
                     + " raw bytes arrived, but " + (rawTotal - rawFilled) + " of " + rawTotal + " remain");
         }
-        rawHereLeft = here;
+        rawLeftInFrame = here;
     }
 
     private void readRaw(ByteBuf in) throws MalformedFrameException {
-        int length = Math.min(in.readableBytes(), rawHereLeft);
+        int length = Math.min(in.readableBytes(), rawLeftInFrame);
         raw = ensureCapacity(raw, rawFilled + length, rawTotal);
         in.readBytes(raw, rawFilled, length);
         rawFilled += length;
-        rawHereLeft -= length;
+        rawLeftInFrame -= length;
         if (rawFilled < rawTotal) {
             sink.progress();
             return;

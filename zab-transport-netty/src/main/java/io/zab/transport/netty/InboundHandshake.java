@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class InboundHandshake implements Phase {
     private final NettyEndpoint endpoint;
     private @Nullable Connection connection;
-    private @Nullable Future<?> limit;
+    private @Nullable Future<?> timeout;
     private @Nullable PeerConnector connector;
     private @Nullable Hello mine;
     private @Nullable Hello theirs;
@@ -28,7 +28,7 @@ final class InboundHandshake implements Phase {
     void start(Connection accepted) {
         connection = accepted;
         long millis = endpoint.handshakeMillis();
-        limit = endpoint.schedule(
+        timeout = endpoint.schedule(
                 () -> fail("it did not complete the handshake within " + millis + " ms"),
                 millis,
                 TimeUnit.MILLISECONDS);
@@ -77,30 +77,30 @@ final class InboundHandshake implements Phase {
             return;
         }
         if (frame.hasHello() && theirs == null) {
-            hello(frame.getHello());
+            onHello(frame.getHello());
         } else if (frame.hasReady() && answered) {
-            ready();
+            onReady();
         } else if (frame.hasRefusal() && answered) {
-            refused(frame.getRefusal());
+            onRefusal(frame.getRefusal());
         } else {
             throw new MalformedFrameException(
                     "Frame " + frame.getBodyCase() + " is unexpected at this point of the handshake");
         }
     }
 
-    private void hello(Wire.Hello in) throws MalformedFrameException {
+    private void onHello(Wire.Hello in) throws MalformedFrameException {
         Hello received = HelloCodec.decode(in);
         Hello own = endpoint.hello();
         theirs = received;
         mine = own;
         helloNumber = in.getNumber();
-        String why = Hello.whyNotLinked(own, received);
-        connector = endpoint.neighbour(received.peer());
-        if (why == null && connector == null) {
-            why = "peer " + own.peer() + " has no address for peer " + received.peer() + ". Correct peers(...)";
+        String reason = Hello.whyNotLinked(own, received);
+        connector = endpoint.connector(received.peer());
+        if (reason == null && connector == null) {
+            reason = "peer " + own.peer() + " has no address for peer " + received.peer() + ". Correct peers(...)";
         }
-        if (why != null || connector == null) {
-            refuse(Wire.Refusal.Kind.MISMATCH, String.valueOf(why));
+        if (reason != null || connector == null) {
+            refuse(Wire.Refusal.Kind.MISMATCH, String.valueOf(reason));
         } else {
             connector.onInbound(this);
         }
@@ -114,7 +114,7 @@ final class InboundHandshake implements Phase {
         }
     }
 
-    private void ready() {
+    private void onReady() {
         end();
         if (connector != null && mine != null && theirs != null) {
             connector.onInboundEnded(this);
@@ -122,21 +122,21 @@ final class InboundHandshake implements Phase {
         }
     }
 
-    void refuse(Wire.Refusal.Kind kind, String why) {
+    void refuse(Wire.Refusal.Kind kind, String reason) {
         if (ended) {
             return;
         }
-        open().send(NettyEndpoint.refusal(kind, why));
+        open().send(NettyEndpoint.refusal(kind, reason));
         abandon();
         if (kind != Wire.Refusal.Kind.CROSSED) {
             endpoint.complain(
                     LinkErrorReporter.Kind.REFUSED,
                     connector == null ? null : connector.peer,
-                    name() + " is refused: " + why);
+                    name() + " is refused: " + reason);
         }
     }
 
-    private void refused(Wire.Refusal refusal) {
+    private void onRefusal(Wire.Refusal refusal) {
         abandon();
         if (refusal.getKind() != Wire.Refusal.Kind.CROSSED) {
             endpoint.complain(
@@ -157,23 +157,23 @@ final class InboundHandshake implements Phase {
     public void writable() {}
 
     @Override
-    public void lost(String why) {
+    public void lost(String reason) {
         // No report is needed: if this was a peer, both sides will reconnect.
         abandon();
     }
 
     @Override
-    public void malformed(MalformedFrameException why) {
-        fail("it violated the protocol. " + why.getMessage());
+    public void malformed(MalformedFrameException cause) {
+        fail("it violated the protocol. " + cause.getMessage());
     }
 
-    private void fail(String why) {
+    private void fail(String reason) {
         if (!ended) {
             abandon();
             endpoint.complain(
                     LinkErrorReporter.Kind.REFUSED,
                     connector == null ? null : connector.peer,
-                    name() + " was disconnected: " + why);
+                    name() + " was disconnected: " + reason);
         }
     }
 
@@ -189,9 +189,9 @@ final class InboundHandshake implements Phase {
     private void end() {
         if (!ended) {
             ended = true;
-            endpoint.answeringEnded(this);
-            if (limit != null) {
-                limit.cancel(false);
+            endpoint.onInboundEnded(this);
+            if (timeout != null) {
+                timeout.cancel(false);
             }
         }
     }

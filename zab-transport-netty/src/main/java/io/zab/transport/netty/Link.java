@@ -61,7 +61,7 @@ final class Link implements Phase {
     private final ConcurrentLinkedQueue<Message> inbox = new ConcurrentLinkedQueue<>();
     private final AtomicLong queuedBytes = new AtomicLong();
     private final AtomicBoolean drainDue = new AtomicBoolean();
-    private final AtomicBoolean overflown = new AtomicBoolean();
+    private final AtomicBoolean overflowed = new AtomicBoolean();
     private final Runnable drain = this::drain;
 
     // Confined to the event loop.
@@ -96,20 +96,20 @@ final class Link implements Phase {
 
     /** Starts the idle check. */
     void start() {
-        watch();
+        checkSilence();
     }
 
     // ---- Writing
 
     /** Sends a message. Thread-safe. */
     void send(Message message) {
-        if (overflown.get()) {
+        if (overflowed.get()) {
             // A message was dropped and the link is about to break. Sending a later one would leave a gap.
             return;
         }
         long queued = queuedBytes.addAndGet(OutboundLanes.weigh(message));
         if (queued > queueBytesMax) {
-            if (overflown.compareAndSet(false, true)) {
+            if (overflowed.compareAndSet(false, true)) {
                 execute(() -> breakHere("more than " + queueBytesMax
                         + " bytes are queued for sending; the other side or the network is too slow"));
             }
@@ -207,8 +207,8 @@ final class Link implements Phase {
                 pongOwed = true;
                 writable();
             }
-            case PONG -> answer(true);
-            case GOODBYE -> goodbye(frame.getGoodbye());
+            case PONG -> completePings(true);
+            case GOODBYE -> onGoodbye(frame.getGoodbye());
             default -> {
                 Message message = MessageDecoder.decode(connector.peer, frame, raw);
                 progress();
@@ -226,7 +226,7 @@ final class Link implements Phase {
         }
     }
 
-    private void goodbye(Wire.Goodbye goodbye) {
+    private void onGoodbye(Wire.Goodbye goodbye) {
         connection.close();
         goDown(LinkLoss.RESET, "peer " + connector.peer + " broke the link: " + ValueCodec.text(goodbye.getWhy()));
     }
@@ -263,13 +263,13 @@ final class Link implements Phase {
                 TimeUnit.NANOSECONDS);
     }
 
-    private void answer(boolean alive) {
+    private void completePings(boolean alive) {
         List<PingCallback> all = List.copyOf(pendingPings);
         pendingPings.clear();
         all.forEach(callback -> callback.alive(alive));
     }
 
-    private void watch() {
+    private void checkSilence() {
         if (down) {
             return;
         }
@@ -279,48 +279,48 @@ final class Link implements Phase {
             return;
         }
         // Schedule the next check first, because sending the ping may run out of memory.
-        checkAfter(silenceNanos / 4, this::watch);
+        checkAfter(silenceNanos / 4, this::checkSilence);
         if (silent >= silenceNanos / 2) {
             connection.send(PING);
         }
     }
 
     @Override
-    public void lost(String why) {
-        goDown(LinkLoss.RESET, why);
+    public void lost(String reason) {
+        goDown(LinkLoss.RESET, reason);
     }
 
     @Override
-    public void malformed(MalformedFrameException why) {
-        breakHere("received a malformed frame. " + why.getMessage());
+    public void malformed(MalformedFrameException cause) {
+        breakHere("received a malformed frame. " + cause.getMessage());
     }
 
     /** Breaks the link as {@link LinkLoss#BROKEN_HERE} and sends the reason to the other side. */
-    void breakHere(String why) {
-        breakAs(LinkLoss.BROKEN_HERE, why);
+    void breakHere(String reason) {
+        breakAs(LinkLoss.BROKEN_HERE, reason);
     }
 
     /** Breaks the link and sends the reason to the other side. */
-    void breakAs(LinkLoss loss, String why) {
+    void breakAs(LinkLoss loss, String reason) {
         if (!down) {
             try {
                 connection.send(Wire.Frame.newBuilder()
-                        .setGoodbye(Wire.Goodbye.newBuilder().setWhy(ValueCodec.text(why)))
+                        .setGoodbye(Wire.Goodbye.newBuilder().setWhy(ValueCodec.text(reason)))
                         .build());
             } finally {
                 // Close even if there was no memory for the goodbye frame.
                 connection.close();
-                goDown(loss, why);
+                goDown(loss, reason);
             }
         }
     }
 
-    private void goDown(LinkLoss loss, String why) {
+    private void goDown(LinkLoss loss, String reason) {
         if (!down) {
             down = true;
             inbox.clear();
-            connector.linkDown(this, loss, why);
-            answer(false);
+            connector.linkDown(this, loss, reason);
+            completePings(false);
         }
     }
 }

@@ -36,7 +36,7 @@ final class LinkErrorReporter {
         private long loggedNanos;
         private long notifiedNanos;
         private long unlogged;
-        private long againNanos = LOG_AGAIN_NANOS;
+        private long repeatNanos = LOG_AGAIN_NANOS;
     }
 
     private final PeerId self;
@@ -54,18 +54,18 @@ final class LinkErrorReporter {
      *
      * @param peer the configured peer, or null if it is unknown
      */
-    void report(Kind kind, @Nullable PeerId peer, String why) {
+    void report(Kind kind, @Nullable PeerId peer, String reason) {
         long now = System.nanoTime();
         Subject subject = new Subject(kind, peer);
         boolean first = !rateLimits.containsKey(subject);
         RateLimit it = rateLimits.computeIfAbsent(subject, any -> new RateLimit());
         if (first || now - it.notifiedNanos >= NOTIFY_AGAIN_NANOS) {
             it.notifiedNanos = now;
-            listener.unreachable(peer, why);
+            listener.unreachable(peer, reason);
         }
-        if (first || now - it.loggedNanos >= it.againNanos) {
-            log(kind, why, it.unlogged);
-            it.againNanos = first ? LOG_AGAIN_NANOS : Math.min(2 * it.againNanos, LOG_AGAIN_NANOS_MAX);
+        if (first || now - it.loggedNanos >= it.repeatNanos) {
+            log(kind, reason, it.unlogged);
+            it.repeatNanos = first ? LOG_AGAIN_NANOS : Math.min(2 * it.repeatNanos, LOG_AGAIN_NANOS_MAX);
             it.loggedNanos = now;
             it.unlogged = 0;
         } else {
@@ -78,12 +78,12 @@ final class LinkErrorReporter {
         rateLimits.keySet().removeIf(subject -> peer.equals(subject.peer));
     }
 
-    private void log(Kind kind, String why, long unlogged) {
+    private void log(Kind kind, String reason, long unlogged) {
         String times = unlogged == 0 ? "" : " (" + unlogged + " more times since the last such line)";
         if (kind == Kind.UNREACHABLE) {
-            LOG.info("Peer {}: {}{}", self, why, times);
+            LOG.info("Peer {}: {}{}", self, reason, times);
         } else {
-            LOG.warn("Peer {}: {}{}", self, why, times);
+            LOG.warn("Peer {}: {}{}", self, reason, times);
         }
     }
 }

@@ -136,9 +136,9 @@ final class MessageDecoder {
     }
 
     private static Message ackEpoch(Wire.AckEpoch in) throws MalformedFrameException {
-        List<Sighting> witnessed = new ArrayList<>();
+        List<Sighting> observations = new ArrayList<>();
         for (Wire.Sighting sighting : in.getWitnessedList()) {
-            witnessed.add(sighting(sighting));
+            observations.add(sighting(sighting));
         }
         return new Message.AckEpoch(
                 session(in.getSession()),
@@ -146,7 +146,7 @@ final class MessageDecoder {
                 range(in.getRange()),
                 place(in.getKnownCommit()),
                 place(in.getHeardCommit()),
-                witnessed);
+                observations);
     }
 
     private static Message pull(Wire.Pull in) throws MalformedFrameException {

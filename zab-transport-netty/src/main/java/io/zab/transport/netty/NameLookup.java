@@ -54,7 +54,7 @@ final class NameLookup {
         CompletableFuture<InetAddress[]> answer = new CompletableFuture<>();
         inFlight.put(host, answer);
         try {
-            threads.execute(() -> ask(host, answer));
+            threads.execute(() -> resolve(host, answer));
         } catch (Throwable t) {
             // No thread could be started. The next connection attempt retries the lookup.
             inFlight.remove(host);
@@ -63,7 +63,7 @@ final class NameLookup {
         return answer;
     }
 
-    private void ask(String host, CompletableFuture<InetAddress[]> answer) {
+    private void resolve(String host, CompletableFuture<InetAddress[]> answer) {
         InetAddress[] addresses = {};
         Throwable failure = null;
         try {

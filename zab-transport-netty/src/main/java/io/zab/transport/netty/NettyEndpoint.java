@@ -80,7 +80,7 @@ final class NettyEndpoint implements Endpoint {
     private final Map<PeerId, Link> links = new ConcurrentHashMap<>();
 
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final CountDownLatch silent = new CountDownLatch(1);
+    private final CountDownLatch closeFinished = new CountDownLatch(1);
 
     // Confined to the event loop.
     private final Set<Channel> channels = new HashSet<>();
@@ -253,7 +253,7 @@ final class NettyEndpoint implements Endpoint {
     }
 
     @Nullable
-    PeerConnector neighbour(PeerId peer) {
+    PeerConnector connector(PeerId peer) {
         return connectors.get(peer);
     }
 
@@ -308,9 +308,9 @@ final class NettyEndpoint implements Endpoint {
         }
     }
 
-    void complain(LinkErrorReporter.Kind kind, @Nullable PeerId peer, String why) {
+    void complain(LinkErrorReporter.Kind kind, @Nullable PeerId peer, String reason) {
         if (!closed) {
-            linkErrors.report(kind, peer, why);
+            linkErrors.report(kind, peer, reason);
         }
     }
 
@@ -320,7 +320,7 @@ final class NettyEndpoint implements Endpoint {
         }
     }
 
-    void answeringEnded(InboundHandshake ended) {
+    void onInboundEnded(InboundHandshake ended) {
         inboundHandshakes.remove(ended);
     }
 
@@ -330,9 +330,9 @@ final class NettyEndpoint implements Endpoint {
                 + " of the wire protocol, the other side " + min + " to " + max + ". Upgrade the older one";
     }
 
-    static Wire.Frame refusal(Wire.Refusal.Kind kind, String why) {
+    static Wire.Frame refusal(Wire.Refusal.Kind kind, String reason) {
         return Wire.Frame.newBuilder()
-                .setRefusal(Wire.Refusal.newBuilder().setKind(kind).setWhy(ValueCodec.text(why)))
+                .setRefusal(Wire.Refusal.newBuilder().setKind(kind).setWhy(ValueCodec.text(reason)))
                 .build();
     }
 
@@ -366,10 +366,10 @@ final class NettyEndpoint implements Endpoint {
         }
     }
 
-    void linkDown(Link link, LinkLoss loss, String why) {
+    void linkDown(Link link, LinkLoss loss, String reason) {
         links.remove(link.connector.peer, link);
-        LOG.info("Peer {}: link to peer {} is down, {}: {}", self, link.connector.peer, loss, why);
-        listener.linkDown(link.connector.peer, link.number, loss, why);
+        LOG.info("Peer {}: link to peer {} is down, {}: {}", self, link.connector.peer, loss, reason);
+        listener.linkDown(link.connector.peer, link.number, loss, reason);
     }
 
     @Override
@@ -381,11 +381,11 @@ final class NettyEndpoint implements Endpoint {
     }
 
     @Override
-    public void disconnect(PeerId peer, long number, String why) {
+    public void disconnect(PeerId peer, long number, String reason) {
         execute(() -> {
             Link link = links.get(peer);
             if (link != null && link.number == number) {
-                link.breakHere(why);
+                link.breakHere(reason);
             }
         });
     }
@@ -402,7 +402,7 @@ final class NettyEndpoint implements Endpoint {
             if (first) {
                 execute(this::closeOnLoop);
             }
-            if (!Waiting.uninterruptibly(until, left -> silent.await(left, TimeUnit.NANOSECONDS))) {
+            if (!Waiting.uninterruptibly(until, left -> closeFinished.await(left, TimeUnit.NANOSECONDS))) {
                 LOG.warn(
                         "Peer {}: close() gave up waiting for a listener call to return; {}",
                         self,
@@ -410,7 +410,7 @@ final class NettyEndpoint implements Endpoint {
             }
         }
         if (first) {
-            transport.closed(this, until);
+            transport.onEndpointClosed(this, until);
         }
     }
 
@@ -434,10 +434,10 @@ final class NettyEndpoint implements Endpoint {
             var unused = rest.close();
         }
         if (transport.loops().epoll() || loop.isShuttingDown()) {
-            execute(silent::countDown);
+            execute(closeFinished::countDown);
         } else {
             // NIO releases a socket only in its next select, and the port must be free when close() returns.
-            var unused = schedule(silent::countDown, 1, TimeUnit.MILLISECONDS);
+            var unused = schedule(closeFinished::countDown, 1, TimeUnit.MILLISECONDS);
         }
     }
 }

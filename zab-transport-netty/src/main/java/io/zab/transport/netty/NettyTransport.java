@@ -177,7 +177,7 @@ public final class NettyTransport implements Transport {
         return handshakeMillis;
     }
 
-    void closed(NettyEndpoint endpoint, long untilNanos) {
+    void onEndpointClosed(NettyEndpoint endpoint, long untilNanos) {
         endpoints.remove(endpoint);
         if (endpoints.isEmpty()) {
             names.close();

@@ -31,8 +31,8 @@ final class PeerConnector {
     private final PeerAddress address;
     private final Backoff backoff;
     private @Nullable Link link;
-    private @Nullable OutboundHandshake dialling;
-    private @Nullable InboundHandshake answering;
+    private @Nullable OutboundHandshake outbound;
+    private @Nullable InboundHandshake inbound;
     private @Nullable Future<?> redial;
     private int attempts;
 
@@ -47,9 +47,9 @@ final class PeerConnector {
 
     void dial() {
         redial = null;
-        if (link == null && answering == null && dialling == null && !endpoint.isClosed()) {
-            dialling = new OutboundHandshake(endpoint, this, address, attempts++);
-            dialling.start();
+        if (link == null && inbound == null && outbound == null && !endpoint.isClosed()) {
+            outbound = new OutboundHandshake(endpoint, this, address, attempts++);
+            outbound.start();
         }
     }
 
@@ -60,8 +60,8 @@ final class PeerConnector {
     }
 
     void onOutboundEnded(OutboundHandshake ended) {
-        if (dialling == ended) {
-            dialling = null;
+        if (outbound == ended) {
+            outbound = null;
             dialLater();
         }
     }
@@ -87,7 +87,7 @@ final class PeerConnector {
                     return;
                 }
                 if (alive) {
-                    caller.refuse(Wire.Refusal.Kind.SECOND_PROCESS, secondProcess(old, caller));
+                    caller.refuse(Wire.Refusal.Kind.SECOND_PROCESS, secondProcessReason(old, caller));
                 } else {
                     old.breakAs(LinkLoss.REPLACED, "a new process of peer " + peer + " has replaced the old one");
                     // The old link may have gone down earlier, and another may have come up since.
@@ -108,24 +108,24 @@ final class PeerConnector {
                 TimeUnit.MILLISECONDS.toNanos(endpoint.handshakeMillis()) / 2);
     }
 
-    private String secondProcess(Link old, InboundHandshake caller) {
+    private String secondProcessReason(Link old, InboundHandshake caller) {
         return "process " + old.theirs.opening().boot() + " with the id " + peer + " is alive and linked; process "
                 + caller.theirs().opening().boot()
                 + " is a second one. Two peers must never share an id: correct id(...), or stop one of them";
     }
 
     private void decide(InboundHandshake caller) {
-        OutboundHandshake own = dialling;
+        OutboundHandshake own = outbound;
         if (own != null) {
             if (own.saidHello() && endpoint.self().compareTo(peer) > 0) {
                 caller.refuse(
                         Wire.Refusal.Kind.CROSSED, "both sides connected; the connection from the higher id is kept");
                 return;
             }
-            dialling = null;
+            outbound = null;
             own.abandon();
         }
-        InboundHandshake earlier = answering;
+        InboundHandshake earlier = inbound;
         if (earlier != null && earlier != caller) {
             boolean late = earlier.theirs()
                             .opening()
@@ -136,17 +136,17 @@ final class PeerConnector {
                 caller.refuse(Wire.Refusal.Kind.CROSSED, "this hello is older than another");
                 return;
             }
-            answering = null;
+            inbound = null;
             earlier.abandon();
         }
-        answering = caller;
+        inbound = caller;
         caller.accept();
     }
 
     void onInboundEnded(InboundHandshake ended) {
-        if (answering == ended) {
-            answering = null;
-            if (link == null && dialling == null) {
+        if (inbound == ended) {
+            inbound = null;
+            if (link == null && outbound == null) {
                 dialLater();
             }
         }
@@ -159,9 +159,9 @@ final class PeerConnector {
             redial.cancel(false);
             redial = null;
         }
-        if (dialling != null) {
+        if (outbound != null) {
             // Its connection has become the link or is no longer needed.
-            dialling = null;
+            outbound = null;
         }
         link = up;
         attempts = 0;
@@ -180,7 +180,7 @@ final class PeerConnector {
         endpoint.listener().message(peer, from.number, message);
     }
 
-    void linkDown(Link down, LinkLoss loss, String why) {
+    void linkDown(Link down, LinkLoss loss, String reason) {
         if (System.nanoTime() - down.upSinceNanos >= STABLE_LINK_NANOS) {
             backoff.reset();
         }
@@ -188,7 +188,7 @@ final class PeerConnector {
             link = null;
         }
         dialLater();
-        endpoint.linkDown(down, loss, why);
+        endpoint.linkDown(down, loss, reason);
     }
 
     /** Called when the endpoint closes. */
@@ -196,11 +196,11 @@ final class PeerConnector {
         if (redial != null) {
             redial.cancel(false);
         }
-        if (dialling != null) {
-            dialling.abandon();
+        if (outbound != null) {
+            outbound.abandon();
         }
-        if (answering != null) {
-            answering.abandon();
+        if (inbound != null) {
+            inbound.abandon();
         }
         if (link != null) {
             link.breakAs(LinkLoss.CLOSING, "peer " + endpoint.self() + " is closing");

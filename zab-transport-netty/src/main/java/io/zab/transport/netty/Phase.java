@@ -20,8 +20,8 @@ interface Phase {
     void writable();
 
     /** Called at most once, last, if the connection ends without this side closing it. */
-    void lost(String why);
+    void lost(String reason);
 
     /** Called when the other side violates the protocol. The connection is still open. */
-    void malformed(MalformedFrameException why);
+    void malformed(MalformedFrameException cause);
 }

@@ -90,12 +90,13 @@ class HandshakeTest {
 
     @Test
     void rejectsALargeFrameBeforeTheHandshake() throws Exception {
-        try (RawPeer stranger = new RawPeer(address)) {
-            stranger.preface(1, 1)
+        try (RawPeer unknownClient = new RawPeer(address)) {
+            unknownClient
+                    .preface(1, 1)
                     .send(java.nio.ByteBuffer.allocate(8).putInt(65_537).array());
 
             assertThat(reportOfUnknownClient()).contains("claims 65537 bytes");
-            assertThat(stranger.bytesUntilClosed()).isLessThanOrEqualTo(HelloCodec.PREFACE_BYTES);
+            assertThat(unknownClient.bytesUntilClosed()).isLessThanOrEqualTo(HelloCodec.PREFACE_BYTES);
         }
     }
 
@@ -127,9 +128,9 @@ class HandshakeTest {
 
     @Test
     void manySilentClientsDoNotLockOutAPeer() throws Exception {
-        List<RawPeer> strangers = new ArrayList<>();
+        List<RawPeer> unknownClients = new ArrayList<>();
         for (int i = 0; i < 70; i++) {
-            strangers.add(new RawPeer(address));
+            unknownClients.add(new RawPeer(address));
         }
         try (RawPeer one = new RawPeer(address)) {
             one.link(hello(1), 1);
@@ -138,9 +139,9 @@ class HandshakeTest {
 
         // The oldest silent connection was evicted.
         assertThat(reportOfUnknownClient()).contains("has sent no hello, and too many handshakes");
-        assertThat(strangers.get(0).bytesUntilClosed()).isZero();
-        for (RawPeer stranger : strangers) {
-            stranger.close();
+        assertThat(unknownClients.get(0).bytesUntilClosed()).isZero();
+        for (RawPeer unknownClient : unknownClients) {
+            unknownClient.close();
         }
     }
 

@@ -247,14 +247,14 @@ class HostileFramesTest {
                 .build());
     }
 
-    private static void assertRefused(Wire.Frame.Builder frame, String why) {
-        assertRefused(Wiring.bytes(frame.build()), why);
+    private static void assertRefused(Wire.Frame.Builder frame, String reason) {
+        assertRefused(Wiring.bytes(frame.build()), reason);
     }
 
-    private static void assertRefused(byte[] bytes, String why) {
+    private static void assertRefused(byte[] bytes, String reason) {
         assertThatThrownBy(() -> Wiring.messages(bytes, bytes.length, bytes.length))
                 .isInstanceOf(MalformedFrameException.class)
-                .hasMessageContaining(why);
+                .hasMessageContaining(reason);
     }
 
     private static byte[] header(int length, int checksum) {

@@ -87,7 +87,7 @@ class LinkQueueTest {
         addresses.put(ONE, new PeerAddress(ONE, "127.0.0.1", 7400));
         NettyEndpoint endpoint = new NettyEndpoint(
                 NettyTransport.plaintext(), loop, PeerId.of(2), () -> mine, addresses, new NoListener());
-        PeerConnector connector = endpoint.neighbour(ONE);
+        PeerConnector connector = endpoint.connector(ONE);
         assertThat(connector).isNotNull();
         // The queue limit is four payloads.
         return new Link(connector, 1, mine, hello(1), 1, new Connection(connected, new InboundHandshake(endpoint)), 1);
@@ -268,6 +268,6 @@ class LinkQueueTest {
         public void linkDown(PeerId peer, long link, LinkLoss loss, String detail) {}
 
         @Override
-        public void unreachable(@Nullable PeerId peer, String why) {}
+        public void unreachable(@Nullable PeerId peer, String reason) {}
     }
 }

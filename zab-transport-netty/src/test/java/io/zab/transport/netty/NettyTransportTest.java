@@ -132,8 +132,8 @@ class NettyTransportTest {
                 new PeerAddress(PeerId.of(1), "one", addresses.get(PeerId.of(1)).port()));
 
         try (TestPeer two = new TestPeer(transport, hello(2), named)) {
-            LinkEvent.Unreachable told = two.next(LinkEvent.Unreachable.class, event -> event.peer() == 1);
-            assertThat(told.why()).contains("one:", "host name is unknown");
+            LinkEvent.Unreachable sent = two.next(LinkEvent.Unreachable.class, event -> event.peer() == 1);
+            assertThat(sent.why()).contains("one:", "host name is unknown");
 
             known.put("one", new InetAddress[] {InetAddress.getLoopbackAddress()});
             isLinkedByItsNextAttempt(two);
