@@ -234,7 +234,7 @@ public final class Simulate {
     private int many() throws InterruptedException {
         Coverage coverage = new Coverage();
         HealTimes healTimes = new HealTimes();
-        int[] told = {0};
+        int[] listener = {0};
         @Nullable Duration atMost = minutes > 0 ? Duration.ofMillis((long) (minutes * 60_000)) : null;
         Campaign campaign = new Campaign(worlds, plan, to, atMost, (one, simulation, failure) -> {
             if (hashes) {
@@ -242,7 +242,7 @@ public final class Simulate {
             }
             coverage.add(simulation.coverage());
             healTimes.add(simulation.healTime());
-            if (failure != null && told[0]++ < failuresMax) {
+            if (failure != null && listener[0]++ < failuresMax) {
                 report(failure, simulation, lines);
                 out.println();
             }

@@ -35,14 +35,14 @@ final class Drive {
     }
 
     /** Restores a random backup, if there is one. */
-    void putBack() {
+    void rollBack() {
         if (!copies.isEmpty()) {
             disk.become(copies.get(random.nextInt(copies.size())));
         }
     }
 
     /** Restores the latest backup. */
-    void putBackLatest() {
+    void rollBackToLatest() {
         disk.become(copies.get(copies.size() - 1));
     }
 
@@ -105,7 +105,7 @@ final class Drive {
      * recovered state is then not durable.
      */
     @Nullable
-    WriteOrderCheck drawTwin() throws IOException {
+    WriteOrderCheck maybeWriteOrderCheck() throws IOException {
         return random.nextInt(WRITE_ORDER_CHECK_EVERY) == 0 && !disk.lies()
                 ? new WriteOrderCheck(disk, this::open, random.split())
                 : null;

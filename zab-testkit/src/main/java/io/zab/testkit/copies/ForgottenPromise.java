@@ -45,7 +45,7 @@ final class ForgottenPromise {
         pass(random.nextInt(4) == 0 ? 2 * ROUND_TRIP : ROUND_TRIP, witness, voters);
 
         rounds.crash(victim);
-        victim.drive.putBackLatest();
+        victim.drive.rollBackToLatest();
         rounds.start(victim);
         voters.forEach(other -> rounds.unlink(witness, other));
         rounds.restart(leader);

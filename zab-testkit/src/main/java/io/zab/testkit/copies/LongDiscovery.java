@@ -72,7 +72,7 @@ final class LongDiscovery {
         if (!machine.isAlive() || machine.stopped() != null || forgets) {
             rounds.crash(machine);
             if (random.nextBoolean()) {
-                machine.drive.putBack();
+                machine.drive.rollBack();
             }
             rounds.start(machine);
         }

@@ -74,7 +74,7 @@ public final class Mishandled {
     }
 
     private final SplittableRandom random;
-    private final Story story;
+    private final RunTrace runTrace;
     private final Rounds rounds;
     private final int size;
     private final Map<Deed, Integer> permille = new EnumMap<>(Deed.class);
@@ -90,8 +90,8 @@ public final class Mishandled {
      */
     public Mishandled(long seed, @Nullable PrintStream trace) {
         random = Randoms.of(seed, "mishandled");
-        story = new Story(trace);
-        rounds = new Rounds(story);
+        runTrace = new RunTrace(trace);
+        rounds = new Rounds(runTrace);
         size = random.nextBoolean() ? 5 : 3;
         dialling = 1 + random.nextInt(random.nextBoolean() ? 2 : 12);
 
@@ -111,13 +111,13 @@ public final class Mishandled {
     public @Nullable Violation run() {
         try {
             int peace = random.nextInt(4) == 0 ? 0 : FORMING_ROUNDS;
-            while (story.round() < ROUNDS) {
+            while (runTrace.round() < ROUNDS) {
                 live(anyVoter());
-                if (peace > 0 && story.round() == peace && permille.containsKey(Deed.SCHISM)) {
+                if (peace > 0 && runTrace.round() == peace && permille.containsKey(Deed.SCHISM)) {
                     commit(Deed.SCHISM, anyVoter()); // Now, while there is still a single history to split.
                 }
                 for (Map.Entry<Deed, Integer> each : permille.entrySet()) {
-                    if ((story.round() >= peace || each.getKey().isSilent())
+                    if ((runTrace.round() >= peace || each.getKey().isSilent())
                             && random.nextInt(1000) < each.getValue()) {
                         commit(each.getKey(), anyVoter());
                     }
@@ -154,12 +154,12 @@ public final class Mishandled {
     }
 
     private void commit(Deed deed, StoredPeer victim) throws IOException {
-        story.tell(victim.id, "FAULT", deed);
+        runTrace.record(victim.id, "FAULT", deed);
         switch (deed) {
             case CRASH -> rounds.crash(victim);
-            case PUT_BACK -> ended(victim).drive.putBack();
+            case PUT_BACK -> ended(victim).drive.rollBack();
             case PUT_ALL_BACK ->
-                voters().forEach(machine -> ended(machine).drive.putBack());
+                voters().forEach(machine -> ended(machine).drive.rollBack());
             case WIPE -> ended(victim).drive.wipe();
             case WIPE_ALL -> voters().forEach(machine -> ended(machine).drive.wipe());
             case CLONE -> {
@@ -225,7 +225,7 @@ public final class Mishandled {
     }
 
     private void leaveAlone() throws IOException {
-        story.tell(0, "HEAL", "");
+        runTrace.record(0, "HEAL", "");
         rounds.crash(spare());
         voters().stream()
                 .filter(machine -> machine.isAlive() && machine.hello().voters().size() < size)

@@ -28,13 +28,13 @@ final class Rounds {
     private final List<StoredPeer> machines = new ArrayList<>();
     private final List<Wire> wires = new ArrayList<>();
     private final Map<StoredPeer, Long> heldUntil = new LinkedHashMap<>();
-    private final Story story;
+    private final RunTrace trace;
     private long now = 1_000_000_000;
     private long links;
     private long requests;
 
-    Rounds(Story story) {
-        this.story = story;
+    Rounds(RunTrace trace) {
+        this.trace = trace;
     }
 
     List<StoredPeer> machines() {
@@ -42,7 +42,7 @@ final class Rounds {
     }
 
     void add(int id, SplittableRandom random) {
-        machines.add(new StoredPeer(id, random, story));
+        machines.add(new StoredPeer(id, random, trace));
     }
 
     void start(StoredPeer machine) throws IOException {
@@ -67,7 +67,7 @@ final class Rounds {
 
     void crash(StoredPeer machine) {
         if (machine.isAlive()) {
-            story.tell(machine.id, "ends", "");
+            trace.record(machine.id, "ends", "");
             machine.crash();
             machines.forEach(other -> unlink(machine, other));
         }
@@ -80,7 +80,7 @@ final class Rounds {
 
     /** Delays messages to this machine for the given number of rounds. */
     void hold(StoredPeer machine, int rounds) {
-        heldUntil.put(machine, story.round() + rounds);
+        heldUntil.put(machine, trace.round() + rounds);
     }
 
     void unlink(StoredPeer a, StoredPeer b) {
@@ -88,7 +88,7 @@ final class Rounds {
             if (wire.from == a && wire.to == b || wire.from == b && wire.to == a) {
                 wires.remove(wire);
                 if (wire.to.isAlive()) {
-                    story.tell(wire.to.id, "link down", wire.from.id);
+                    trace.record(wire.to.id, "link down", wire.from.id);
                     wire.to.watched().linkDown(PeerId.of(wire.from.id), wire.link, "gone");
                 }
             }
@@ -104,7 +104,7 @@ final class Rounds {
     void next(BiPredicate<StoredPeer, StoredPeer> reach, BiPredicate<StoredPeer, StoredPeer> arrives)
             throws IOException {
         now += ROUND_NANOS;
-        story.nextRound();
+        trace.nextRound();
         List<StoredPeer> alive = machines.stream().filter(StoredPeer::isAlive).toList();
         alive.forEach(machine -> machine.watched().tick(now, WALL_MILLIS));
         for (StoredPeer a : alive) {
@@ -121,7 +121,7 @@ final class Rounds {
             }
         }
         for (Wire wire : wires) {
-            if (arrives.test(wire.from, wire.to) && story.round() >= heldUntil.getOrDefault(wire.to, 0L)) {
+            if (arrives.test(wire.from, wire.to) && trace.round() >= heldUntil.getOrDefault(wire.to, 0L)) {
                 deliver(wire);
             }
         }
@@ -137,14 +137,14 @@ final class Rounds {
 
     private void deliver(Wire wire) {
         for (Message message = wire.inFlight.poll(); message != null; message = wire.inFlight.poll()) {
-            story.tell(wire.to.id, "from " + wire.from.id, message);
+            trace.record(wire.to.id, "from " + wire.from.id, message);
             wire.to.watched().message(PeerId.of(wire.from.id), wire.link, message);
         }
     }
 
     private void link(StoredPeer from, StoredPeer to) {
         wires.add(new Wire(from, to, links, new ArrayDeque<>()));
-        story.tell(from.id, "link up", to.id);
+        trace.record(from.id, "link up", to.id);
         from.watched().linkUp(PeerId.of(to.id), links, to.hello().opening());
     }
 

@@ -36,7 +36,7 @@ final class SplitBrainFault {
         goOn(all);
         for (StoredPeer machine : majority) {
             rounds.crash(machine);
-            machine.drive.putBackLatest();
+            machine.drive.rollBackToLatest();
         }
         if (random.nextInt(4) > 0) {
             goOn(majority);

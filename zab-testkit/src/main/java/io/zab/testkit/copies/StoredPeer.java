@@ -71,7 +71,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
 
     final int id;
     final Drive drive;
-    private final Story story;
+    private final RunTrace trace;
     private final SplittableRandom random;
 
     private @Nullable Store store;
@@ -97,8 +97,8 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
     /** A written snapshot that has not been reported to the peer yet. */
     private @Nullable Zxid unreported;
 
-    StoredPeer(int id, SplittableRandom random, Story story) {
-        this.story = story;
+    StoredPeer(int id, SplittableRandom random, RunTrace trace) {
+        this.trace = trace;
         this.id = id;
         this.random = random;
         this.drive = new Drive(PeerId.of(id), random);
@@ -167,7 +167,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
     /** Starts a process with this peer list. */
     void start(long now, SortedSet<PeerId> listed) throws IOException {
         store = drive.open();
-        writeOrder = drive.drawTwin();
+        writeOrder = drive.maybeWriteOrderCheck();
         var found = store.recovered();
         voters = listed;
 
@@ -175,7 +175,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         opening = Opening.of(found, boot);
         applier = new Applier(PeerId.of(id), boot, found.snapshot());
         digest = 0;
-        story.tell(id, "starts", opening);
+        trace.record(id, "starts", opening);
         PeerSettings settings =
                 new PeerSettings(PeerId.of(id), voters, 0, boot, PAYLOAD_BYTES_MAX, Options.DEFAULT_TIMINGS, LIMITS);
         peer = new WatchedPeer(settings, found, this, random.split());
@@ -275,9 +275,9 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         if (stopped == null && peer().hasLeft()) {
             peer().close(Reason.CLOSED); // Like any stopped process, it ends once its disk is idle.
         }
-        ArrayList<Sending> said = sent;
+        ArrayList<Sending> messages = sent;
         sent = new ArrayList<>();
-        return said;
+        return messages;
     }
 
     /**
@@ -340,7 +340,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
             Object next = applyWork.remove();
             if (next instanceof Batch batch) {
                 alive(applier).apply(batch, this);
-                story.applied(id, new Place(batch.last(), batch.leadership()), digest);
+                trace.applied(id, new Place(batch.last(), batch.leadership()), digest);
                 peer().applied(batch.last(), alive(applier).own());
             } else if (next instanceof SnapshotHeader header) {
                 readSnapshot(header.zxid());
@@ -406,8 +406,8 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
     }
 
     @Override
-    public void disconnect(PeerId other, long link, String why) {
-        throw Violation.of("Link", "peer %d closes its link with %s: %s", id, other, why);
+    public void disconnect(PeerId other, long link, String reason) {
+        throw Violation.of("Link", "peer %d closes its link with %s: %s", id, other, reason);
     }
 
     @Override
@@ -418,6 +418,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
             Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {
         role = to;
         stopped = to == Role.STOPPED ? reason : null;
-        story.tell(id, "role", from + " -> " + to + " " + reason + " epoch " + epoch + " last " + last + " " + detail);
+        trace.record(
+                id, "role", from + " -> " + to + " " + reason + " epoch " + epoch + " last " + last + " " + detail);
     }
 }

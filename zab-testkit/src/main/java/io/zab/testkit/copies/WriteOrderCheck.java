@@ -48,7 +48,7 @@ final class WriteOrderCheck {
         }
     }
 
-    private final SimDisk twin;
+    private final SimDisk copy;
     private final Opener opener;
     private final Store store;
     private final SplittableRandom random;
@@ -56,9 +56,9 @@ final class WriteOrderCheck {
 
     /** Creates a check for a disk whose directory was just opened. */
     WriteOrderCheck(SimDisk disk, Opener opener, SplittableRandom random) throws IOException {
-        this.twin = disk.twin(random.split());
+        this.copy = disk.twin(random.split());
         this.opener = opener;
-        this.store = opener.open(twin);
+        this.store = opener.open(copy);
         this.random = random;
         states.add(State.of(store));
     }
@@ -71,7 +71,7 @@ final class WriteOrderCheck {
         }
         store.perform(op);
         states.add(states.get(states.size() - 1).after(op));
-        SimDisk left = twin.twin(random.split());
+        SimDisk left = copy.twin(random.split());
         left.powerLoss();
         State found = State.of(opener.open(left));
         if (!states.contains(found)) {

@@ -67,13 +67,13 @@ public final class SimDisk implements Disk {
     }
 
     /** Sets the listener for the storage code's coverage marks. Copies do not inherit it. */
-    public void tellMarks(Consumer<StorageMark> told) {
-        marks = told;
+    public void tellMarks(Consumer<StorageMark> listener) {
+        marks = listener;
     }
 
     /** Sets the listener that receives a description of each change before it is made. Copies do not inherit it. */
-    public void tellChanges(Consumer<String> told) {
-        changes = told;
+    public void tellChanges(Consumer<String> listener) {
+        changes = listener;
     }
 
     @Override
@@ -233,10 +233,10 @@ public final class SimDisk implements Disk {
      * Returns a copy with all contents synced.
      *
      * @param ofMedia whether to omit unsynced changes, as a power loss would
-     * @param itsOwn the copy's random source
+     * @param ownRandom the copy's random source
      */
-    public SimDisk copy(boolean ofMedia, SplittableRandom itsOwn) {
-        SimDisk copy = new SimDisk("a copy of " + description, itsOwn);
+    public SimDisk copy(boolean ofMedia, SplittableRandom ownRandom) {
+        SimDisk copy = new SimDisk("a copy of " + description, ownRandom);
         copy.names.copy(names, ofMedia);
         return copy;
     }
@@ -244,12 +244,12 @@ public final class SimDisk implements Disk {
     /**
      * Returns a copy with the same synced and unsynced contents, and no pending faults.
      *
-     * @param itsOwn the copy's random source
+     * @param ownRandom the copy's random source
      */
-    public SimDisk twin(SplittableRandom itsOwn) {
-        SimDisk twin = new SimDisk("a twin of " + description, itsOwn);
-        twin.names.twin(names);
-        return twin;
+    public SimDisk twin(SplittableRandom ownRandom) {
+        SimDisk copy = new SimDisk("a twin of " + description, ownRandom);
+        copy.names.copyExactlyFrom(names);
+        return copy;
     }
 
     /** Replaces the contents of this disk with those of {@code image}, all synced. */

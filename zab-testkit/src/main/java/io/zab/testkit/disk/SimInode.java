@@ -65,12 +65,12 @@ final class SimInode {
     }
 
     /** Returns a copy with the same synced and unsynced contents. */
-    SimInode twin() {
-        SimInode twin = new SimInode();
-        twin.cache = cache.copy();
-        twin.media = media.copy();
-        twin.unsynced.addAll(unsynced);
-        return twin;
+    SimInode exactCopy() {
+        SimInode copy = new SimInode();
+        copy.cache = cache.copy();
+        copy.media = media.copy();
+        copy.unsynced.addAll(unsynced);
+        return copy;
     }
 
     /** Writes the first {@code count} unsynced changes to the media. */

@@ -187,10 +187,10 @@ final class SimNames {
     }
 
     /** Becomes a copy of {@code others} with the same synced and unsynced state. */
-    void twin(SimNames others) {
+    void copyExactlyFrom(SimNames others) {
         clear();
         Map<SimInode, SimInode> inodes = new LinkedHashMap<>();
-        UnaryOperator<SimInode> same = inode -> inodes.computeIfAbsent(inode, SimInode::twin);
+        UnaryOperator<SimInode> same = inode -> inodes.computeIfAbsent(inode, SimInode::exactCopy);
         folders.addAll(others.folders);
         durableFolders.addAll(others.durableFolders);
         others.files.forEach((name, inode) -> files.put(name, same.apply(inode)));

@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class BelievesWhoCounts extends PeerInvariant {
 
     /** Sessions that began after the leader was established, and that know of commits its history lacks. */
-    private final Set<Session> strangers = new LinkedHashSet<>();
+    private final Set<Session> divergentSessions = new LinkedHashSet<>();
     /** For each directory, the accepted epoch that it reported on connecting, if below this epoch. */
-    private final Map<StorageId, Long> cameWith = new LinkedHashMap<>();
+    private final Map<StorageId, Long> epochOnConnect = new LinkedHashMap<>();
 
     /** Binding reports about voting members that have connected but not yet accepted the epoch. */
     private final Map<Session, Sighting> beforeItsPromise = new LinkedHashMap<>();
@@ -56,10 +56,10 @@ final class BelievesWhoCounts extends PeerInvariant {
         if (session != null
                 && it.term.established
                 && session.promise().commits().stream().anyMatch(it.log.range()::lacks)) {
-            strangers.add(session);
+            divergentSessions.add(session);
         }
         if (message instanceof Message.FollowerInfo info && info.promise().epoch() != it.term.epoch) {
-            cameWith.remove(from.process.storage());
+            epochOnConnect.remove(from.process.storage());
         }
     }
 
@@ -68,7 +68,7 @@ final class BelievesWhoCounts extends PeerInvariant {
         if (message instanceof Message.NewEpoch
                 && to.session != null
                 && to.session.info.promise().epoch() < it.term.epoch) {
-            cameWith.put(to.session.storage, to.session.info.promise().epoch());
+            epochOnConnect.put(to.session.storage, to.session.info.promise().epoch());
         }
         if (message instanceof Message.AckEpoch ack) {
             requireRemembered(ack);
@@ -98,15 +98,15 @@ final class BelievesWhoCounts extends PeerInvariant {
                 && it.term.promises.values().stream().noneMatch(this::mayStopIt)) {
             throw broken("stops for a rollback report from a learner or a peer that could not follow");
         }
-        strangers.clear();
+        divergentSessions.clear();
         beforeItsPromise.clear();
-        cameWith.clear();
+        epochOnConnect.clear();
         ownPromise = it.log.promise().epoch();
         ownEnd = it.log.last().zxid();
     }
 
     private boolean mayStopIt(Session reporter) {
-        return !strangers.contains(reporter)
+        return !divergentSessions.contains(reporter)
                 && !it.log.isLearner(reporter)
                 && reporter.promise().witnessed().stream()
                         .anyMatch(each -> each.isOf(it.self, it.storage) && each.exceeds(ownPromise, ownEnd));
@@ -120,7 +120,7 @@ final class BelievesWhoCounts extends PeerInvariant {
         if (earlier != null && from.session != null) {
             requireExpelled(from.session, earlier);
         }
-        if (reporter == null || !mustBeBelieved(reporter)) {
+        if (reporter == null || !isTrustedReporter(reporter)) {
             return;
         }
         for (Sighting report : reporter.promise().witnessed()) {
@@ -159,7 +159,7 @@ final class BelievesWhoCounts extends PeerInvariant {
      * Whether the leader must act on this follower's reports. Until it is established, that includes a rejected
      * follower, unless its history is entirely different.
      */
-    private boolean mustBeBelieved(Session reporter) {
+    private boolean isTrustedReporter(Session reporter) {
         if (!it.log.surelyCounts(reporter)) {
             return false;
         }
@@ -176,7 +176,7 @@ final class BelievesWhoCounts extends PeerInvariant {
 
     /** Whether the report shows an accepted epoch between the one that the follower connected with and this epoch. */
     private boolean hasSkipped(Session other, Sighting report) {
-        return showsMoreThan(report, cameWith.getOrDefault(other.storage, it.term.epoch));
+        return showsMoreThan(report, epochOnConnect.getOrDefault(other.storage, it.term.epoch));
     }
 
     private boolean showsMoreThan(Sighting report, long promise) {

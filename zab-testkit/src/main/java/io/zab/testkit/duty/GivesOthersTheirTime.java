@@ -15,7 +15,7 @@ final class GivesOthersTheirTime extends PeerInvariant {
     /** The maximum timeout multiplier. */
     static final int PATIENCE_MAX = 4;
 
-    private int patience = 1;
+    private int timeoutMultiplier = 1;
     private int promises;
     private long progressAt;
     private long acknowledgedAt;
@@ -41,7 +41,7 @@ final class GivesOthersTheirTime extends PeerInvariant {
     @Override
     void steps(FailoverStep.Kind kind, @Nullable PeerId other) {
         if (kind == FailoverStep.Kind.ESTABLISHED || kind == FailoverStep.Kind.UP_TO_DATE) {
-            patience = 1;
+            timeoutMultiplier = 1;
         }
     }
 
@@ -57,11 +57,11 @@ final class GivesOthersTheirTime extends PeerInvariant {
     }
 
     private void timedOut(long since, Duration limit) {
-        if (!it.isPast(since, limit.multipliedBy(patience))) {
+        if (!it.isPast(since, limit.multipliedBy(timeoutMultiplier))) {
             throw broken(
                     "gives up after %d ms, but must wait %d times %d ms",
-                    (it.now - since) / 1_000_000, patience, limit.toMillis());
+                    (it.now - since) / 1_000_000, timeoutMultiplier, limit.toMillis());
         }
-        patience = Math.min(patience + 1, PATIENCE_MAX);
+        timeoutMultiplier = Math.min(timeoutMultiplier + 1, PATIENCE_MAX);
     }
 }

@@ -35,7 +35,7 @@ abstract class PeerInvariant {
     void unlinked() {}
 
     /** Called when a graceful shutdown is requested, possibly more than once. */
-    void toldToLeave() {}
+    void shutdownRequested() {}
 
     /** Called when a role ends. The situation still describes the old role. */
     void turns(Reason reason, @Nullable PeerId leader) {}

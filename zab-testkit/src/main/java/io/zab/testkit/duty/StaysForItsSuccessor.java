@@ -30,7 +30,7 @@ final class StaysForItsSuccessor extends PeerInvariant {
     }
 
     @Override
-    void toldToLeave() {
+    void shutdownRequested() {
         if (requestedAt == null) {
             requestedAt = it.clock;
         }

@@ -34,8 +34,8 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
     }
 
     @Override
-    public void disconnect(PeerId peer, long link, String why) {
-        outside.disconnect(peer, link, why);
+    public void disconnect(PeerId peer, long link, String reason) {
+        outside.disconnect(peer, link, reason);
         it.links.remove(it.link(peer, link));
     }
 
@@ -78,8 +78,8 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
     }
 
     @Override
-    public void transferred(Transfer wish, @Nullable String why) {
-        outside.transferred(wish, why);
+    public void transferred(Transfer transfer, @Nullable String reason) {
+        outside.transferred(transfer, reason);
     }
 
     @Override
@@ -108,8 +108,8 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
     }
 
     @Override
-    public void dropped(PeerId from, Message message, Dropped why) {
-        outside.dropped(from, message, why);
+    public void dropped(PeerId from, Message message, Dropped reason) {
+        outside.dropped(from, message, reason);
     }
 
     @Override

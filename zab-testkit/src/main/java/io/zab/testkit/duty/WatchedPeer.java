@@ -130,7 +130,7 @@ public final class WatchedPeer {
 
     /** Calls {@link Peer#leave}. */
     public void leave() {
-        duties.all.forEach(PeerInvariant::toldToLeave);
+        duties.all.forEach(PeerInvariant::shutdownRequested);
         peer.leave();
     }
 

@@ -45,7 +45,7 @@ final class Election {
         int[] state = formed.state();
         for (int a = 1; a <= size; a++) {
             members[a] = formed.world().members().copy(state[formed.world().at().member(a)]);
-            members[a].sayPings();
+            members[a].sendPings();
             for (int b = 1; b <= size; b++) {
                 links[a][b] =
                         a == b ? 0 : State.number(state[formed.world().at().link(a, b)]);
@@ -54,7 +54,7 @@ final class Election {
     }
 
     /** Runs the election and returns the problems found, or an empty string. */
-    static String judge(LinkGraph graph, Path formed) {
+    static String check(LinkGraph graph, Path formed) {
         return new Election(graph, formed).run();
     }
 

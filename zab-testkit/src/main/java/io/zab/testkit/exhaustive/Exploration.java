@@ -105,10 +105,10 @@ public record Exploration(
                 all.size(),
                 transitions,
                 world.members().count(),
-                world.judge().count(),
+                world.checker().count(),
                 found == null ? null : found.violation(),
                 found == null ? 0 : found.choices().size() - found.start(),
-                found == null ? "" : Story.of(Start.SIZE, found.choices(), found.start()));
+                found == null ? "" : TraceFormatter.of(Start.SIZE, found.choices(), found.start()));
     }
 
     /** Returns a one-line summary. */

@@ -27,7 +27,7 @@ public record LinkGraphs(int graphs, int able, List<String> objections) {
         int able = 0;
         for (LinkGraph graph : graphs) {
             able += graph.anyAble() ? 1 : 0;
-            String objection = Election.judge(graph, formed);
+            String objection = Election.check(graph, formed);
             if (!objection.isEmpty()) {
                 objections.add(graph + ": " + objection);
             }

@@ -63,7 +63,7 @@ final class Member implements Effects, Applier.Sink {
 
     private record Pointed(OneRead read, Zxid point) {}
 
-    private record Wish(PeerId target) implements Transfer {}
+    private record TransferRequest(PeerId target) implements Transfer {}
 
     private final int id;
     private final int size;
@@ -79,7 +79,7 @@ final class Member implements Effects, Applier.Sink {
 
     private ValueLog log;
     private int directories;
-    private int life;
+    private int incarnation;
     private int requests;
     private int reads;
     private long digest;
@@ -103,7 +103,7 @@ final class Member implements Effects, Applier.Sink {
         return clock;
     }
 
-    void sayPings() {
+    void sendPings() {
         pings = true;
     }
 
@@ -170,20 +170,20 @@ final class Member implements Effects, Applier.Sink {
             peer().endOfInput();
         }
         work();
-        events.add(new Event.Says(peer().status()));
+        events.add(new Event.StatusReport(peer().status()));
     }
 
     private void begin() {
-        life++;
+        incarnation++;
         digest = 0;
         requests = 0;
         reads = 0;
         var recovered = log.recovered();
-        var settings = World.settings(id, size, life);
+        var settings = World.settings(id, size, incarnation);
         events.add(new Event.Opened(recovered, log.content()));
         opening = Opening.of(recovered, settings.boot());
         applier = new Applier(settings.self(), settings.boot(), null);
-        peer = new Peer(settings, recovered, this, new Constant(id * 100L + life));
+        peer = new Peer(settings, recovered, this, new Constant(id * 100L + incarnation));
         Clocks.set(peer, clock);
         peer.start(clock);
         peer.tick(clock, World.WALL_MILLIS);
@@ -214,16 +214,16 @@ final class Member implements Effects, Applier.Sink {
             events.add(new Event.Durable(number));
             peer().stored(number);
         } else if (input instanceof Input.Submit) {
-            OneRequest request = new OneRequest(Predicates.request(id, life, requests++));
+            OneRequest request = new OneRequest(Predicates.request(id, incarnation, requests++));
             open.add(request.number);
             events.add(new Event.Submitted(request.number));
             peer().submit(request);
         } else if (input instanceof Input.Read) {
-            OneRead read = new OneRead(new ModelRead(Predicates.request(id, life, reads++), id, null));
+            OneRead read = new OneRead(new ModelRead(Predicates.request(id, incarnation, reads++), id, null));
             events.add(new Event.ReadAsked(read.read));
             peer().barrier(read);
         } else if (input instanceof Input.Transfer transfer) {
-            peer().transfer(new Wish(transfer.target()));
+            peer().transfer(new TransferRequest(transfer.target()));
         } else if (input instanceof Input.Coup coup) {
             if (coup.leader() == null) {
                 peer().declareCandidate();
@@ -316,7 +316,7 @@ final class Member implements Effects, Applier.Sink {
     }
 
     @Override
-    public void disconnect(PeerId other, long link, String why) {
+    public void disconnect(PeerId other, long link, String reason) {
         links.remove(other);
         broken.add(other);
     }
@@ -357,7 +357,7 @@ final class Member implements Effects, Applier.Sink {
     }
 
     @Override
-    public void transferred(Transfer wish, @Nullable String why) {}
+    public void transferred(Transfer transfer, @Nullable String reason) {}
 
     @Override
     public void barrierReached(Barrier barrier, Zxid point) {
@@ -385,7 +385,7 @@ final class Member implements Effects, Applier.Sink {
     }
 
     @Override
-    public void dropped(PeerId from, Message message, Dropped why) {}
+    public void dropped(PeerId from, Message message, Dropped reason) {}
 
     @Override
     public void mark(Mark mark) {}

@@ -46,7 +46,7 @@ final class World {
     private final State at;
     private final Messages messages = new Messages();
     private final Members members;
-    private final Judge judge;
+    private final InvariantChecker checker;
     /** Numbers the distinct recovered states of processes. */
     private final Map<Opening, Integer> openings = new HashMap<>();
 
@@ -63,24 +63,24 @@ final class World {
         this.at = new State(size);
         Shapes shapes = new Shapes();
         this.members = new Members(shapes, messages, kept);
-        this.judge = new Judge(shapes, kept);
+        this.checker = new InvariantChecker(shapes, kept);
     }
 
     static StorageId storage(int id, int directory) {
         return new StorageId(new UUID(7, id * 100L + directory));
     }
 
-    static BootId boot(int id, int life) {
-        return new BootId(new UUID(8, id * 100L + life));
+    static BootId boot(int id, int incarnation) {
+        return new BootId(new UUID(8, id * 100L + incarnation));
     }
 
-    static PeerSettings settings(int id, int size, int life) {
+    static PeerSettings settings(int id, int size, int incarnation) {
         SortedSet<PeerId> voters = new TreeSet<>();
         for (int voter = 1; voter <= size; voter++) {
             voters.add(PeerId.of(voter));
         }
         return new PeerSettings(
-                PeerId.of(id), voters, 0, boot(id, life), 1 << 10, TIMINGS, PeerSettings.Limits.defaults());
+                PeerId.of(id), voters, 0, boot(id, incarnation), 1 << 10, TIMINGS, PeerSettings.Limits.defaults());
     }
 
     int size() {
@@ -95,8 +95,8 @@ final class World {
         return members;
     }
 
-    Judge judge() {
-        return judge;
+    InvariantChecker checker() {
+        return checker;
     }
 
     Messages messages() {
@@ -109,7 +109,7 @@ final class World {
         for (int id = 1; id <= size; id++) {
             state[at.member(id)] = members.begin(new Member(id, size));
         }
-        state[at.ghost()] = judge.begin(size);
+        state[at.ghost()] = checker.begin(size);
         return state;
     }
 
@@ -141,8 +141,8 @@ final class World {
                 }
             }
             if (Budget.WIPE.in(budget) > 0
-                    && judge.of(state[at.ghost()])
-                            .mayForget(judge.of(state[at.ghost()]).peer(a))) {
+                    && checker.of(state[at.ghost()])
+                            .mayForget(checker.of(state[at.ghost()]).peer(a))) {
                 to.accept(Choice.of(Choice.Kind.WIPE, a, 0, 0));
             }
             allowed(budget, Budget.TIMEOUT, Choice.of(Choice.Kind.TIMEOUT, a, 0, 0), to);
@@ -301,7 +301,7 @@ final class World {
 
     private void step(int[] state, int id, long code, Input input) {
         Step step = members.step(state[at.member(id)], code, input);
-        state[at.ghost()] = judge.judge(state[at.ghost()], id, step);
+        state[at.ghost()] = checker.check(state[at.ghost()], id, step);
         state[at.member(id)] = step.next();
         int[] to = step.to();
         for (int i = 0; i < to.length; i++) {

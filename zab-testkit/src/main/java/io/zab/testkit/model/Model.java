@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Model {
     private final ModelPeer[] peers;
-    private final Observer tell;
+    private final Observer observer;
     private final ModelBatch root = ModelBatch.root();
     private final Map<NumberKey, ModelBatch> byLast = new LinkedHashMap<>();
     private final Map<NumberKey, ModelBatch> byFirst = new LinkedHashMap<>();
@@ -43,18 +43,18 @@ public final class Model {
     /** Creates the model of a new cluster of {@code size} peers, numbered from 1. */
     public Model(int size, List<? extends Observer> observers) {
         this.peers = new ModelPeer[size + 1];
-        this.tell = new Observers(observers);
+        this.observer = new Observers(observers);
         for (int id = 1; id <= size; id++) {
             peers[id] = new ModelPeer(id, root);
         }
         byLast.put(new NumberKey(Zxid.NONE.value()), root);
         committed.add(root);
-        tell.attach(this);
+        observer.attach(this);
     }
 
     /** Returns the observers, for reporting events that do not change the model. */
     public Observer tell() {
-        return tell;
+        return observer;
     }
 
     /** Returns the number of voters. */
@@ -122,8 +122,8 @@ public final class Model {
      * Records that a quorum included a rolled-back directory that none of its members could detect. The guarantees no
      * longer apply, and the run must end.
      */
-    public void beyond(String why) {
-        beyond = beyond == null ? why : beyond;
+    public void beyond(String reason) {
+        beyond = beyond == null ? reason : beyond;
     }
 
     /** Returns why the guarantees no longer apply, or null while they do. */
@@ -179,13 +179,13 @@ public final class Model {
             cut(peer, batch, true);
             peer.asked.become(batch);
         } else if (op instanceof StoreOp.SavePromise save) {
-            tell.promise(peer, save.promise());
+            observer.promise(peer, save.promise());
             peer.promised = save.promise();
         } else if (op instanceof StoreOp.Condemn && !peer.rolledBack) {
             throw Violation.of("B9", "%s marks its directory as rolled back, but it was not", peer);
         } else if (op instanceof StoreOp.PublishSnapshot publish) {
             known(peer, publish.snapshot(), "publish a snapshot at");
-            tell.snapshot(peer, publish.snapshot());
+            observer.snapshot(peer, publish.snapshot());
         }
         if (!(op instanceof StoreOp.ReceiveChunk)) {
             peer.pending.add(new ModelPeer.Pending(number, op, batch));
@@ -195,11 +195,11 @@ public final class Model {
     private ModelBatch append(ModelPeer peer, Batch bytes) {
         if (bytes.first().counter() == 0
                 && peer.promised.equals(new Promise(bytes.first().epoch(), PeerId.of(peer.id())))) {
-            tell.opensEpoch(peer, bytes.first().epoch());
+            observer.opensEpoch(peer, bytes.first().epoch());
         }
         ModelBatch tip = peer.asked.tip();
         ModelBatch batch = byFirst.get(new NumberKey(bytes.first().value()));
-        tell.appending(peer, bytes, batch);
+        observer.appending(peer, bytes, batch);
         boolean made = batch == null;
         if (batch == null) {
             batch = ModelBatch.behind(tip, bytes, peer.id());
@@ -220,10 +220,10 @@ public final class Model {
             anySeal |= batch.seals();
         }
         if (made) {
-            tell.broadcast(peer, batch);
+            observer.broadcast(peer, batch);
         }
         peer.asked.append(batch);
-        tell.append(peer, batch);
+        observer.append(peer, batch);
         return batch;
     }
 
@@ -233,7 +233,7 @@ public final class Model {
         }
         while (!to.hasBefore(peer.asked.tip())) {
             ModelBatch removed = peer.asked.removeTip();
-            tell.remove(peer, removed, peer.promised.epoch(), to, snapshot);
+            observer.remove(peer, removed, peer.promised.epoch(), to, snapshot);
         }
     }
 
@@ -257,7 +257,7 @@ public final class Model {
             count(peer);
         }
         peer.recoverIfBound();
-        tell.durable(peer);
+        observer.durable(peer);
     }
 
     private static void perform(ModelLog log, ModelPeer.Pending done) {
@@ -305,7 +305,7 @@ public final class Model {
             ModelBatch next = path.get(i);
             next.committedIn(epoch);
             committed.add(next);
-            tell.committed(next, epoch);
+            observer.committed(next, epoch);
         }
     }
 
@@ -319,7 +319,7 @@ public final class Model {
      */
     public void mayRecover(ModelPeer peer, Recovered found, List<Batch> content) {
         ModelBatch tip = known(peer, found.range().last(), "recover a log that ends at");
-        if (RecoveryCheck.isBegunAnew(peer, found)) {
+        if (RecoveryCheck.checkReplaced(peer, found)) {
             if (tip != root || !found.promise().equals(Promise.NONE)) {
                 throw Violation.of(
                         "Recovery",
@@ -348,7 +348,7 @@ public final class Model {
     /** Records that a process of {@code peer} has recovered its directory. {@code content} is the readable log. */
     public void recovered(ModelPeer peer, Recovered found, List<Batch> content) {
         mayRecover(peer, found, content);
-        if (RecoveryCheck.isBegunAnew(peer, found)) {
+        if (RecoveryCheck.checkReplaced(peer, found)) {
             wiped(peer);
         }
         ModelBatch tip = known(peer, found.range().last(), "recover a log that ends at");
@@ -367,7 +367,7 @@ public final class Model {
         peer.applied = applied;
         peer.recoverIfBound();
         count(peer);
-        tell.recovered(peer);
+        observer.recovered(peer);
     }
 
     /** Records that the process of {@code peer} has ended. */
@@ -375,7 +375,7 @@ public final class Model {
         peer.alive = false;
         peer.role = Role.LOOKING;
         sightings.forget(peer);
-        tell.crashed(peer);
+        observer.crashed(peer);
     }
 
     /** Records that the directory of {@code peer} was wiped. */
@@ -391,7 +391,7 @@ public final class Model {
         peer.promised = Promise.NONE;
         peer.durablePromise = Promise.NONE;
         peer.applied = root;
-        tell.durable(peer);
+        observer.durable(peer);
     }
 
     /**
@@ -424,8 +424,8 @@ public final class Model {
         peer.promised = promise;
         peer.durablePromise = promise;
         peer.applied = root;
-        tell.rolledBack(peer);
-        tell.durable(peer);
+        observer.rolledBack(peer);
+        observer.durable(peer);
     }
 
     /** Records that {@code by} connected to a process, and the state that this process recovered. */
@@ -435,7 +435,7 @@ public final class Model {
 
     /** Records that {@code to} is about to process a message. */
     public void delivered(ModelPeer to, Sender from, Message message) {
-        tell.delivered(to, from, message);
+        observer.delivered(to, from, message);
         sightings.delivered(to, from, message);
     }
 
@@ -457,7 +457,7 @@ public final class Model {
         peer.asked.become(tip);
         peer.promised = promise;
         peer.durablePromise = promise;
-        tell.durable(peer);
+        observer.durable(peer);
     }
 
     /** Records an imminent loss of quorum. A peer may then know of a commit that no remaining directory holds. */
@@ -473,7 +473,7 @@ public final class Model {
             throw Violation.of("S7", "%s reports a missing commit without a rollback or a loss of quorum", peer);
         }
         peer.role = to;
-        tell.role(peer, from, to);
+        observer.role(peer, from, to);
     }
 
     /** Records that a peer passed a batch to its apply thread. */
@@ -482,20 +482,20 @@ public final class Model {
         if (batch.parent() == null || !batch.holds(bytes)) {
             throw Violation.of("S1", "%s applies %s with bytes that differ from the original", peer, bytes);
         }
-        tell.handedOver(peer, batch);
+        observer.handedOver(peer, batch);
     }
 
     /** Records that a state machine applied a batch. */
     public void applied(ModelPeer peer, Batch bytes, long digest) {
         ModelBatch batch = known(peer, bytes.last(), "apply");
-        tell.applied(peer, batch, digest);
+        observer.applied(peer, batch, digest);
         peer.applied = batch;
     }
 
     /** Records that a state machine was restored from a snapshot. */
     public void restored(ModelPeer peer, Zxid zxid, long digest) {
         ModelBatch batch = known(peer, zxid, "restore");
-        tell.restored(peer, batch, digest);
+        observer.restored(peer, batch, digest);
         peer.applied = batch;
     }
 }

@@ -20,7 +20,7 @@ final class RecoveryCheck {
      * Returns whether the directory was replaced by a new one. Throws if a replacement is forbidden, or is required but
      * missing.
      */
-    static boolean isBegunAnew(ModelPeer peer, Recovered found) {
+    static boolean checkReplaced(ModelPeer peer, Recovered found) {
         StorageId before = peer.storage;
         boolean anew = before != null && !before.equals(found.storage());
         if (before != null && anew && !((peer.rotten || peer.rolledBack) && found.replacesDamaged())) {

@@ -50,7 +50,7 @@ final class RolledBackDoesNotCount extends Predicate {
     private static final class Leadership {
         final Map<Integer, Long> sessions = new LinkedHashMap<>();
         final TreeMap<Integer, Sender> promisers = new TreeMap<>();
-        final TreeMap<Integer, Map<StorageId, Seen>> words = new TreeMap<>();
+        final TreeMap<Integer, Map<StorageId, Seen>> reports = new TreeMap<>();
         /** The reported state of each rolled-back peer. */
         final Map<Integer, Shown> shown = new LinkedHashMap<>();
         /** What they reported before accepting this epoch. Afterwards the new accepted epoch hides the rollback. */
@@ -69,7 +69,7 @@ final class RolledBackDoesNotCount extends Predicate {
 
     private final Map<Integer, Leadership> leaderships = new LinkedHashMap<>();
     private final Map<Way, Shown> shown = new LinkedHashMap<>();
-    private final Map<Way, Map<StorageId, Seen>> words = new LinkedHashMap<>();
+    private final Map<Way, Map<StorageId, Seen>> reports = new LinkedHashMap<>();
     /** For each running process, the last commit that it received in an {@code AckEpoch}. */
     private final Map<Integer, ModelBatch> committed = new LinkedHashMap<>();
 
@@ -100,7 +100,7 @@ final class RolledBackDoesNotCount extends Predicate {
         if (message instanceof Message.FollowerInfo) {
             shown.put(new Way(from.id(), to.value()), shownBy(from));
         } else if (message instanceof Message.AckEpoch) {
-            words.put(new Way(from.id(), to.value()), model().sightings().of(from));
+            reports.put(new Way(from.id(), to.value()), model().sightings().of(from));
         } else if (message instanceof Message.Pull) {
             adopts(from, "fetches a more recent history");
         } else if (message instanceof Message.Records records) {
@@ -132,7 +132,7 @@ final class RolledBackDoesNotCount extends Predicate {
             leadership.promisers.put(sender, from);
             leadership.replaced.remove(sender);
             ((Message.AckEpoch) message).commits().forEach(commit -> hears(to, commit.zxid()));
-            leadership.words.put(sender, words.getOrDefault(new Way(sender, to.id()), new TreeMap<>()));
+            leadership.reports.put(sender, reports.getOrDefault(new Way(sender, to.id()), new TreeMap<>()));
         } else if (current
                 && message instanceof Message.Ack ack
                 && ack.durable().epoch() == ack.epoch()) {
@@ -193,7 +193,7 @@ final class RolledBackDoesNotCount extends Predicate {
                                         other.peer().id()))
                                 .filter(other ->
                                         model().counts(other, leader.asked().tip()))
-                                .map(other -> word(leadership, other).get(one.storage()))
+                                .map(other -> reportOf(leadership, other).get(one.storage()))
                                 .anyMatch(seen -> seen != null
                                         && (one.peer() == leader
                                                 ? seen.foundOut() // Its NewEpoch showed a newer accepted epoch.
@@ -212,8 +212,8 @@ final class RolledBackDoesNotCount extends Predicate {
         }
     }
 
-    private static Map<StorageId, Seen> word(Leadership leadership, Sender sender) {
-        return leadership.words.getOrDefault(sender.peer().id(), new TreeMap<>());
+    private static Map<StorageId, Seen> reportOf(Leadership leadership, Sender sender) {
+        return leadership.reports.getOrDefault(sender.peer().id(), new TreeMap<>());
     }
 
     @Override

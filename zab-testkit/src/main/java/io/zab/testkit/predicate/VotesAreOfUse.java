@@ -43,7 +43,7 @@ final class VotesAreOfUse extends Predicate {
 
     private final Map<Pair, Touch> touches = new LinkedHashMap<>();
     private final Set<Pair> named = new LinkedHashSet<>();
-    private final Map<Integer, Message.Notify> said = new LinkedHashMap<>();
+    private final Map<Integer, Message.Notify> notifications = new LinkedHashMap<>();
 
     VotesAreOfUse() {
         super("election");
@@ -61,7 +61,7 @@ final class VotesAreOfUse extends Predicate {
     public void crashed(ModelPeer peer) {
         touches.keySet().removeIf(pair -> pair.self == peer.id());
         named.removeIf(pair -> pair.self == peer.id());
-        said.remove(peer.id());
+        notifications.remove(peer.id());
     }
 
     @Override
@@ -82,7 +82,7 @@ final class VotesAreOfUse extends Predicate {
 
     @Override
     public void turned(ModelPeer peer, Role to, Reason reason, @Nullable PeerId leader) {
-        said.remove(peer.id());
+        notifications.remove(peer.id());
         Touch touch = leader == null ? null : touches.get(new Pair(peer.id(), leader));
         if (leader == null || touch == null) {
             return;
@@ -107,7 +107,7 @@ final class VotesAreOfUse extends Predicate {
         if (message instanceof Message.HandOver handOver) {
             named.add(new Pair(from.id(), handOver.target()));
         } else if (message instanceof Message.Notify now && now.state() == PeerState.LOOKING) {
-            Message.Notify before = said.put(from.id(), now);
+            Message.Notify before = notifications.put(from.id(), now);
             if (now.candidate() && (before == null || !before.candidate())) {
                 checkCandidate(from, now);
             }

@@ -19,7 +19,7 @@ final class Actor {
     @Nullable
     SimProcess process;
 
-    int lives;
+    int starts;
     /** A backup of the directory, or null. */
     @Nullable
     SimDisk copy;

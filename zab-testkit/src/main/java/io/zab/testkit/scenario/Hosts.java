@@ -85,14 +85,14 @@ final class Hosts {
     }
 
     private void start(Actor actor) throws IOException {
-        actor.lives++;
-        SplittableRandom mine = new SplittableRandom(actor.id * 1000L + actor.lives);
+        actor.starts++;
+        SplittableRandom mine = new SplittableRandom(actor.id * 1000L + actor.starts);
         var store = SimDirectories.PRODUCTION.open(actor.disk, PeerId.of(actor.id), segmentBytes, mine);
         TreeSet<PeerId> voters = new TreeSet<>();
         world.actors.keySet().forEach(id -> voters.add(PeerId.of(id)));
         BootId boot = new BootId(new UUID(random.nextLong(), random.nextLong()));
         PeerSettings settings = new PeerSettings(PeerId.of(actor.id), voters, 0, boot, 1 << 20, timings(), limits);
-        SimProcess process = new SimProcess(world, settings, actor.lives, store, mine);
+        SimProcess process = new SimProcess(world, settings, actor.starts, store, mine);
         actor.process = process;
         process.start();
     }
@@ -147,7 +147,7 @@ final class Hosts {
     }
 
     /** Restores the backup. */
-    void putBack(Actor actor) throws IOException {
+    void rollBack(Actor actor) throws IOException {
         requireDown(actor);
         SimDisk copy = actor.copy;
         if (copy == null) {
@@ -172,7 +172,7 @@ final class Hosts {
     }
 
     /** Ends the process and corrupts the files whose names have this prefix. */
-    void damage(Actor actor, String where) throws IOException {
+    void corrupt(Actor actor, String where) throws IOException {
         if (actor.process != null) {
             down(actor, false);
         }

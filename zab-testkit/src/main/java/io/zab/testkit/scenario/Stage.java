@@ -51,9 +51,9 @@ final class Stage {
             case "fail" -> actor(words).disk.failNextSync();
             case "wipe" -> hosts.wipe(actor(words));
             case "remove" -> hosts.remove(actor(words), words.rest());
-            case "damage" -> hosts.damage(actor(words), words.at(1));
+            case "damage" -> hosts.corrupt(actor(words), words.at(1));
             case "copy" -> hosts.copy(actor(words));
-            case "putback" -> hosts.putBack(actor(words));
+            case "putback" -> hosts.rollBack(actor(words));
             case "restart" -> hosts.restart(actor(words));
             case "pause" -> actor(words).paused = true;
             case "resume" -> actor(words).paused = false;

@@ -205,8 +205,8 @@ final class World implements Environment {
     }
 
     @Override
-    public void disconnect(SimProcess from, PeerId to, long link, String why) {
-        chronicle.add(from.id() + ": break link to " + to + " (" + why + ")");
+    public void disconnect(SimProcess from, PeerId to, long link, String reason) {
+        chronicle.add(from.id() + ": break link to " + to + " (" + reason + ")");
         actor(from.id()).atOnce.add(() -> unlink(actor(from.id()), actor(to.value())));
     }
 
@@ -221,8 +221,8 @@ final class World implements Environment {
     }
 
     @Override
-    public void failed(SimProcess process, String why) {
-        end(process, "stops, its storage failed (" + why + ")", false);
+    public void failed(SimProcess process, String reason) {
+        end(process, "stops, its storage failed (" + reason + ")", false);
     }
 
     private void end(SimProcess process, String line, boolean power) {

@@ -76,12 +76,12 @@ abstract class LinkConformance extends TransportFixture {
         TestPeer one = open(1);
         TestPeer two = open(2, stranger);
 
-        String why = String.valueOf(one.next(
+        String reason = String.valueOf(one.next(
                         LinkEvent.Unreachable.class,
                         event ->
                                 event.peer() == 2 && String.valueOf(event.why()).contains("other"))
                 .why());
-        assertTrue(why.contains("test"), why);
+        assertTrue(reason.contains("test"), reason);
         assertFalse(one.linked(2));
         assertFalse(two.linked(1));
 

@@ -194,8 +194,8 @@ public final class TestPeer implements LinkListener, AutoCloseable {
     }
 
     @Override
-    public void unreachable(@Nullable PeerId peer, String why) {
-        leave(0, new LinkEvent.Unreachable(peer == null ? 0 : peer.value(), why));
+    public void unreachable(@Nullable PeerId peer, String reason) {
+        leave(0, new LinkEvent.Unreachable(peer == null ? 0 : peer.value(), reason));
     }
 
     private synchronized void mustBeUp(PeerId peer, long link, String what) {

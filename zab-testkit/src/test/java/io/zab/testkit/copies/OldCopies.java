@@ -38,7 +38,7 @@ final class OldCopies {
 
     private final SplittableRandom random;
     private final int size;
-    private final Rounds cluster = new Rounds(new Story(null));
+    private final Rounds cluster = new Rounds(new RunTrace(null));
     /** The state digests of serving peers since the last full restart. */
     private final Map<Served, Long> served = new HashMap<>();
 
@@ -77,7 +77,7 @@ final class OldCopies {
             for (int id = 1; id <= size; id++) {
                 cluster.crash(machine(id));
                 if (random.nextInt(3) != 0) {
-                    machine(id).drive.putBack();
+                    machine(id).drive.rollBack();
                 }
             }
             served.clear();

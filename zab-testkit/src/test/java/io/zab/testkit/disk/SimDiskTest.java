@@ -105,14 +105,14 @@ class SimDiskTest {
         write("a", "next", false);
         write("b", "more", true);
         disk.rename("b", "c");
-        SimDisk twin = disk.twin(new SplittableRandom(1));
-        try (DiskFile file = twin.open("c", false)) {
+        SimDisk copy = disk.twin(new SplittableRandom(1));
+        try (DiskFile file = copy.open("c", false)) {
             file.write(0, ByteBuffer.wrap("MORE".getBytes(StandardCharsets.UTF_8)));
         }
-        twin.processCrash();
-        assertThat(twin.list("")).containsExactly("a", "c");
-        twin.powerLossLosingAllUnsynced();
-        assertThat(twin.list("")).containsExactly("a");
+        copy.processCrash();
+        assertThat(copy.list("")).containsExactly("a", "c");
+        copy.powerLossLosingAllUnsynced();
+        assertThat(copy.list("")).containsExactly("a");
         assertThat(read("a")).isEqualTo("next");
         assertThat(read("c")).isEqualTo("more");
     }

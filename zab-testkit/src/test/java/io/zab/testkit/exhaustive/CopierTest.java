@@ -58,7 +58,7 @@ class CopierTest {
 
     private List<Long> hashes(World world, int[] state) {
         List<Long> all = new ArrayList<>();
-        all.add(fingerprint.of(world.judge().of(state[world.at().ghost()]), 0));
+        all.add(fingerprint.of(world.checker().of(state[world.at().ghost()]), 0));
         for (int id = 1; id <= 3; id++) {
             all.add(of(world.members().of(state[world.at().member(id)])));
         }
@@ -78,9 +78,9 @@ class CopierTest {
             same = few.after(same, choice);
             assertThat(same).isEqualTo(state);
         }
-        for (int ghost = all.judge().count() - 1; ghost >= 0; ghost -= 7) {
-            assertThat(fingerprint.of(few.judge().of(ghost), 0))
-                    .isEqualTo(fingerprint.of(all.judge().of(ghost), 0));
+        for (int ghost = all.checker().count() - 1; ghost >= 0; ghost -= 7) {
+            assertThat(fingerprint.of(few.checker().of(ghost), 0))
+                    .isEqualTo(fingerprint.of(all.checker().of(ghost), 0));
         }
         for (int member = all.members().count() - 1; member >= 0; member -= 7) {
             assertThat(of(few.members().of(member))).isEqualTo(of(all.members().of(member)));

@@ -82,14 +82,16 @@ final class ThreadedRun {
             machines.forEach(machine -> lives.add(start(machine)));
             serve();
             for (int i = 0; i < DEEDS; i++) {
-                lives.forEach(life -> life.burst(random.split()));
+                lives.forEach(incarnation -> incarnation.burst(random.split()));
                 commit(deeds.get(random.nextInt(deeds.size())), random.nextInt(lives.size()), random.split());
                 if (random.nextBoolean()) {
                     serve();
                 }
             }
             serve();
-            await("RoomComesBack", () -> lives.stream().allMatch(life -> life.isStopped() || isIdle(life)));
+            await(
+                    "RoomComesBack",
+                    () -> lives.stream().allMatch(incarnation -> incarnation.isStopped() || isIdle(incarnation)));
             lives.forEach(this::end);
             await(
                     "NoThreadIsLeft",
@@ -103,9 +105,9 @@ final class ThreadedRun {
             order.check(false, "NeverThrows", "%s at %s", e, List.of(e.getStackTrace()));
             return order.broken();
         } finally {
-            for (Life life : lives) {
-                life.node.close();
-                life.endExecutor();
+            for (Life incarnation : lives) {
+                incarnation.node.close();
+                incarnation.endExecutor();
             }
         }
     }
@@ -113,38 +115,39 @@ final class ThreadedRun {
     /**
      * A node that is not ready counts as idle: a pending fault may have removed the quorum, leaving requests in flight.
      */
-    private static boolean isIdle(Life life) {
-        NodeStatus status = life.node.status();
+    private static boolean isIdle(Life incarnation) {
+        NodeStatus status = incarnation.node.status();
         return !status.ready() || status.outstandingRequests() == 0 && status.outstandingBytes() == 0;
     }
 
     private void commit(Deed deed, int victim, SplittableRandom dice) {
         done.add(deed + " " + (victim + 1));
-        Life life = lives.get(victim);
+        Life incarnation = lives.get(victim);
         int soon = dice.nextInt(12);
         switch (deed) {
             case RESTART -> restart(victim);
-            case POWER_LOSS -> life.ledger.whileApplying(soon, () -> life.disk.end(SimDisk::powerLoss));
+            case POWER_LOSS -> incarnation.ledger.whileApplying(soon, () -> incarnation.disk.end(SimDisk::powerLoss));
             case POWER_LOSS_OF_ALL -> {
                 List<Life> all = List.copyOf(lives);
-                life.ledger.whileApplying(soon, () -> all.forEach(each -> each.disk.end(SimDisk::powerLoss)));
+                incarnation.ledger.whileApplying(soon, () -> all.forEach(each -> each.disk.end(SimDisk::powerLoss)));
             }
-            case DISK_FAILS -> life.disk.hurt(anyFailure(dice));
-            case DISK_LOW -> runLow(life, dice);
+            case DISK_FAILS -> incarnation.disk.hurt(anyFailure(dice));
+            case DISK_LOW -> runLow(incarnation, dice);
             case CUT_OFF -> cutOff(victim, dice);
             case HAND_OVER -> lives.forEach(Life::handOver);
-            case APPLY_HANGS -> hang(victim, dice, hanging -> life.ledger.whileApplying(soon, hanging));
-            case APPLY_THROWS -> life.ledger.whileApplying(soon, life::fail);
-            case APPLY_CLOSES -> life.ledger.whileApplying(soon, life.node::close);
-            case SNAPSHOT_HANGS -> hang(victim, dice, life.ledger::whileWriting);
+            case APPLY_HANGS -> hang(victim, dice, hanging -> incarnation.ledger.whileApplying(soon, hanging));
+            case APPLY_THROWS -> incarnation.ledger.whileApplying(soon, incarnation::fail);
+            case APPLY_CLOSES -> incarnation.ledger.whileApplying(soon, incarnation.node::close);
+            case SNAPSHOT_HANGS -> hang(victim, dice, incarnation.ledger::whileWriting);
             case SNAPSHOT_FAILS -> {
                 Consumer<SimDisk> failure = anyFailure(dice);
-                life.ledger.whileWriting(() -> life.disk.hurt(failure));
+                incarnation.ledger.whileWriting(() -> incarnation.disk.hurt(failure));
             }
-            case CALLBACK_CLOSES -> life.propose(Long.BYTES, Duration.ofMillis(200), applied -> life.node.close());
+            case CALLBACK_CLOSES ->
+                incarnation.propose(Long.BYTES, Duration.ofMillis(200), applied -> incarnation.node.close());
             case EXECUTOR_ENDS -> {
-                life.endExecutor();
-                life.burst(dice);
+                incarnation.endExecutor();
+                incarnation.burst(dice);
                 restart(victim);
             }
         }
@@ -158,15 +161,15 @@ final class ThreadedRun {
         };
     }
 
-    private void runLow(Life life, SplittableRandom dice) {
-        life.disk.change(disk -> disk.fill(Life.RESERVE_BYTES / 2, false));
+    private void runLow(Life incarnation, SplittableRandom dice) {
+        incarnation.disk.change(disk -> disk.fill(Life.RESERVE_BYTES / 2, false));
         await(
                 "LowDiskIsSeen",
-                () -> life.isStopped()
-                        || life.disk.isGone()
-                        || life.node.status().diskLow());
+                () -> incarnation.isStopped()
+                        || incarnation.disk.isGone()
+                        || incarnation.node.status().diskLow());
         load(dice);
-        life.disk.change(SimDisk::makeRoom);
+        incarnation.disk.change(SimDisk::makeRoom);
     }
 
     /** Isolates the peer for long enough that it may need a snapshot. */
@@ -207,7 +210,7 @@ final class ThreadedRun {
     }
 
     private void load(SplittableRandom dice) {
-        lives.forEach(life -> life.burst(dice));
+        lives.forEach(incarnation -> incarnation.burst(dice));
         await("EveryFutureEnds", () -> lives.stream().allMatch(Life::hasAnsweredAll));
     }
 
@@ -221,9 +224,9 @@ final class ThreadedRun {
                         .filter(each -> lives.get(each).isStopped()
                                 || lives.get(each).disk.isGone())
                         .forEach(this::restart);
-                Life life = lives.get(peer);
-                if (life.hasAnsweredAll() && !served.get()) {
-                    life.propose(Long.BYTES, Duration.ofSeconds(1), served::set);
+                Life incarnation = lives.get(peer);
+                if (incarnation.hasAnsweredAll() && !served.get()) {
+                    incarnation.propose(Long.BYTES, Duration.ofSeconds(1), served::set);
                 }
                 return served.get();
             });
@@ -239,11 +242,11 @@ final class ThreadedRun {
         lives.set(peer, start(machines.get(peer)));
     }
 
-    private void end(Life life) {
-        life.node.close();
-        life.endExecutor();
-        await("EveryFutureEnds", life::hasAnsweredAll);
-        life.disk.end(SimDisk::processCrash);
+    private void end(Life incarnation) {
+        incarnation.node.close();
+        incarnation.endExecutor();
+        await("EveryFutureEnds", incarnation::hasAnsweredAll);
+        incarnation.disk.end(SimDisk::processCrash);
     }
 
     /** Polls, because nodes send no notification for most of these conditions. */

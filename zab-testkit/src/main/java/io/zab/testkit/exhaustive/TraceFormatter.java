@@ -6,12 +6,12 @@ import io.zab.testkit.sim.Say;
 import java.util.List;
 
 /** Formats a list of choices as a trace, with the status of the affected peer after each. */
-final class Story {
+final class TraceFormatter {
     private final World world;
     private final StringBuilder text = new StringBuilder();
     private int[] state;
 
-    private Story(World world) {
+    private TraceFormatter(World world) {
         this.world = world;
         this.state = world.initial();
     }
@@ -22,11 +22,11 @@ final class Story {
      * @param from the first choice to print; earlier ones lead to the start state
      */
     static String of(int size, List<Integer> choices, int from) {
-        Story story = new Story(new World(size));
+        TraceFormatter formatter = new TraceFormatter(new World(size));
         for (int i = 0; i < choices.size(); i++) {
-            story.take(choices.get(i), i - from + 1);
+            formatter.take(choices.get(i), i - from + 1);
         }
-        return story.text.toString();
+        return formatter.text.toString();
     }
 
     private void take(int choice, int number) {
@@ -77,7 +77,7 @@ final class Story {
             case READ -> "the application of " + a + " reads";
             case CANDIDATE -> a + " declares itself a candidate";
             case FOLLOW -> a + " declares that it follows " + b;
-            case TRANSFER -> a + " is asked to hand over to " + b;
+            case TRANSFER -> a + " is asked to transfer leadership to " + b;
         };
     }
 

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * Traces a run, and checks that peers that applied the same record have the same state. Histories may diverge but never
  * mix.
  */
-final class Story {
+final class RunTrace {
     private final Map<Place, Long> digests = new LinkedHashMap<>();
     private final @Nullable PrintStream trace;
     private long round;
 
     /** @param trace receives every event; may be null */
-    Story(@Nullable PrintStream trace) {
+    RunTrace(@Nullable PrintStream trace) {
         this.trace = trace;
     }
 
@@ -31,7 +31,7 @@ final class Story {
         round++;
     }
 
-    void tell(int peer, String verb, Object detail) {
+    void record(int peer, String verb, Object detail) {
         if (trace != null && !(detail instanceof Message.LinkPing)) {
             trace.println(round + " peer " + peer + " " + verb + " "
                     + (detail instanceof Message message ? Say.message(message) : detail));

@@ -8,7 +8,7 @@ import io.zab.testkit.predicate.Predicates;
  * Numbers the states of the model and its invariants. They are part of the cluster state, because later checks depend
  * on earlier events.
  */
-final class Judge {
+final class InvariantChecker {
     private final Fingerprint fingerprint;
     private final Lineage<Model, Report> ghosts;
     private final Numbers numbers = new Numbers();
@@ -17,14 +17,14 @@ final class Judge {
 
     /** A step reported to the model. */
     private record Report(int peer, Step step) {
-        void tell(Model model) {
-            step.events().forEach(event -> event.tell(model, model.peer(peer)));
+        void applyTo(Model model) {
+            step.events().forEach(event -> event.applyTo(model, model.peer(peer)));
         }
     }
 
-    Judge(Shapes shapes, int kept) {
+    InvariantChecker(Shapes shapes, int kept) {
         this.fingerprint = new Fingerprint(shapes, Fingerprint.Filling.IS_CHANCE);
-        this.ghosts = new Lineage<>(new Copier(shapes), (model, report) -> report.tell(model), kept);
+        this.ghosts = new Lineage<>(new Copier(shapes), (model, report) -> report.applyTo(model), kept);
     }
 
     int count() {
@@ -48,7 +48,7 @@ final class Judge {
     }
 
     /** Returns the model state after {@code peer} takes {@code step}. Throws if an invariant fails. */
-    int judge(int ghost, int peer, Step step) {
+    int check(int ghost, int peer, Step step) {
         long key = (long) ghost << 32 | step.number();
         int known = verdicts.of(key);
         if (known >= 0) {
@@ -59,7 +59,7 @@ final class Judge {
         if (step.remembered() || step.failure() != null) {
             next = after(ghost, report);
         } else {
-            report.tell(of(ghost));
+            report.applyTo(of(ghost));
         }
         verdicts.putIfAbsent(key, next);
         return next;
@@ -67,7 +67,7 @@ final class Judge {
 
     private int after(int ghost, Report report) {
         Model after = ghosts.copy(ghost);
-        report.tell(after);
+        report.applyTo(after);
         RuntimeException failure = report.step.failure();
         if (failure != null) {
             Violation violation = new Violation("NeverThrows", "core", after.peer(report.peer) + " threw " + failure);
