@@ -16,8 +16,9 @@ import java.io.IOException;
  * for a future of their own node, because it cannot succeed until they return. They may propose, but every node will
  * then make that proposal, and will make it again when it replays the log after a restart.
  *
- * <p><b>Stalls.</b> If one call of {@code apply} or {@code snapshot} lasts three seconds (three follower timeouts, if that
- * is longer), the node logs the thread's stack and reports not ready. A leader then transfers leadership to a healthy node.
+ * <p><b>Stalls.</b> If one call of {@code apply} or {@code snapshot} lasts three seconds (three follower timeouts, if
+ * that is longer), the node logs the thread's stack and reports not ready. A leader then transfers leadership to a
+ * healthy node.
  *
  * <p><b>Exceptions.</b> If a method throws, the node stops and calls {@link NodeListener#onFatalError}, because its
  * state could now differ from the others. Its data is left unchanged. A transaction that causes an exception causes it

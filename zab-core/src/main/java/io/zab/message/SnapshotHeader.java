@@ -8,7 +8,7 @@ import java.util.List;
  * seal (rule B4).
  *
  * @param zxid the last record included, which is the end of a batch
- * @param ends the epoch ends, the last of which is {@code zxid}
+ * @param ends the last log position of each epoch, ending with {@code zxid}
  * @param configurations the configurations in force at {@code zxid}, oldest first
  * @param peers one entry for each peer that has ever submitted a record, in id order (rule A8)
  */

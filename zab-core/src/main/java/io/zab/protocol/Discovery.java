@@ -399,7 +399,7 @@ final class Discovery {
         return Transition.look(context, Reason.DISCOVERY_TIMEOUT, describeWait());
     }
 
-    String missing() {
+    String notReadyReason() {
         return "elected leader, but " + describeWait();
     }
 

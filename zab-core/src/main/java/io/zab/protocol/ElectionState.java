@@ -14,7 +14,7 @@ final class ElectionState {
     /** Minimum time between transfers caused by a stalled disk, in multiples of the disk stall limit. */
     private static final int COOL_DOWN = 30;
     /** Length of the period in which {@link #tryYieldTo} counts attempts, in follower timeouts. */
-    private static final int LOCKED_OUT_TIMEOUTS = 30;
+    private static final int YIELD_PERIOD_TIMEOUTS = 30;
 
     /** The largest factor by which timeouts grow after attempts have timed out. */
     private static final int TIMEOUT_MULTIPLIER_MAX = 4;
@@ -31,7 +31,7 @@ final class ElectionState {
     private int failures;
     private int timeouts;
     private @Nullable ElectionSuspension suspension;
-    private @Nullable String refusal;
+    private @Nullable String rejection;
     private long highestAcceptedEpoch;
 
     ElectionState(PeerContext context) {
@@ -61,8 +61,8 @@ final class ElectionState {
     void recordLeadershipFailure() {
         failures++;
         // Outlast the next candidate's attempt. Otherwise two candidates could alternate forever and starve a third.
-        int lasted = Math.max(1, Math.min(timeouts, TIMEOUT_MULTIPLIER_MAX));
-        long timeout = lasted * context.settings.timings().followerTimeout().toNanos();
+        int multiplier = Math.max(1, Math.min(timeouts, TIMEOUT_MULTIPLIER_MAX));
+        long timeout = multiplier * context.settings.timings().followerTimeout().toNanos();
         long pause = timeout + context.random.nextLong(Math.max(1, timeout));
         if (failures >= 3) {
             context.effects.mark(Mark.FAILED_THREE_TIMES);
@@ -99,7 +99,7 @@ final class ElectionState {
         timeouts = 0;
         backoffUntil = Long.MIN_VALUE;
         suspension = null;
-        refusal = null;
+        rejection = null;
     }
 
     /** Called when this peer starts to lead. */
@@ -110,7 +110,7 @@ final class ElectionState {
     /** Suspends this peer's candidacy after it stepped down for a reason that may need an operator. */
     void suspend(String reason, Set<PeerId> present) {
         suspension = new ElectionSuspension(context, reason, present);
-        refusal = null;
+        rejection = null;
     }
 
     /** Whether another attempt to lead would fail in the same way as the last one. */
@@ -126,13 +126,13 @@ final class ElectionState {
 
     /** Records that a leader rejected this peer's history. */
     void recordRejection(String reason) {
-        refusal = reason;
+        rejection = reason;
     }
 
     /** Why a leader rejected this peer's history, or null if a leader has been established since. */
     @Nullable
     String rejectionReason() {
-        return refusal;
+        return rejection;
     }
 
     /** Records that this peer transferred leadership because its disk stalled. */
@@ -159,14 +159,14 @@ final class ElectionState {
 
     /**
      * Whether this leader should start a new epoch for a peer that has accepted a higher one. A faulty peer could ask
-     * forever, so each peer gets at most three attempts per {@value #LOCKED_OUT_TIMEOUTS} follower timeouts. A healthy
-     * peer gets in during the next period at the latest.
+     * forever, so each peer gets at most three attempts per {@value #YIELD_PERIOD_TIMEOUTS} follower timeouts. A
+     * healthy peer can join in the next period at the latest.
      */
     boolean tryYieldTo(PeerId peer) {
         LockedOut earlier = lockedOut.get(peer);
-        long counts = LOCKED_OUT_TIMEOUTS
+        long periodNanos = YIELD_PERIOD_TIMEOUTS
                 * context.settings.timings().followerTimeout().toNanos();
-        LockedOut now = earlier == null || context.now - earlier.since >= counts
+        LockedOut now = earlier == null || context.now - earlier.since >= periodNanos
                 ? new LockedOut(1, context.now)
                 : new LockedOut(earlier.times + 1, earlier.since);
         lockedOut.put(peer, now);

@@ -129,10 +129,10 @@ final class Following extends PeerRole {
         if (current) {
             lastSessionMessageAt = context.now;
         }
-        return current ? onCurrent(message) : drop(from, message, Dropped.STALE_SESSION);
+        return current ? onSessionMessage(message) : drop(from, message, Dropped.STALE_SESSION);
     }
 
-    private Transition onCurrent(Message message) {
+    private Transition onSessionMessage(Message message) {
         if (message instanceof Message.Records records) {
             return onRecords(records);
         }

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader role. A leader is prospective during discovery and synchronisation. It becomes established, and starts
- * proposing, once a quorum holds the epoch record {@code (e,0)} durably. It votes like any other member: its own epoch
- * acceptance and acknowledgements reach it as messages once they are durable.
+ * proposing, once a quorum holds the epoch record {@code (e,0)} durably. It counts itself like a follower: its own
+ * epoch acceptance and acknowledgements reach it as messages once they are durable.
  *
  * <p>This class holds the phases and their transitions. {@link LeaderSessions} tracks followers,
  * {@link LeaderAdmission} admits them, {@link Discovery} chooses the epoch and history, {@link Synchronisation} brings
@@ -25,7 +25,7 @@ final class Leading extends PeerRole {
     private final Synchronisation synchronisation;
     private final boolean isSuccessor;
 
-    /** How many disk stall limits an established leader tolerates before it steps down. */
+    /** An established leader steps down once its disk has stalled for this multiple of the disk stall limit. */
     private int diskStallMultiplier = 2;
 
     /** Null until a quorum holds the epoch record. */
@@ -130,10 +130,10 @@ final class Leading extends PeerRole {
             return drop(from, message, Dropped.STALE_SESSION);
         }
         session.lastHeard = context.now;
-        return onCurrent(session, message);
+        return onSessionMessage(session, message);
     }
 
-    private Transition onCurrent(FollowerProgress session, Message message) {
+    private Transition onSessionMessage(FollowerProgress session, Message message) {
         if (message instanceof Message.Ack ack) {
             return onAck(session, ack);
         }
@@ -143,10 +143,10 @@ final class Leading extends PeerRole {
         if (message instanceof Message.AckEpoch ack) {
             return onAckEpoch(session, ack);
         }
-        if (message instanceof Message.ChunkReceived taken) {
+        if (message instanceof Message.ChunkReceived received) {
             synchronisation.recordProgress();
             if (session.sender != null) {
-                session.sender.onChunkAcknowledged(taken.offset());
+                session.sender.onChunkAcknowledged(received.offset());
             }
             return Transition.STAY;
         }
@@ -160,8 +160,8 @@ final class Leading extends PeerRole {
         if (broadcast != null && session.upToDate && message instanceof Message.Forward forward) {
             return broadcast.onForward(session, forward);
         }
-        if (broadcast != null && session.upToDate && message instanceof Message.ReadIndex question) {
-            return broadcast.onReadIndex(session, question);
+        if (broadcast != null && session.upToDate && message instanceof Message.ReadIndex request) {
+            return broadcast.onReadIndex(session, request);
         }
         boolean tooEarly = message instanceof Message.Forward || message instanceof Message.ReadIndex;
         return drop(session.peer, message, tooEarly ? Dropped.NOT_IN_THIS_PHASE : Dropped.NOT_IN_THIS_ROLE);
@@ -172,9 +172,9 @@ final class Leading extends PeerRole {
     private Transition onNotify(PeerId from, Message.Notify notify) {
         if (notify.state() == PeerState.LOOKING) {
             sessions.end(from);
-            return remainingVoters("peer " + from + " is looking for a leader again");
+            return checkRemainingVoters("peer " + from + " is looking for a leader again");
         }
-        if (notify.state() != PeerState.LEADING_ESTABLISHED || !isLater(notify.epoch())) {
+        if (notify.state() != PeerState.LEADING_ESTABLISHED || !isSupersededBy(notify.epoch())) {
             return Transition.STAY;
         }
         context.effects.mark(Mark.DEPOSED);
@@ -188,7 +188,7 @@ final class Leading extends PeerRole {
      * Whether an established leader of that epoch supersedes this one, which may have missed the change during a pause.
      * A leader of an earlier epoch has itself been deposed and has not noticed yet.
      */
-    private boolean isLater(long epoch) {
+    private boolean isSupersededBy(long epoch) {
         return discovery.epoch() == 0 ? epoch >= context.promise().epoch() : epoch > discovery.epoch();
     }
 
@@ -216,11 +216,11 @@ final class Leading extends PeerRole {
         if (!established() && reject.promise().epoch() >= discovery.epoch() && !sessions.areQuorumInDiscovery()) {
             return Transition.look(context, Reason.HIGHER_EPOCH_PROMISED, reject.why());
         }
-        return remainingVoters(reject.why());
+        return checkRemainingVoters(reject.why());
     }
 
     /** Makes a prospective leader step down as soon as the remaining peers are not a quorum (ZOOKEEPER-3109). */
-    private Transition remainingVoters(String reason) {
+    private Transition checkRemainingVoters(String reason) {
         if (established()) {
             return Transition.STAY;
         }
@@ -239,7 +239,7 @@ final class Leading extends PeerRole {
     @Override
     Transition linkDown(PeerId peer, String detail) {
         sessions.end(peer);
-        return remainingVoters("link to peer " + peer + " lost: " + detail);
+        return checkRemainingVoters("link to peer " + peer + " lost: " + detail);
     }
 
     @Override
@@ -285,7 +285,7 @@ final class Leading extends PeerRole {
                     session,
                     Message.Rejection.PROTOCOL_VIOLATION,
                     "an ack of " + ack.durable() + ", which was never sent");
-            return remainingVoters("peer " + session.peer + " acknowledged a record that was never sent");
+            return checkRemainingVoters("peer " + session.peer + " acknowledged a record that was never sent");
         }
         synchronisation.recordProgress();
         session.recordAck(ack.durable());
@@ -387,6 +387,6 @@ final class Leading extends PeerRole {
         }
         return synchronisation.hasBegun()
                 ? "leading epoch " + discovery.epoch() + ", but no quorum holds its epoch record yet"
-                : discovery.missing();
+                : discovery.notReadyReason();
     }
 }

@@ -307,8 +307,8 @@ public final class Peer {
     }
 
     /**
-     * Reports for how long the application's current call has been running; 0 if it is idle or making progress. A driver
-     * that reports a stall must keep reporting, at least once per heartbeat interval.
+     * Reports for how long the application's current call has been running; 0 if it is idle or making progress. A
+     * driver that reports a stall must keep reporting, at least once per heartbeat interval.
      */
     public void applyStalled(long nanos) {
         if (context.applyHealth.report(nanos) && role.role() != Role.STOPPED) {

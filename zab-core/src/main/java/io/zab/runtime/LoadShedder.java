@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * applied, so without this, callers that retry fill the backlog with work that no caller waits for.
  *
  * <p>The waiting time is only an estimate, and is far too high while the JVM is cold. So shedding begins only after a
- * proposal has really expired behind a backlog, and ends when none has expired or been rejected for a while. Any thread.
+ * proposal has really expired behind a backlog, and ends when none has expired or been rejected for a while. Any
+ * thread.
  */
 final class LoadShedder {
     static final long ACTIVE_NANOS = TimeUnit.SECONDS.toNanos(2);

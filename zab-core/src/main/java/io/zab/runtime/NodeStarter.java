@@ -161,7 +161,7 @@ public final class NodeStarter {
                         applyThread.progress(),
                         config.peerSettings(boot).timings().applyStall(),
                         config.timeouts().heartbeat(),
-                        warning -> log.limited("apply stall", warning)),
+                        warning -> log.warnRateLimited("apply stall", warning)),
                 mounts,
                 mountEvents,
                 config.timeouts().heartbeat().toNanos());

@@ -33,7 +33,7 @@ final class Permits {
 
     /** Takes a permit if one is available. */
     boolean tryTake(int size, boolean local) {
-        if (attempt(size, local)) {
+        if (tryAcquire(size, local)) {
             return true;
         }
         // The failed attempt briefly raised the counters. A waiter may have checked just then, so wake it.
@@ -57,7 +57,7 @@ final class Permits {
         control.addAndGet(-count);
     }
 
-    private boolean attempt(int size, boolean local) {
+    private boolean tryAcquire(int size, boolean local) {
         AtomicInteger taken = local ? localReads : requests;
         if (taken.incrementAndGet() <= requestsMax) {
             // A request without a payload must not fail because an oversized one briefly raised the byte count.
@@ -84,7 +84,7 @@ final class Permits {
             // Register before checking again, so that any later release sees the waiter.
             waiting.incrementAndGet();
             while (!closed) {
-                if (attempt(size, local)) {
+                if (tryAcquire(size, local)) {
                     return true;
                 }
                 long left = untilNanos - System.nanoTime();

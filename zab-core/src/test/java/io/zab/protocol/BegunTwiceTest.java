@@ -144,7 +144,7 @@ class BegunTwiceTest {
     }
 
     private Message.Notify knowing(String committed) {
-        Message.Notify none = leader.knowing(2, "1:9", "0:0");
+        Message.Notify none = leader.notifyWithCommit(2, "1:9", "0:0");
         return new Message.Notify(none.state(), none.own(), null, false, none.heard(), null, 0, Ends.place(committed));
     }
 

@@ -119,7 +119,7 @@ class FollowingTest {
 
     @Test
     void stopsInsteadOfTruncatingCommittedRecords() {
-        peer.linkUp(2).receive(2, peer.knowing(2, "2:3", "2:3"));
+        peer.linkUp(2).receive(2, peer.notifyWithCommit(2, "2:3", "2:3"));
         long session = peer.followingIn(3, 2);
         assertThatThrownBy(() -> peer.receive(3, new Message.Sync(session, 2, new SyncPlan.Trunc(Zxid.of(1, 5)), null)))
                 .isInstanceOf(InvariantBrokenException.class);

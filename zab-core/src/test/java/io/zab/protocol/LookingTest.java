@@ -132,10 +132,10 @@ class LookingTest {
         OnePeer holder = holdingAPendingBinding();
         holder.linkUp(2, OnePeer.storage(22)).round(1);
         assertThat(holder.sent(Message.Notify.class)).noneMatch(Message.Notify::candidate);
-        holder.receive(2, holder.knowing(2, "1:3", "1:3")).round(1);
+        holder.receive(2, holder.notifyWithCommit(2, "1:3", "1:3")).round(1);
         assertThat(holder.peer.status().committed()).isEqualTo(Zxid.of(1, 3));
         assertThat(holder.sent(Message.Notify.class)).noneMatch(Message.Notify::candidate);
-        holder.receive(2, holder.knowing(2, "1:4", "1:4")).round(1);
+        holder.receive(2, holder.notifyWithCommit(2, "1:4", "1:4")).round(1);
         assertThat(holder.peer.status().committed()).isEqualTo(Zxid.of(1, 4));
         assertThat(holder.sent(Message.Notify.class)).last().matches(Message.Notify::candidate);
     }
@@ -144,10 +144,10 @@ class LookingTest {
     void ignoresCommitInVoteIfNotInLogOrWhileFollowing() {
         OnePeer holder = holdingAPendingBinding();
         holder.linkUp(2, OnePeer.storage(22)).linkUp(3).round(1);
-        holder.receive(2, holder.knowing(2, "1:9", "1:9")).round(1);
+        holder.receive(2, holder.notifyWithCommit(2, "1:9", "1:9")).round(1);
         assertThat(holder.peer.status().committed()).isEqualTo(Zxid.of(1, 0));
         holder.receive(3, holder.notify(3, PeerState.LEADING_ESTABLISHED, "1:5", null, 3, 1));
-        holder.receive(2, holder.knowing(2, "1:4", "1:4")).round(1);
+        holder.receive(2, holder.notifyWithCommit(2, "1:4", "1:4")).round(1);
         assertThat(holder.role()).isEqualTo(Role.FOLLOWING);
         assertThat(holder.peer.status().committed()).isEqualTo(Zxid.of(1, 0));
     }
@@ -182,11 +182,11 @@ class LookingTest {
     @Test
     void statusDetectsDataInLogEndingInEpochRecord() {
         OnePeer empty = new OnePeer(2, 3, Recovered.empty(OnePeer.storage(22)));
-        empty.linkUp(1).receive(1, empty.knowing(1, "2:0", "0:0")).round(1);
+        empty.linkUp(1).receive(1, empty.notifyWithCommit(1, "2:0", "0:0")).round(1);
         assertThat(empty.peer.status().missing())
                 .as("a failed bootstrap may have left that epoch record")
                 .doesNotContain("have data");
-        empty.receive(1, empty.knowing(1, "2:0", "1:5")).round(1);
+        empty.receive(1, empty.notifyWithCommit(1, "2:0", "1:5")).round(1);
         assertThat(empty.peer.status().missing()).contains("Peers [1] have data");
     }
 
@@ -195,7 +195,7 @@ class LookingTest {
     void statusTreatsCommittedConfigurationAsData() {
         // Regression, found by the simulator: an empty peer's status did not report that restarted peers have data.
         OnePeer empty = new OnePeer(2, 3, Recovered.empty(OnePeer.storage(22)));
-        empty.linkUp(1).receive(1, empty.knowing(1, "3:0", "1:0")).round(1);
+        empty.linkUp(1).receive(1, empty.notifyWithCommit(1, "3:0", "1:0")).round(1);
         assertThat(empty.peer.status().missing()).contains("Peers [1] have data", "directory is empty");
     }
 
@@ -204,9 +204,9 @@ class LookingTest {
         // Regression, found by the simulator: a peer holding only a bootstrap attempt did not report that others have
         // data.
         OnePeer behind = forming();
-        behind.linkUp(2).receive(2, behind.knowing(2, "1:0", "0:0")).round(1);
+        behind.linkUp(2).receive(2, behind.notifyWithCommit(2, "1:0", "0:0")).round(1);
         assertThat(behind.peer.status().missing()).doesNotContain("have data");
-        behind.receive(2, behind.knowing(2, "1:5", "1:4")).round(1);
+        behind.receive(2, behind.notifyWithCommit(2, "1:5", "1:4")).round(1);
         assertThat(behind.peer.status().missing()).contains("Peers [2] have data", "directory has none yet");
     }
 

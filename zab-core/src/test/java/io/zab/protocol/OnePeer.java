@@ -174,7 +174,7 @@ final class OnePeer implements Effects {
     }
 
     /** A notification from a looking non-candidate that hears all peers and reports commit point {@code committed}. */
-    Message.Notify knowing(int from, String last, String committed) {
+    Message.Notify notifyWithCommit(int from, String last, String committed) {
         return new Message.Notify(
                 PeerState.LOOKING,
                 new Credentials(Zxid.parse(last), 0, PeerId.of(from)),

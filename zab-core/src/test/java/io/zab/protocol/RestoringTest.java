@@ -45,7 +45,7 @@ class RestoringTest {
     @Test
     void nothingIsAppliedBeforeTheSnapshotIsRestored() {
         assertThat(peer.restores).containsExactly(header);
-        peer.linkUp(1).receive(1, peer.knowing(1, "1:9", "1:9")).round(1);
+        peer.linkUp(1).receive(1, peer.notifyWithCommit(1, "1:9", "1:9")).round(1);
         assertThat(peer.reads).as("the log is not read yet").isEmpty();
 
         peer.peer.restored(SNAPSHOT, null);

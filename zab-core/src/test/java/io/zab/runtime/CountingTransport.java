@@ -40,7 +40,7 @@ final class CountingTransport implements Transport {
         return bytes == null ? 0 : bytes.get();
     }
 
-    synchronized void keepBack(Class<? extends Message> kind) {
+    synchronized void holdBack(Class<? extends Message> kind) {
         keeping = kind;
     }
 

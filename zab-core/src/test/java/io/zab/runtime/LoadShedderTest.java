@@ -58,7 +58,7 @@ class LoadShedderTest {
                 answered++;
             }
             progress.onTransaction(MILLI);
-            permits.giveBack(1, 1, 0);
+            permits.release(1, 1, 0);
         }
         assertThat(answered).isGreaterThan(9000);
         assertThat(queue).hasSizeLessThan(200);

@@ -45,9 +45,10 @@ class ReadsShareTest {
                     () -> cluster.node(leader).status().lastZxid().equals(last));
             List<CompletableFuture<Zxid>> reads = new ArrayList<>();
 
-            transports.get(leader).keepBack(Message.ReadIndexReply.class);
+            transports.get(leader).holdBack(Message.ReadIndexReply.class);
             reads.add(read(cluster, reader));
-            cluster.await("the answer to the first", () -> sent(leader, Message.ReadIndexReply.class) == 1);
+            cluster.await(
+                    "the leader replies to the first read", () -> sent(leader, Message.ReadIndexReply.class) == 1);
             for (int i = 1; i < READS; i++) {
                 reads.add(read(cluster, reader));
             }

@@ -176,9 +176,9 @@ class FileDiskTest {
     private boolean anotherProcessCanLock() throws IOException, InterruptedException {
         Process holder = holder(ProcessBuilder.Redirect.DISCARD);
         holder.getOutputStream().close();
-        String sent = new String(holder.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        String output = new String(holder.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         holder.waitFor();
-        return sent.startsWith("locked");
+        return output.startsWith("locked");
     }
 
     /** A separate process that holds the lock until its standard input is closed. */

@@ -234,7 +234,7 @@ public final class Simulate {
     private int many() throws InterruptedException {
         Coverage coverage = new Coverage();
         HealTimes healTimes = new HealTimes();
-        int[] listener = {0};
+        int[] reported = {0};
         @Nullable Duration atMost = minutes > 0 ? Duration.ofMillis((long) (minutes * 60_000)) : null;
         Campaign campaign = new Campaign(worlds, plan, to, atMost, (one, simulation, failure) -> {
             if (hashes) {
@@ -242,7 +242,7 @@ public final class Simulate {
             }
             coverage.add(simulation.coverage());
             healTimes.add(simulation.healTime());
-            if (failure != null && listener[0]++ < failuresMax) {
+            if (failure != null && reported[0]++ < failuresMax) {
                 report(failure, simulation, lines);
                 out.println();
             }

@@ -8,8 +8,8 @@
  * <ul>
  *   <li>{@code Start} and {@code Path} build a start state, and {@code Explorer} searches from it.
  *   <li>{@code World} lists each {@code Choice} in a state and applies it.
- *   <li>{@code Members} numbers the states of peers, and {@code InvariantChecker} those of the model. Both cache them in a
- *       {@code Lineage}.
+ *   <li>{@code Members} numbers the states of peers, and {@code InvariantChecker} those of the model. Both cache
+ *       them in a {@code Lineage}.
  *   <li>{@code Copier} and {@code Fingerprint} copy and hash states by reflection, which works only on the class path.
  *   <li>{@code Election} runs the same members in lockstep on one connectivity graph.
  * </ul>

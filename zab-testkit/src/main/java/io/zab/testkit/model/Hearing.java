@@ -11,7 +11,7 @@ public final class Hearing {
     private final long[] heard;
     private final int self;
     private final long heartbeat;
-    private final long silence;
+    private final long silenceMax;
     private long now;
     private long clock;
 
@@ -21,8 +21,8 @@ public final class Hearing {
         heard = new long[size + 1];
         heartbeat = heartbeatNanos;
         // A leader checks for silent followers only ten times per heartbeat interval.
-        silence = leaderTimeoutNanos + heartbeatNanos / 10;
-        now = 2 * silence;
+        silenceMax = leaderTimeoutNanos + heartbeatNanos / 10;
+        now = 2 * silenceMax;
         clock = clockNanos;
     }
 
@@ -43,7 +43,7 @@ public final class Hearing {
     public int lately() {
         int count = 0;
         for (int peer = 1; peer < heard.length; peer++) {
-            count += peer == self || now - heard[peer] <= silence ? 1 : 0;
+            count += peer == self || now - heard[peer] <= silenceMax ? 1 : 0;
         }
         return count;
     }

@@ -132,16 +132,16 @@ class NettyTransportTest {
                 new PeerAddress(PeerId.of(1), "one", addresses.get(PeerId.of(1)).port()));
 
         try (TestPeer two = new TestPeer(transport, hello(2), named)) {
-            LinkEvent.Unreachable sent = two.next(LinkEvent.Unreachable.class, event -> event.peer() == 1);
-            assertThat(sent.why()).contains("one:", "host name is unknown");
+            LinkEvent.Unreachable unreachable = two.next(LinkEvent.Unreachable.class, event -> event.peer() == 1);
+            assertThat(unreachable.why()).contains("one:", "host name is unknown");
 
             known.put("one", new InetAddress[] {InetAddress.getLoopbackAddress()});
-            isLinkedByItsNextAttempt(two);
+            assertLinksOnNextAttempt(two);
         }
     }
 
     /** Starts peer 1 with a wrong address for peer 2, so that only peer 2 can establish the link. */
-    private void isLinkedByItsNextAttempt(TestPeer two) {
+    private void assertLinksOnNextAttempt(TestPeer two) {
         SortedMap<PeerId, PeerAddress> alone = new TreeMap<>(addresses);
         alone.put(
                 PeerId.of(2),
@@ -154,11 +154,11 @@ class NettyTransportTest {
 
     @Test
     void reconnectsAfterFailingToCreateASocket() {
-        AtomicBoolean none = new AtomicBoolean(true);
+        AtomicBoolean socketsExhausted = new AtomicBoolean(true);
         NettyTransport transport = NettyTransport.builder()
                 .epoll(false)
                 .sockets(() -> {
-                    if (none.get()) {
+                    if (socketsExhausted.get()) {
                         throw new ChannelException("Too many open files");
                     }
                     return new NioSocketChannel();
@@ -168,8 +168,8 @@ class NettyTransportTest {
             assertThat(two.next(LinkEvent.Unreachable.class, event -> event.peer() == 1)
                             .why())
                     .contains("Too many open files");
-            none.set(false);
-            isLinkedByItsNextAttempt(two);
+            socketsExhausted.set(false);
+            assertLinksOnNextAttempt(two);
         }
     }
 
@@ -194,7 +194,7 @@ class NettyTransportTest {
                             .why())
                     .contains("thrown by a test");
             broken.set(false);
-            isLinkedByItsNextAttempt(two);
+            assertLinksOnNextAttempt(two);
         }
     }
 
