@@ -2,6 +2,7 @@ package io.zab.message;
 
 import io.zab.Zxid;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -21,7 +22,7 @@ import java.util.zip.CRC32C;
  * are restored from older copies, an epoch can be led twice. The two histories then share zxids but have different
  * leadership ids.
  *
- * <p>A batch is immutable and thread-safe. It never copies its bytes.
+ * <p>A batch is immutable and thread-safe. Only {@link #compact()} copies its bytes.
  */
 public final class Batch {
     /** The length of the batch header in bytes. */
@@ -121,6 +122,13 @@ public final class Batch {
     private ByteBuffer body() {
         return ByteBuffer.wrap(bytes, offset + HEADER_BYTES, length - HEADER_BYTES)
                 .slice();
+    }
+
+    /** Returns an equal batch that keeps no other bytes alive. It is a copy if this one is part of a larger array. */
+    public Batch compact() {
+        return bytes.length == length
+                ? this
+                : new Batch(Arrays.copyOfRange(bytes, offset, offset + length), 0, length, previous, first, count);
     }
 
     /** Returns the zxid of the record that precedes this batch in the log. */

@@ -1,7 +1,6 @@
 package io.zab.storage;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -49,11 +48,6 @@ public interface Disk extends AutoCloseable {
      * @throws io.zab.DataDirectoryException if another process, or another node in this process, holds the lock
      */
     void lock(String owner) throws IOException;
-
-    /** Allocates a buffer that this disk can write without an extra copy. */
-    default ByteBuffer newBuffer(int bytes) {
-        return ByteBuffer.allocate(bytes);
-    }
 
     /** Records that a notable code path was taken. The simulator uses this to measure coverage. */
     default void mark(StorageMark mark) {}

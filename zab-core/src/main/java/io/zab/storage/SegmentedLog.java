@@ -26,6 +26,8 @@ final class SegmentedLog implements AutoCloseable {
 
     private static final int FILL_BYTES = 4 * 1024 * 1024;
     private static final int WINDOW_BYTES = 128 * 1024;
+    /** Bounds the heap that one read needs, which for tiny batches is several times their length. */
+    private static final int READ_BATCHES_MAX = 4096;
 
     private final Disk disk;
     private final long segmentBytes;
@@ -128,7 +130,7 @@ final class SegmentedLog implements AutoCloseable {
     private void ensureStaging(long wanted) {
         long capacity = Math.min(STAGING_BYTES, Math.max(FIRST_STAGING_BYTES, Long.highestOneBit(wanted - 1) * 2));
         if (staging.capacity() < capacity) {
-            staging = disk.newBuffer((int) capacity);
+            staging = ByteBuffer.allocate((int) capacity);
         }
     }
 
@@ -255,7 +257,8 @@ final class SegmentedLog implements AutoCloseable {
     }
 
     /**
-     * Reads at least one batch after {@code after}, and more while they fit in {@code maxBytes}.
+     * Reads at least one batch after {@code after}, and more while they fit in {@code maxBytes}, up to
+     * {@value #READ_BATCHES_MAX}. The batches do not keep the read buffer alive.
      *
      * @param after a batch boundary at or after the base and before the end of the log
      * @throws Corruption if a batch is corrupt
@@ -271,10 +274,10 @@ final class SegmentedLog implements AutoCloseable {
             }
             SegmentCursor cursor = new SegmentCursor(segment, at, WINDOW_BYTES);
             while (cursor.hasNext()) {
-                if (!found.isEmpty() && cursor.peekLength() > remainingBytes) {
+                if (!found.isEmpty() && isFull(found, cursor.peekLength(), remainingBytes)) {
                     return found;
                 }
-                Batch batch = cursor.next();
+                Batch batch = cursor.next().compact();
                 found.add(batch);
                 remainingBytes -= batch.lengthBytes();
                 at = batch.last();
@@ -285,6 +288,10 @@ final class SegmentedLog implements AutoCloseable {
             throw new IllegalStateException(after + " is not the end of a batch in the log, " + base() + " to " + last);
         }
         return found;
+    }
+
+    private static boolean isFull(List<Batch> found, int nextBytes, long remainingBytes) {
+        return nextBytes > remainingBytes || found.size() >= READ_BATCHES_MAX;
     }
 
     /** Returns the index of the first segment that may hold records after {@code after}. */
@@ -301,7 +308,7 @@ final class SegmentedLog implements AutoCloseable {
         long left = remainingBytes;
         for (Batch batch : pending) {
             if (batch.previous().equals(at)) {
-                if (!found.isEmpty() && batch.lengthBytes() > left) {
+                if (!found.isEmpty() && isFull(found, batch.lengthBytes(), left)) {
                     return;
                 }
                 disk.mark(StorageMark.READ_BEFORE_IT_WAS_WRITTEN);

@@ -5,9 +5,15 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
-/** A file of a {@link FileDisk}. */
+/**
+ * A file of a {@link FileDisk}.
+ *
+ * <p>The JDK copies a heap buffer through a direct buffer of the same size, which it keeps until the thread ends. Reads
+ * and writes are therefore split into slices, so that a thread needs only {@value #SLICE_BYTES} bytes of direct memory.
+ */
 final class ChannelFile implements DiskFile {
-    private static final int ZEROS_BYTES = 256 * 1024;
+    private static final int SLICE_BYTES = 256 * 1024;
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(SLICE_BYTES).asReadOnlyBuffer();
 
     private final FileChannel channel;
 
@@ -19,7 +25,9 @@ final class ChannelFile implements DiskFile {
     public void write(long position, ByteBuffer bytes) throws IOException {
         long at = position;
         while (bytes.hasRemaining()) {
-            at += channel.write(bytes, at);
+            int count = channel.write(nextSlice(bytes), at);
+            bytes.position(bytes.position() + count);
+            at += count;
         }
     }
 
@@ -27,13 +35,18 @@ final class ChannelFile implements DiskFile {
     public int read(long position, ByteBuffer bytes) throws IOException {
         int total = 0;
         while (bytes.hasRemaining()) {
-            int count = channel.read(bytes, position + total);
+            int count = channel.read(nextSlice(bytes), position + total);
             if (count < 0) {
                 break;
             }
+            bytes.position(bytes.position() + count);
             total += count;
         }
         return total;
+    }
+
+    private static ByteBuffer nextSlice(ByteBuffer bytes) {
+        return bytes.slice(bytes.position(), Math.min(bytes.remaining(), SLICE_BYTES));
     }
 
     @Override
@@ -52,12 +65,8 @@ final class ChannelFile implements DiskFile {
             channel.truncate(size);
             return;
         }
-        ByteBuffer zeros = ByteBuffer.allocateDirect((int) Math.min(ZEROS_BYTES, size - present));
-        for (long at = present; at < size; ) {
-            zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
-            int count = zeros.remaining();
-            write(at, zeros);
-            at += count;
+        for (long at = present; at < size; at += SLICE_BYTES) {
+            write(at, ZEROS.slice(0, (int) Math.min(SLICE_BYTES, size - at)));
         }
     }
 

@@ -273,11 +273,6 @@ public final class FileDisk implements Disk {
     }
 
     @Override
-    public ByteBuffer newBuffer(int bytes) {
-        return ByteBuffer.allocateDirect(bytes);
-    }
-
-    @Override
     public String describe() {
         return root.toString();
     }
