@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.Codec;
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
+import io.zab.OverloadedException;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.client.Port;
 import io.zab.recipes.internal.state.Timers;
@@ -326,5 +327,17 @@ class SessionTest {
                 .toList();
         assertThatThrownBy(() -> cluster.await(lock.acquire())).hasCauseInstanceOf(LimitExceededException.class);
         assertThat(waits).filteredOn(CompletableFuture::isDone).hasSize(1);
+    }
+
+    @Test
+    void resultsDoNotPileUpBehindABlockedExecutor() {
+        cluster.await(acquire(2));
+        cluster.node(2).callbacksBlocked = true;
+        FencedLock lock = cluster.zab(2).lock("a");
+        for (int i = 0; i < 2 * Limits.CLAIMS_PER_SESSION; i++) {
+            var unused = lock.tryAcquire(Duration.ZERO);
+            cluster.run();
+        }
+        assertThatThrownBy(() -> lock.acquire().getNow(null)).hasCauseInstanceOf(OverloadedException.class);
     }
 }

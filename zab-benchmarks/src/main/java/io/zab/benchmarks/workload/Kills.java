@@ -21,10 +21,7 @@ public final class Kills {
     /** A Curator client pings every third of its session. The kill falls at a random point of that period. */
     private static final int PAUSE_MILLIS_SPREAD = 1_333;
 
-    /**
-     * Fast release needs a refused reconnection. Until a link is five seconds old, zab delays that attempt by the
-     * backoff left from startup, which a running cluster does not have.
-     */
+    /** Lets the new JVMs finish starting, so that the kill hits a running cluster. */
     private static final int STARTUP_MILLIS = 5_000;
 
     private Kills() {}

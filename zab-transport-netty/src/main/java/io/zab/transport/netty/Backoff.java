@@ -12,6 +12,7 @@ final class Backoff {
 
     private final RandomGenerator random;
     private long nextMillis = FIRST_MILLIS;
+    private long afterLinkMillis = FIRST_MILLIS;
 
     Backoff(RandomGenerator random) {
         this.random = random;
@@ -24,8 +25,12 @@ final class Backoff {
         return wait * 3 / 4 + random.nextLong(wait / 2);
     }
 
-    /** Returns to the shortest delay, after a link has been stable. */
-    void reset() {
-        nextMillis = FIRST_MILLIS;
+    /**
+     * Forgets the failed attempts before this link. The delay starts higher only after a series of short-lived links, so a
+     * peer that crashes soon after it connected is still probed at once.
+     */
+    void onLinkDown(boolean wasStable) {
+        afterLinkMillis = wasStable ? FIRST_MILLIS : Math.min(MAX_MILLIS, afterLinkMillis * 2);
+        nextMillis = afterLinkMillis;
     }
 }

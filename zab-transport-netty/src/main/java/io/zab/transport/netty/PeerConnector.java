@@ -181,9 +181,7 @@ final class PeerConnector {
     }
 
     void linkDown(Link down, LinkLoss loss, String reason) {
-        if (System.nanoTime() - down.upSinceNanos >= STABLE_LINK_NANOS) {
-            backoff.reset();
-        }
+        backoff.onLinkDown(System.nanoTime() - down.upSinceNanos >= STABLE_LINK_NANOS);
         if (link == down) {
             link = null;
         }

@@ -5,6 +5,7 @@ import io.zab.NodeClosedException;
 import io.zab.OverloadedException;
 import io.zab.Snapshot;
 import io.zab.Transaction;
+import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Part;
 import io.zab.recipes.internal.state.Refusal;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Client {
     /** The most operations whose futures have not completed, so that a slow executor cannot pile up results. */
-    private static final int OPERATIONS_MAX = 65_536;
+    private static final int OPERATIONS_MAX = 2 * Limits.CLAIMS_PER_SESSION;
 
     private final ReplicatedState state;
     private final Port port;
@@ -174,16 +175,13 @@ public final class Client {
         if (isClosed()) {
             return CompletableFuture.failedFuture(closedException());
         }
-        if (operations.get() >= OPERATIONS_MAX) {
-            return CompletableFuture.failedFuture(
-                    new OverloadedException(
-                            "Not applied: " + OPERATIONS_MAX
-                                    + " recipe operations have not completed. Wait for some, and check that the callback executor is running"));
+        OverloadedException overloaded = countOperation();
+        if (overloaded != null) {
+            return CompletableFuture.failedFuture(overloaded);
         }
-        operations.incrementAndGet();
         CompletableFuture<T> future = new CompletableFuture<>();
         begin.accept((result, failure) -> port.dispatch(() -> {
-            operations.decrementAndGet();
+            uncountOperation();
             if (failure != null) {
                 future.completeExceptionally(failure);
             } else if (result instanceof Refusal refusal) {
@@ -193,6 +191,22 @@ public final class Client {
             }
         }));
         return future;
+    }
+
+    /** Counts an operation whose future has not completed; returns the failure instead if there are too many. */
+    @Nullable
+    OverloadedException countOperation() {
+        if (operations.incrementAndGet() <= OPERATIONS_MAX) {
+            return null;
+        }
+        uncountOperation();
+        return new OverloadedException(
+                "Not applied: " + OPERATIONS_MAX
+                        + " recipe operations have not completed. Wait for some, and check that the callback executor is running");
+    }
+
+    void uncountOperation() {
+        operations.decrementAndGet();
     }
 
     /** The mapping for an operation without a result. */

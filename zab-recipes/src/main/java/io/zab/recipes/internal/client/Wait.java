@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.client;
 
+import io.zab.OverloadedException;
 import io.zab.recipes.SessionLostException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,7 +34,12 @@ public abstract class Wait<T> extends Claim {
 
     /** Submits the claim. The caller need not hold the monitor. */
     public final CompletableFuture<T> start() {
+        OverloadedException overloaded = client.countOperation();
+        if (overloaded != null) {
+            return CompletableFuture.failedFuture(overloaded);
+        }
         var unused = future.whenComplete((value, failure) -> {
+            client.uncountOperation();
             if (!decided) {
                 abandon();
             }
