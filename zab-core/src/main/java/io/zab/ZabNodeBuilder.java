@@ -7,6 +7,7 @@ import io.zab.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -37,6 +38,7 @@ public final class ZabNodeBuilder {
     private String cluster = "default";
     private @Nullable Integer id;
     private @Nullable String peers;
+    private @Nullable List<PeerAddress> peerAddresses;
     private @Nullable Path directory;
     private @Nullable Storage storage;
     private @Nullable Transport transport;
@@ -75,7 +77,7 @@ public final class ZabNodeBuilder {
     /**
      * Sets this node's id. Required.
      *
-     * @param id one of the ids in {@link #peers}, from 1 to {@value PeerId#MAX}
+     * @param id one of the ids in {@link #peers(String)}, from 1 to {@value PeerId#MAX}
      * @return this builder
      */
     public ZabNodeBuilder id(int id) {
@@ -87,13 +89,29 @@ public final class ZabNodeBuilder {
      * Sets the members of the cluster, including this node. Required.
      *
      * <p>The ids must be the same on every node and cannot change after the cluster is bootstrapped. Hosts and ports
-     * may change.
+     * may change. A cluster of two nodes tolerates no failure, so each of them logs a warning when it starts.
+     *
+     * <p>Commas, semicolons, spaces or line breaks separate the entries, and {@code id@host:port} is also accepted.
+     * Quotes, brackets around the list, a trailing separator and invisible characters such as a byte order mark are
+     * ignored.
      *
      * @param peers a list such as {@code 1=host:port,2=host:port,3=host:port}, with IPv6 addresses in brackets
      * @return this builder
      */
     public ZabNodeBuilder peers(String peers) {
         this.peers = Objects.requireNonNull(peers, "peers");
+        this.peerAddresses = null;
+        return this;
+    }
+
+    /**
+     * Sets the members of the cluster, as an alternative to {@link #peers(String)}. The later call wins.
+     *
+     * @param peers the addresses of all nodes, including this one, in any order; the collection is copied
+     * @return this builder
+     */
+    public ZabNodeBuilder peers(Collection<PeerAddress> peers) {
+        this.peerAddresses = List.copyOf(Objects.requireNonNull(peers, "peers"));
         return this;
     }
 
@@ -392,7 +410,9 @@ public final class ZabNodeBuilder {
         }
         SortedMap<PeerId, PeerAddress> addresses = new TreeMap<>();
         int before = problems.size();
-        if (peers == null) {
+        if (peerAddresses != null) {
+            addresses = PeerList.check(peerAddresses, problems);
+        } else if (peers == null) {
             problems.add("peers(...) is missing: list all peers, including this one, as"
                     + " 1=host:port,2=host:port,3=host:port");
         } else {

@@ -8,6 +8,7 @@ import java.util.SortedMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PeerListTest {
     private final List<String> problems = new ArrayList<>();
@@ -30,7 +31,24 @@ class PeerListTest {
             delimiter = '|',
             value = {
                 "''            | is empty",
-                "1=a:1,        | remove the extra comma",
+                "1=a:1,,3=c:1  | has an empty entry",
+                "',1=a:1'      | has an empty entry",
+                "',;'          | is empty",
+                "\"1=a:1      | unmatched quote",
+                "1=a:1 # first | has a comment",
+                "server.1=a:1  | ZooKeeper",
+                "1=a:2888:3888 | ZooKeeper",
+                "1=[::1]:2888:3888:observer | ZooKeeper",
+                "1=${HOST}:1   | unexpanded variable \"${HOST}\"",
+                "1=a:$PORT     | unexpanded variable \"$PORT\"",
+                "1=%HOST%:1    | unexpanded variable \"%HOST%\"",
+                "1=a:1/2=b:1   | separate the peers with commas",
+                "1=a:1 b:1     | more than one colon. Write each peer",
+                "1=[10.0.0.1:2888]:3888 | Only an IPv6 address goes in brackets",
+                "1=fd00::3     | has no port",
+                "1=a:99999999999 | port 99999999999; ports range",
+                "1=a\u001Bb:1 | host \"a\\u001Bb\"",
+                "1=a:1,2=A:1   | has the same address as peer 1",
                 "a:1           | has no \"=\"",
                 "x=a:1         | id \"x\", which is not a number",
                 "=a:1          | id \"\", which is not a number",
@@ -47,7 +65,7 @@ class PeerListTest {
                 "1=[fd00::3]   | has no port after the brackets",
                 "1=[fd00::3:1  | has no port after the brackets",
                 "1=[name]:1    | not a valid host name or IP address",
-                "1=http://a:1  | more than one colon",
+                "1=http://a:1  | remove \"http://\"",
                 "1=a b:1       | not a valid host name or IP address",
                 "1=a:1,1=b:1   | has id 1, which is already used by \"1=a:1\"",
                 "1=a:1,2=a:1   | has the same address as peer 1",
@@ -63,5 +81,60 @@ class PeerListTest {
         PeerList.parse("1=a:1,x=b:2,2=c,3=d:0,1=e:5", problems);
 
         assertThat(problems).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "1=a:1,2=[::2]:2,",
+                "1=a:1; 2=[::2]:2;",
+                "1=a:1 2=[::2]:2",
+                "1 = a:1\t2 = [::2]:2",
+                "1=a:1\r\n\r\n2=[::2]:2\r\n",
+                "1=a:1,\n  2=[::2]:2,\n",
+                "\uFEFF1=a:1,\u00A02=[::2]:2\u200B",
+                "\"1=a:1,2=[::2]:2\"\r",
+                "'1=a:1' '2=[::2]:2'",
+                "\u201C1=a:1,2=[::2]:2\u201D",
+                "[\"1=a:1\", \"2=[::2]:2\"]",
+                "{1=a:1, 2=[::2]:2}",
+                "1@a:1,2@[::2]:2",
+                "01 =\n a:+1 , +2= [::2]:02"
+            })
+    void acceptsCommonSeparatorsQuotesAndInvisibleCharacters(String text) {
+        assertThat(PeerList.parse(text, problems).values()).containsExactly(peer(1, "a", 1), peer(2, "::2", 2));
+        assertThat(problems).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "my_service",
+                "Node-1.Example.",
+                "server.example",
+                "10.1",
+                "b\u00FCro",
+                "::",
+                "fe80::1%eth0.5",
+                "::ffff:10.0.0.1",
+                "1:2:3:4:5:6:7:8",
+                "0:0:0:0:0:FFFF:10.0.0.1"
+            })
+    void keepsUnusualHostsUnchanged(String host) {
+        PeerAddress address = peer(1, host, 7400);
+
+        assertThat(PeerList.parse(address.toString(), problems).values()).containsExactly(address);
+        assertThat(PeerList.check(List.of(address), problems).values()).containsExactly(address);
+        assertThat(problems).isEmpty();
+    }
+
+    @Test
+    void listInBracketsIsNotReadAsOnePeer() {
+        assertThat(PeerList.parse("1=[a:1;2=b:2;3=c]:3", problems)).doesNotContainKey(PeerId.of(1));
+        assertThat(problems).isNotEmpty();
+    }
+
+    private static PeerAddress peer(int id, String host, int port) {
+        return new PeerAddress(PeerId.of(id), host, port);
     }
 }

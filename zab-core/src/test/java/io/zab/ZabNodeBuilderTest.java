@@ -7,6 +7,7 @@ import io.zab.transport.InMemoryNetwork;
 import java.io.DataInputStream;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -50,6 +51,12 @@ class ZabNodeBuilderTest {
                         b -> b.id(4),
                         "id(4) is not in peers(...), which lists [1, 2, 3]. Add 4 to peers(...) on every peer"),
                 invalid(b -> b.peers("1=a:1,2=b"), "\"2=b\" has no port"),
+                invalid(b -> b.peers(List.of()), "peers(...) is empty"),
+                invalid(b -> b.peers(List.of()).peers("2=a:1"), "which lists [2]"),
+                invalid(b -> b.peers(List.of(peer(1, "a"), peer(1, "b"))), "Give each peer a unique id"),
+                invalid(b -> b.peers(List.of(peer(1, "a"), peer(2, "A"))), "same address as peer 1"),
+                invalid(b -> b.peers(List.of(peer(1, "[::1]"))), "remove the brackets"),
+                invalid(b -> b.peers(List.of(peer(1, "a:7400"))), "without a port"),
                 invalid(b -> b.dataDir(Path.of("d")), "dataDir(d) and storage(...) are both set"),
                 invalid(
                         b -> b.timeouts(
@@ -77,6 +84,10 @@ class ZabNodeBuilderTest {
                 invalid(b -> b.snapshotEvery(0, 1), "snapshotEvery: transactions is 0"),
                 invalid(b -> b.snapshotEvery(1, 0), "snapshotEvery: logBytes is 0"),
                 invalid(b -> b.segmentBytes(1), "segmentBytes is 1; it must be at least 65536"));
+    }
+
+    private static PeerAddress peer(int id, String host) {
+        return new PeerAddress(PeerId.of(id), host, 1);
     }
 
     private static Arguments invalid(UnaryOperator<ZabNodeBuilder> change, String expected) {
@@ -119,7 +130,7 @@ class ZabNodeBuilderTest {
     @Test
     void settersRejectNull() {
         assertThatThrownBy(() -> good().cluster(null)).isInstanceOf(NullPointerException.class);
-        assertThatThrownBy(() -> good().peers(null)).isInstanceOf(NullPointerException.class);
+        assertThatThrownBy(() -> good().peers((String) null)).isInstanceOf(NullPointerException.class);
         assertThatThrownBy(() -> good().stateMachine(null)).isInstanceOf(NullPointerException.class);
     }
 }
