@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param diskLow whether free space has fallen below the {@linkplain ZabNodeBuilder#diskReserve reserve}. The node
  *     rejects proposals until free space is somewhat above the reserve again. Free some space promptly: the node still
  *     stores other nodes' proposals, and stops if the disk fills up
- * @param peers the other nodes
+ * @param peers one entry for each other node, ordered by id; also right after the start and after the node stops
  * @param roleChanges the most recent role changes, oldest first
  * @param failoverSteps the steps of the most recent failovers, oldest first
  * @param failure the failure that stopped this node, or null
@@ -75,7 +75,7 @@ public record NodeStatus(
      * What this node knows about another node.
      *
      * @param id the other node's id
-     * @param connected whether this node has a connection to it
+     * @param connected whether this node has a connection to it; false once this node has stopped
      * @param lastContact the time since this node last heard from it, or null if it is not connected
      * @param acknowledged on the leader, the last zxid that the other node has stored durably; null on other nodes
      * @param counts on the leader, whether the other node is a voting member as far as the leader knows; true on other

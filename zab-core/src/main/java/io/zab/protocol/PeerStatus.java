@@ -81,8 +81,17 @@ public record PeerStatus(
 
     /** Returns a copy that is not ready, for a reason outside the protocol. */
     public PeerStatus unready(String reason) {
+        return unready(role, reason);
+    }
+
+    /** Returns a copy for a peer that is about to start, which would otherwise report that it is stopped. */
+    public PeerStatus starting() {
+        return unready(Role.LOOKING, "it has just started");
+    }
+
+    private PeerStatus unready(Role reported, String reason) {
         return new PeerStatus(
-                role,
+                reported,
                 leader,
                 epoch,
                 established,

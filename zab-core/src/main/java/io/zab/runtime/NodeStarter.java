@@ -88,6 +88,12 @@ public final class NodeStarter {
             throw new StartException("Cannot start peer " + config.self() + " of cluster \"" + config.cluster() + "\": "
                     + contradiction);
         }
+        if (config.addresses().size() == 2) {
+            log.warn(
+                    "the cluster has two voters, so it tolerates no failure: it stops serving if either node is down."
+                            + " Use three nodes to tolerate one failure",
+                    null);
+        }
         if (!JvmWarmup.run(config.peerSettings(boot))) {
             log.debug("the JVM warm-up did not complete; the first leadership of this process will be slower to start");
         }
@@ -136,6 +142,7 @@ public final class NodeStarter {
         firstWrites.effects(effects);
         Peer peer = new Peer(
                 config.peerSettings(boot), recovered, effects, new SplittableRandom(new SecureRandom().nextLong()));
+        board.publish(peer.status().starting(), System.nanoTime());
         Runnable closeOthers = () -> {
             permits.close();
             snapshots.close();
@@ -227,7 +234,7 @@ public final class NodeStarter {
                 config.timeouts().followerTimeout());
     }
 
-    /** The initial status, derived from the data directory, until the peer publishes its own. */
+    /** The status for handshakes until the peer exists. It is replaced before the application can see the node. */
     private static PeerStatus beforeStart(Recovered recovered) {
         List<ConfigurationEntry> configurations = recovered.configurations();
         ConfigurationEntry newest = configurations.isEmpty() ? null : configurations.get(configurations.size() - 1);

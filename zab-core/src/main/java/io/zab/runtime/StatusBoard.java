@@ -218,10 +218,12 @@ final class StatusBoard {
     private List<NodeStatus.Peer> others(PeerStatus peer, long ageNanos) {
         List<NodeStatus.Peer> others = new ArrayList<>();
         for (PeerStatus.Other other : peer.peers()) {
-            boolean linked = other.connected() && other.silentNanos() >= 0;
+            // The final status is published just before the links are closed.
+            boolean connected = other.connected() && peer.role() != Role.STOPPED;
+            boolean linked = connected && other.silentNanos() >= 0;
             others.add(new NodeStatus.Peer(
                     other.peer(),
-                    other.connected(),
+                    connected,
                     linked ? Duration.ofNanos(other.silentNanos() + ageNanos) : null,
                     other.acknowledged(),
                     other.counts() && !peerErrors.wasRolledBack(other.peer()),
