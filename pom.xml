@@ -37,8 +37,9 @@
     <jspecify.version>1.0.1</jspecify.version>
     <netty.version>4.2.18.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
-    <!-- Also the oldest protobuf-java an application may use: generated code rejects an older runtime. -->
-    <protoc.version>4.33.2</protoc.version>
+    <!-- The oldest versions that an application may use. The wire classes are generated and compiled for this protobuf. -->
+    <netty.oldest.version>4.1.100.Final</netty.oldest.version>
+    <protobuf.oldest.version>3.25.8</protobuf.oldest.version>
 
     <!-- Used only by the example program and the tests. -->
     <picocli.version>4.7.7</picocli.version>
@@ -236,7 +237,7 @@
           <!-- 3.10.2 is the last version that runs on Maven 3.8.7. -->
           <version>3.10.2</version>
           <configuration>
-            <protocVersion>${protoc.version}</protocVersion>
+            <protocVersion>${protobuf.oldest.version}</protocVersion>
           </configuration>
         </plugin>
         <plugin>

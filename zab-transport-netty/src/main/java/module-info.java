@@ -7,6 +7,9 @@ module io.zab.transport.netty {
     requires io.netty.common;
     requires io.netty.transport;
     requires io.netty.transport.classes.epoll;
+    // protobuf-java and Netty 4.1 use these two, but cannot declare them because they are automatic modules.
+    requires java.logging;
+    requires jdk.unsupported;
     requires org.slf4j;
     requires static org.jspecify;
 

@@ -2,13 +2,8 @@ package io.zab.transport.netty;
 
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoop;
-import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.SingleThreadIoEventLoop;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.ServerSocketChannel;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -21,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,11 +29,14 @@ import org.slf4j.LoggerFactory;
 final class EventLoops {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
-    private final boolean epoll;
+    private final boolean preferEpoll;
     private final int threads;
     private Running running = new Running();
     private int users;
     private int next;
+
+    /** Whether the loops use epoll; null until first needed, so that {@link Libraries#require} runs before. */
+    private volatile @Nullable Boolean epoll;
 
     /** Threads that are shutting down but have not been joined, for example because one of them called close(). */
     private final List<Thread> ending = new CopyOnWriteArrayList<>();
@@ -57,19 +56,25 @@ final class EventLoops {
 
     EventLoops(int threads, boolean preferEpoll) {
         this.threads = threads;
-        this.epoll = preferEpoll && Epoll.isAvailable();
+        this.preferEpoll = preferEpoll;
     }
 
     boolean epoll() {
-        return epoll;
+        Boolean chosen = epoll;
+        if (chosen == null) {
+            // The first call comes from retain(), which is synchronized.
+            chosen = preferEpoll && Libraries.isEpollUsable();
+            epoll = chosen;
+        }
+        return chosen;
     }
 
     Class<? extends ServerSocketChannel> serverChannel() {
-        return epoll ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+        return epoll() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
     }
 
     ChannelFactory<SocketChannel> sockets() {
-        return epoll ? EpollSocketChannel::new : NioSocketChannel::new;
+        return epoll() ? EpollSocketChannel::new : NioSocketChannel::new;
     }
 
     /** Adds a user and returns the loop that its endpoint runs on. */
@@ -86,9 +91,8 @@ final class EventLoops {
     }
 
     private EventLoop startLoop(Running in, String name) {
-        IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         ThreadFactory thread = task -> in.thread(task, name);
-        return new SingleThreadIoEventLoop(null, thread, io);
+        return Libraries.isNetty42() ? Netty42Loops.create(epoll(), thread) : Netty41Loops.create(epoll(), thread);
     }
 
     /** Removes a user. The last user stops the threads and waits for them as {@link #awaitEnd} does. */

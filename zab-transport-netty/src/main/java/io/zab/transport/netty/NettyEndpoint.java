@@ -24,12 +24,14 @@ import io.zab.transport.Waiting;
 import io.zab.transport.netty.wire.Wire;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,9 +54,6 @@ final class NettyEndpoint implements Endpoint {
 
     /** How long {@link #close()} waits for a listener. */
     static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(2);
-
-    /** How long {@link #start} waits for the event loop. The first bind loads many classes, which is slow under load. */
-    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /**
      * The limit for pending inbound handshakes. At the limit, the oldest connection without a hello is closed, since a
@@ -104,7 +103,8 @@ final class NettyEndpoint implements Endpoint {
         this.hello = hello;
         this.listener = listener;
         this.linkErrors = new LinkErrorReporter(self, listener);
-        RandomGenerator random = RandomGenerator.getDefault();
+        // RandomGenerator.getDefault() would need the module jdk.random, which a trimmed runtime may lack.
+        RandomGenerator random = new SplittableRandom();
         addresses.forEach((peer, address) -> {
             if (!peer.equals(self)) {
                 connectors.put(peer, new PeerConnector(this, address, new Backoff(random)));
@@ -130,7 +130,13 @@ final class NettyEndpoint implements Endpoint {
         // outlive the application.
         Promise<Channel> bound = loop.newPromise();
         execute(() -> {
-            ChannelFuture binding = bootstrap.bind(bind);
+            ChannelFuture binding;
+            try {
+                binding = bootstrap.bind(bind);
+            } catch (RuntimeException | LinkageError e) {
+                bound.setFailure(e);
+                return;
+            }
             if (binding.isDone() && !binding.isSuccess()) {
                 // A channel without a socket has no event loop, so adding a listener would start Netty's global
                 // executor thread.
@@ -145,7 +151,7 @@ final class NettyEndpoint implements Endpoint {
                 }
             });
         });
-        long until = System.nanoTime() + START_NANOS;
+        long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(transport.bindMillis());
         if (!Waiting.uninterruptibly(until, left -> bound.await(left, TimeUnit.NANOSECONDS))) {
             bound.addListener(late -> {
                 if (late.isSuccess()) {
@@ -153,7 +159,8 @@ final class NettyEndpoint implements Endpoint {
                 }
             });
             throw new StartException("Peer " + self + " cannot listen on port " + bind.getPort() + " of "
-                    + bind.getAddress() + ": the threads of its transport are blocked; "
+                    + bind.getAddress() + ": the threads of its transport did not respond within "
+                    + transport.bindMillis() + " ms; "
                     + transport.loops().stackTraces());
         }
         if (bound.cause() != null) {
@@ -172,6 +179,9 @@ final class NettyEndpoint implements Endpoint {
     }
 
     private StartException cannotListen(InetSocketAddress bind, Throwable cause) {
+        if (cause instanceof LinkageError || cause.getCause() instanceof LinkageError) {
+            return Libraries.unusableNetty(cause);
+        }
         String at = "Peer " + self + " cannot listen on port " + bind.getPort() + " of " + bind.getAddress();
         String message = String.valueOf(cause.getMessage());
         if (message.contains("in use")) {
@@ -240,8 +250,18 @@ final class NettyEndpoint implements Endpoint {
         return ++helloNumbers;
     }
 
-    long handshakeMillis() {
+    /** Returns the timeout for a name lookup and for connecting. */
+    long connectMillis() {
         return transport.handshakeMillis();
+    }
+
+    /**
+     * Returns the timeout for the exchange of hellos. Unlike connecting, that needs CPU time in the other process, so it
+     * grows with the follower timeout, which operators raise for slow machines.
+     */
+    long handshakeMillis() {
+        Duration follower = hello().followerTimeout();
+        return Math.max(connectMillis(), 2 * Math.min(TimeUnit.MILLISECONDS.convert(follower), Integer.MAX_VALUE));
     }
 
     boolean isClosed() {
@@ -266,7 +286,7 @@ final class NettyEndpoint implements Endpoint {
         return new Bootstrap()
                 .group(loop)
                 .channelFactory(transport.sockets())
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) handshakeMillis())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectMillis())
                 // Netty's resolver would start its global executor, whose thread outlives close().
                 .disableResolver()
                 .handler(new ChannelInitializer<>() {

@@ -10,7 +10,6 @@ import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.Transport;
-import io.zab.transport.netty.wire.Wire;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -34,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Several nodes in one JVM may share a transport and its daemon threads ({@code zab-network-1} and so on). The
  * threads run while any of these nodes is open. The transport uses epoll on Linux and NIO elsewhere.
+ *
+ * <p>It runs on Netty 4.1.100 or newer, including 4.2, and on protobuf-java 3.25, or 4.28 or newer. On JDK 24 and later,
+ * pass {@code --enable-native-access=ALL-UNNAMED} to the JVM to allow the epoll library without a warning.
  */
 public final class NettyTransport implements Transport {
     private final @Nullable String bindHost;
@@ -41,8 +43,9 @@ public final class NettyTransport implements Transport {
     private final long queueBytesMax;
     private final long handshakeMillis;
     private final long ownNameMillis;
+    private final long bindMillis;
     private final EventLoops loops;
-    private final ChannelFactory<SocketChannel> sockets;
+    private final @Nullable ChannelFactory<SocketChannel> sockets;
     private final NameLookup names;
     private final List<NettyEndpoint> endpoints = new CopyOnWriteArrayList<>();
 
@@ -52,8 +55,9 @@ public final class NettyTransport implements Transport {
         this.queueBytesMax = builder.queueBytesMax;
         this.handshakeMillis = builder.handshakeMillis;
         this.ownNameMillis = builder.ownNameMillis;
+        this.bindMillis = builder.bindMillis;
         this.loops = new EventLoops(builder.threads, builder.epoll);
-        this.sockets = builder.sockets == null ? loops.sockets() : builder.sockets;
+        this.sockets = builder.sockets;
         this.names = new NameLookup(builder.names);
     }
 
@@ -74,7 +78,7 @@ public final class NettyTransport implements Transport {
      */
     @Override
     public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
-        requireLibraries();
+        Libraries.require();
         PeerId self = hello.get().peer();
         PeerAddress own = addresses.get(self);
         if (own == null) {
@@ -88,6 +92,9 @@ public final class NettyTransport implements Transport {
         } catch (RuntimeException e) {
             endpoint.close();
             throw e;
+        } catch (LinkageError e) {
+            endpoint.close();
+            throw Libraries.unusableNetty(e);
         }
         return endpoint;
     }
@@ -95,28 +102,12 @@ public final class NettyTransport implements Transport {
     private EventLoop loop(PeerId self) {
         try {
             return loops.retain();
+        } catch (LinkageError e) {
+            throw Libraries.unusableNetty(e);
         } catch (RuntimeException e) {
             throw new StartException(
                     "Peer " + self + " cannot start its network threads: " + e
                             + ". Check the limit on open files (ulimit -n)",
-                    e);
-        }
-    }
-
-    /**
-     * Fails early if the application brings older versions of Netty or protobuf. Otherwise every connection would fail
-     * on a network thread without a useful error.
-     */
-    private static void requireLibraries() {
-        try {
-            var unused = Wire.Frame.getDefaultInstance();
-            Class.forName("io.netty.channel.IoHandlerFactory", false, NettyTransport.class.getClassLoader());
-        } catch (LinkageError | ClassNotFoundException e) {
-            throw new StartException(
-                    "The class path has a Netty or protobuf-java that is older than zab-transport-netty requires: "
-                            + (e.getCause() == null ? e : e.getCause())
-                            + ". Find its source with mvn dependency:tree, and set the required version in"
-                            + " dependencyManagement",
                     e);
         }
     }
@@ -162,7 +153,7 @@ public final class NettyTransport implements Transport {
 
     /** Returns the socket factory for outgoing connections. */
     ChannelFactory<SocketChannel> sockets() {
-        return sockets;
+        return sockets == null ? loops.sockets() : sockets;
     }
 
     NameLookup names() {
@@ -175,6 +166,10 @@ public final class NettyTransport implements Transport {
 
     long handshakeMillis() {
         return handshakeMillis;
+    }
+
+    long bindMillis() {
+        return bindMillis;
     }
 
     void onEndpointClosed(NettyEndpoint endpoint, long untilNanos) {
@@ -192,6 +187,7 @@ public final class NettyTransport implements Transport {
         private long queueBytesMax = 32L << 20;
         private long handshakeMillis = 2_000;
         private long ownNameMillis = 30_000;
+        private long bindMillis = 60_000;
         private int threads = Math.min(2, Runtime.getRuntime().availableProcessors());
         private boolean epoll = true;
         private @Nullable ChannelFactory<SocketChannel> sockets;
@@ -257,7 +253,7 @@ public final class NettyTransport implements Transport {
             return this;
         }
 
-        /** Sets the timeout that applies separately to name lookup, connecting and the handshake. */
+        /** Sets the timeout for name lookup and for connecting, and the minimum timeout for the handshake. */
         Builder handshakeMillis(long millis) {
             handshakeMillis = millis;
             return this;
@@ -269,6 +265,15 @@ public final class NettyTransport implements Transport {
          */
         Builder ownNameMillis(long millis) {
             ownNameMillis = millis;
+            return this;
+        }
+
+        /**
+         * Sets the timeout for binding the port. It is long, because the first bind loads most of Netty, which takes
+         * many seconds under a small CPU limit, and startup does not retry.
+         */
+        Builder bindMillis(long millis) {
+            bindMillis = millis;
             return this;
         }
 

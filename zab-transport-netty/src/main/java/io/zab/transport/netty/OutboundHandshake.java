@@ -36,7 +36,7 @@ final class OutboundHandshake implements Phase {
     }
 
     void start() {
-        limit("its name could not be looked up");
+        limit("its name could not be looked up", endpoint.connectMillis());
         var unused = endpoint.lookup(address.host())
                 .whenComplete((found, failure) -> endpoint.execute(() -> {
                     if (!ended && failure != null) {
@@ -55,7 +55,7 @@ final class OutboundHandshake implements Phase {
     }
 
     private void connect(InetAddress host) {
-        limit("no connection could be made");
+        limit("no connection could be made", endpoint.connectMillis());
         ChannelFuture future = endpoint.connect(new InetSocketAddress(host, address.port()), this);
         if (future.isDone() && !future.isSuccess()) {
             // No socket could be created, perhaps for lack of file descriptors. The channel has no event loop, so it
@@ -88,7 +88,7 @@ final class OutboundHandshake implements Phase {
     }
 
     private void sayHello(Connection connected) {
-        limit("it accepted the connection, but did not complete the handshake");
+        limit("it accepted the connection, but did not complete the handshake", endpoint.handshakeMillis());
         connection = connected;
         connected.sendPreface();
         Hello hello = endpoint.hello();
@@ -181,11 +181,10 @@ final class OutboundHandshake implements Phase {
         fail("it violated the protocol. " + why.getMessage());
     }
 
-    private void limit(String otherwise) {
+    private void limit(String otherwise, long millis) {
         if (limit != null) {
             limit.cancel(false);
         }
-        long millis = endpoint.handshakeMillis();
         limit = endpoint.schedule(() -> fail(otherwise + " within " + millis + " ms"), millis, TimeUnit.MILLISECONDS);
     }
 

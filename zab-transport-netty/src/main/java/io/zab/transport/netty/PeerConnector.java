@@ -105,7 +105,7 @@ final class PeerConnector {
     private long timeoutNanos() {
         return Math.min(
                 endpoint.hello().followerTimeout().toNanos(),
-                TimeUnit.MILLISECONDS.toNanos(endpoint.handshakeMillis()) / 2);
+                TimeUnit.MILLISECONDS.toNanos(endpoint.connectMillis()) / 2);
     }
 
     private String secondProcessReason(Link old, InboundHandshake caller) {

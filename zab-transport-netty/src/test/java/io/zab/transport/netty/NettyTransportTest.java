@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests address problems: unresolvable names, ports in use and addresses that are not local. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -232,10 +232,10 @@ class NettyTransportTest {
         assertThat(start.get(30, TimeUnit.SECONDS)).isTrue();
     }
 
-    /** Hides classes to simulate older versions of the libraries. */
+    /** {@link LibraryVersionsTest} uses real jars of other versions. */
     @ParameterizedTest
-    @ValueSource(strings = {"com.google.protobuf.", "io.netty.channel.IoHandlerFactory"})
-    void reportsIncompatibleLibrariesAtStartup(String missing) throws Exception {
+    @CsvSource({"com.google.protobuf., needs protobuf-java 3.25", "io.netty.bootstrap., needs Netty 4.1.100"})
+    void reportsMissingLibrariesAtStartup(String missing, String needed) throws Exception {
         ClassLoader application = getClass().getClassLoader();
         ClassLoader loader = new ClassLoader(application) {
             @Override
@@ -265,7 +265,7 @@ class NettyTransportTest {
                 .invoke(null);
         assertThatThrownBy(() -> new TestPeer(transport, hello(2), addresses))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("The class path has a Netty or protobuf-java that is older")
+                .hasMessageContaining(needed)
                 .hasMessageContaining("mvn dependency:tree");
     }
 
