@@ -1,0 +1,91 @@
+package io.zab.transport.netty;
+
+import static io.zab.transport.netty.HandshakeTest.hello;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.netty.channel.EventLoop;
+import io.zab.PeerAddress;
+import io.zab.PeerId;
+import io.zab.StartException;
+import io.zab.testkit.transport.FreePorts;
+import io.zab.testkit.transport.TestPeer;
+import io.zab.transport.Waiting;
+import java.time.Duration;
+import java.util.SortedMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Tests the startup and handshake deadlines when this process or a peer gets little CPU time. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("long")
+class SlowMachineTest {
+    /** Longer than the deadlines that apply on a fast machine. */
+    private static final Duration DELAY = Duration.ofMillis(2_500);
+
+    private final SortedMap<PeerId, PeerAddress> addresses = FreePorts.addresses(3);
+    private final CountDownLatch released = new CountDownLatch(1);
+
+    @Test
+    void startsWhenBindingTakesSeconds() throws Exception {
+        try (NettyTransport transport = NettyTransport.builder().threads(1).build()) {
+            occupy(transport.loops().retain(), DELAY);
+            try (TestPeer two = new TestPeer(transport, hello(2), addresses);
+                    TestPeer one = new TestPeer(transport, hello(1), addresses)) {
+                one.link(2);
+                two.link(1);
+                assertThat(two.linked(1)).isTrue();
+            } finally {
+                transport.loops().release(System.nanoTime());
+            }
+        }
+    }
+
+    @Test
+    void reportsABlockedEventLoopWithItsStack() {
+        try (NettyTransport transport =
+                NettyTransport.builder().threads(1).bindMillis(100).build()) {
+            occupy(transport.loops().retain(), Duration.ofMinutes(1));
+            try {
+                assertThatThrownBy(() -> new TestPeer(transport, hello(2), addresses))
+                        .isInstanceOf(StartException.class)
+                        .hasMessageContaining("did not respond within 100 ms")
+                        .hasMessageContaining("zab-network-1");
+            } finally {
+                released.countDown();
+                transport.loops().release(System.nanoTime());
+            }
+        }
+    }
+
+    @Test
+    void waitsForASlowHelloIfTheFollowerTimeoutIsLong() throws Exception {
+        try (NettyTransport transport =
+                        NettyTransport.builder().threads(1).handshakeMillis(100).build();
+                TestPeer two =
+                        new TestPeer(transport, hello(2, Duration.ofSeconds(1), Duration.ofSeconds(30)), addresses);
+                RawPeer slow = new RawPeer(addresses.get(PeerId.of(2)))) {
+            slow.preface(HelloCodec.VERSION_MIN, HelloCodec.VERSION_MAX).readPreface();
+            // Timers of one loop fire in order, so a handshake timer of 100 ms would have fired before this one.
+            transport
+                    .loops()
+                    .retain()
+                    .schedule(() -> {}, 200, TimeUnit.MILLISECONDS)
+                    .get();
+            transport.loops().release(System.nanoTime());
+
+            slow.send(HelloCodec.encode(hello(1), 1));
+            assertThat(slow.read().hasHello()).isTrue();
+            slow.ready();
+            two.link(1);
+        }
+    }
+
+    private void occupy(EventLoop loop, Duration time) {
+        loop.execute(() -> Waiting.uninterruptibly(
+                System.nanoTime() + time.toNanos(), left -> released.await(left, TimeUnit.NANOSECONDS)));
+    }
+}
