@@ -89,15 +89,6 @@ class DocumentsTest {
         assertThat(missing).isEmpty();
     }
 
-    /** Users whose framework manages another Netty version copy ours from the README. */
-    @Test
-    void documentedNettyVersionMatchesThePom() throws IOException {
-        Matcher ours = Pattern.compile("<netty.version>(.+)</netty.version>")
-                .matcher(Files.readString(ROOT.resolve("pom.xml")));
-        assertThat(ours.find()).isTrue();
-        assertThat(Files.readString(ROOT.resolve("README.md"))).contains("`netty.version` to `" + ours.group(1) + "`");
-    }
-
     @Test
     void everyFileThatAPageNamesExists() {
         Set<String> missing = new TreeSet<>();

@@ -32,6 +32,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** When a node stops after a failure, every pending future fails with a documented exception. */
@@ -81,6 +83,7 @@ class StoppedByItselfTest {
     }
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "renames a folder that holds open files")
     void storageFailureOnLeaderFailsAllFutures() throws Exception {
         Timeouts longTimeouts = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(60), Duration.ofSeconds(60));
         try (TestCluster cluster = new TestCluster("storage", 3)) {

@@ -31,6 +31,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 class FileDiskTest {
@@ -38,6 +40,7 @@ class FileDiskTest {
     private Path temporary;
 
     @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs POSIX permissions")
     void createsOwnerOnlyDirectoryAndReopensIt() throws IOException {
         Path directory = temporary.resolve("deep/data");
         List<Batch> batches;

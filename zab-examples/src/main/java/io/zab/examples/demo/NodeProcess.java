@@ -95,6 +95,8 @@ final class NodeProcess {
                 // Use a small heap and the serial collector, because several nodes share one machine.
                 "-Xmx512m",
                 "-XX:+UseSerialGC",
+                // The manifest's Enable-Native-Access applies only to java -jar.
+                "--enable-native-access=ALL-UNNAMED",
                 "-cp",
                 classPath,
                 "io.zab.examples.Main",

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a minimal demo with real processes, sockets and disks. */
@@ -41,6 +43,7 @@ class DemoTest {
 
     @Test
     @Tag("long")
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGTERM")
     void aRollingRestartFailsNoRequest(@TempDir Path directory) throws Exception {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         DemoResult result = Demo.execute(new PrintStream(printed, true, StandardCharsets.UTF_8), directory, 3, 3, 0, 3);

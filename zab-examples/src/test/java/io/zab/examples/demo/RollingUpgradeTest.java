@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -22,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("long")
 @Timeout(300)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGTERM and Bash")
 class RollingUpgradeTest {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
     private static final int WRITES_PER_STEP = 50;

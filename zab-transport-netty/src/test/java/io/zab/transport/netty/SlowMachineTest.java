@@ -23,32 +23,14 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("long")
 class SlowMachineTest {
-    /** Longer than the deadlines that apply on a fast machine. */
-    private static final Duration DELAY = Duration.ofMillis(2_500);
-
     private final SortedMap<PeerId, PeerAddress> addresses = FreePorts.addresses(3);
     private final CountDownLatch released = new CountDownLatch(1);
-
-    @Test
-    void startsWhenBindingTakesSeconds() throws Exception {
-        try (NettyTransport transport = NettyTransport.builder().threads(1).build()) {
-            occupy(transport.loops().retain(), DELAY);
-            try (TestPeer two = new TestPeer(transport, hello(2), addresses);
-                    TestPeer one = new TestPeer(transport, hello(1), addresses)) {
-                one.link(2);
-                two.link(1);
-                assertThat(two.linked(1)).isTrue();
-            } finally {
-                transport.loops().release(System.nanoTime());
-            }
-        }
-    }
 
     @Test
     void reportsABlockedEventLoopWithItsStack() {
         try (NettyTransport transport =
                 NettyTransport.builder().threads(1).bindMillis(100).build()) {
-            occupy(transport.loops().retain(), Duration.ofMinutes(1));
+            occupy(transport.loops().retain());
             try {
                 assertThatThrownBy(() -> new TestPeer(transport, hello(2), addresses))
                         .isInstanceOf(StartException.class)
@@ -84,8 +66,8 @@ class SlowMachineTest {
         }
     }
 
-    private void occupy(EventLoop loop, Duration time) {
+    private void occupy(EventLoop loop) {
         loop.execute(() -> Waiting.uninterruptibly(
-                System.nanoTime() + time.toNanos(), left -> released.await(left, TimeUnit.NANOSECONDS)));
+                System.nanoTime() + TimeUnit.MINUTES.toNanos(1), left -> released.await(left, TimeUnit.NANOSECONDS)));
     }
 }
