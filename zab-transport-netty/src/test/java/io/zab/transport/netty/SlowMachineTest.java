@@ -50,7 +50,6 @@ class SlowMachineTest {
                 TestPeer two =
                         new TestPeer(transport, hello(2, Duration.ofSeconds(1), Duration.ofSeconds(30)), addresses);
                 RawPeer slow = new RawPeer(addresses.get(PeerId.of(2)))) {
-            slow.preface(HelloCodec.VERSION_MIN, HelloCodec.VERSION_MAX).readPreface();
             // Timers of one loop fire in order, so a handshake timer of 100 ms would have fired before this one.
             transport
                     .loops()
@@ -59,7 +58,7 @@ class SlowMachineTest {
                     .get();
             transport.loops().release(System.nanoTime());
 
-            slow.send(HelloCodec.encode(hello(1), 1));
+            slow.hello(hello(1), 1).readPreface();
             assertThat(slow.read().hasHello()).isTrue();
             slow.ready();
             two.link(1);
