@@ -3,7 +3,9 @@ package io.zab.transport.netty;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.epoll.Epoll;
 import io.zab.StartException;
+import io.zab.transport.Hello;
 import io.zab.transport.netty.wire.Wire;
+import java.io.IOException;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,9 +25,10 @@ final class Libraries {
     /**
      * Fails if a library is unusable. Otherwise every connection would fail on a network thread without a useful error.
      *
+     * @param hello a message to encode and parse as a trial
      * @throws StartException naming the library, the version found and the version needed
      */
-    static void require() {
+    static void require(Hello hello) {
         try {
             // The newest method that the transport calls. Its presence is more reliable than the version files, which
             // a merged jar may take from an unrelated, shaded copy of Netty.
@@ -39,8 +42,10 @@ final class Libraries {
             throw unusableProtobuf(protobuf, null);
         }
         try {
-            var unused = Wire.Frame.getDefaultInstance();
-        } catch (LinkageError e) {
+            // This also loads the wire classes before the first handshake's timer starts, which takes seconds under a
+            // small CPU limit.
+            var unused = Wire.Frame.parseFrom(HelloCodec.encode(hello, 0).toByteArray());
+        } catch (LinkageError | IOException e) {
             throw unusableProtobuf(protobuf, e);
         }
     }

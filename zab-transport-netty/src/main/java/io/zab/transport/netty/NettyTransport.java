@@ -78,8 +78,9 @@ public final class NettyTransport implements Transport {
      */
     @Override
     public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
-        Libraries.require();
-        PeerId self = hello.get().peer();
+        Hello first = hello.get();
+        Libraries.require(first);
+        PeerId self = first.peer();
         PeerAddress own = addresses.get(self);
         if (own == null) {
             throw new StartException("Peer " + self + " has no address of its own among " + addresses.values());
