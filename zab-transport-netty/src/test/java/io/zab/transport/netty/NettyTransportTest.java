@@ -218,6 +218,7 @@ class NettyTransportTest {
                     .hasMessageContaining("two:7400: the host name was not found within 100 ms. Check this host's DNS");
         } finally {
             never.countDown();
+            awaitLookupThreads();
         }
     }
 
@@ -293,6 +294,7 @@ class NettyTransportTest {
                     .contains("could not be looked up within 200 ms");
         } finally {
             never.countDown();
+            awaitLookupThreads();
         }
     }
 
@@ -312,6 +314,16 @@ class NettyTransportTest {
                     LinkEvent.Unreachable.class,
                     event -> event.peer() == 1 && String.valueOf(event.why()).contains("but found peer 3"));
             assertThat(two.linked(1)).isFalse();
+        }
+    }
+
+    /** A lookup that outlasted close() ends on its own, and must not be taken for a leak of the next test. */
+    private static void awaitLookupThreads() {
+        long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            if (thread.getName().equals("zab-network-names")) {
+                assertThat(Waiting.forEnd(thread, until)).isTrue();
+            }
         }
     }
 
