@@ -97,7 +97,6 @@ final class WorkCommand extends CommandGroup {
             description = "Run a worker on a node until Ctrl-C, and print each item that it starts or stops.")
     private static final class Join extends OnGroup {
         private static final Duration RENEW_EVERY = Duration.ofMillis(100);
-        private static final Duration ANSWER = Duration.ofSeconds(1);
 
         @CommandLine.Option(
                 names = "--capacity",
@@ -142,7 +141,7 @@ final class WorkCommand extends CommandGroup {
 
         private Answer send(String method, String worker) throws InterruptedException {
             try {
-                return successful(client.send(lastServer(), method, worker, NO_BODY, ANSWER));
+                return successful(client.send(lastServer(), method, worker, NO_BODY, Duration.ofMillis(ttlMillis)));
             } catch (IOException e) {
                 throw new CommandFailed(
                         ExitStatus.FAILED,
