@@ -9,6 +9,7 @@ enum Activity {
     EXPIRIES,
     FAST_RELEASES,
     CHECKED_TIMERS,
+    STALE_TICKS,
     /** Snapshots that a process restored at its start. */
     RESTORES,
     /** Snapshots that replaced the state of a process that had a session. */

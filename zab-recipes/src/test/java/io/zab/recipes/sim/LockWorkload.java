@@ -128,10 +128,12 @@ final class LockWorkload implements RecipeWorkload {
                     }
                 },
                 failure -> {});
-        node.after(run.upToLeases(run.isLoaded() && run.oneIn(4) ? 4 : 0.1), () -> {
-            run.expect(node, hold.release(), released -> {});
-            run.check(!hold.isValid(), "ReleasedIsInvalid", "%s is valid after its release", granted);
-        });
+        node.after(
+                run.isLoaded() && run.oneIn(5) ? run.random.nextLong(3 * run.leaseNanos()) : run.upToLeases(0.1),
+                () -> {
+                    run.expect(node, hold.release(), released -> {});
+                    run.check(!hold.isValid(), "ReleasedIsInvalid", "%s is valid after its release", granted);
+                });
     }
 
     @Override

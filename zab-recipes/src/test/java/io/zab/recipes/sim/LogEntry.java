@@ -15,13 +15,17 @@ record LogEntry(long zxid, int proposer, byte[] bytes, Object result) {
     static final int BARRIERS = 8;
 
     boolean isFor(int part) {
-        return bytes.length > 0 && bytes[0] == part;
+        return bytes[0] == part;
     }
 
     /** Returns the command if the record is for this part; else null. */
     <C> C command(int part, Codec<C> codec) {
+        return decode(bytes, part, codec);
+    }
+
+    static <C> C decode(byte[] record, int part, Codec<C> codec) {
         try {
-            return isFor(part) ? codec.decode(Arrays.copyOfRange(bytes, 1, bytes.length)) : null;
+            return record[0] == part ? codec.decode(Arrays.copyOfRange(record, 1, record.length)) : null;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -49,7 +49,7 @@ final class RecipeRun implements Workload {
     /** A node starts no operation while it has so many requests whose futures have not completed. */
     private static final int PENDING_MAX = 12;
 
-    private static final int FILLER_RECORDS = 20;
+    private static final int FILLER_RECORDS = 40;
 
     final SplittableRandom random;
 
@@ -80,7 +80,7 @@ final class RecipeRun implements Workload {
         leaseNanos = timeout * random.nextInt(2, 4);
         paceNanos = timeout / random.nextInt(2, 12);
         fastRelease = oneIn(4);
-        fillsLog = oneIn(2);
+        fillsLog = !oneIn(3);
         reference = new Reference(settings(PeerId.of(1)));
         sessions = new SessionChecks(this);
         while (workloads.isEmpty()) {
@@ -137,12 +137,17 @@ final class RecipeRun implements Workload {
                 if (pending.getOrDefault(node, 0) < PENDING_MAX) {
                     pick(workloads).act(node);
                 }
-                if (fillsLog && oneIn(20)) {
+                if (fillsLog && oneIn(4) && missesAFollower(node)) {
                     proposeFiller(node);
                 }
                 actLater(node);
             }
         });
+    }
+
+    private boolean missesAFollower(SimNode node) {
+        return node.zab().client().isLeading()
+                && openNodes().stream().anyMatch(other -> !other.equals(node) && !node.isReachable(other.id()));
     }
 
     /** Fills log segments, so that they are compacted and a peer that is behind needs a snapshot. */

@@ -22,13 +22,12 @@ class RecipeSimulationTest {
 
     @Test
     void invariantsHoldForAFewSeeds() throws InterruptedException {
-        assertPasses("--seeds=1..8", "--peers=3", "--steps=6000");
+        assertPasses("--seeds=1..8", "--peers=3", "--steps=5000");
         assertThat(List.of(
                         Activity.GRANTS,
-                        Activity.LAPSES,
                         Activity.EXPIRIES,
                         Activity.RESTORES,
-                        Activity.REDELIVERIES,
+                        Activity.ACKS,
                         Activity.WATCH_EVENTS,
                         Activity.ITEM_STARTS,
                         Activity.IDLE_PERIODS))

@@ -6,6 +6,7 @@ import io.zab.recipes.internal.client.Client;
 import io.zab.recipes.internal.client.Lease;
 import io.zab.recipes.internal.client.Observer;
 import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.state.Timers;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.TreeMap;
 /** Checks that a session ends only after its lease has run out, and that no session outlives its process. */
 final class SessionChecks {
     private static final Codec<Sessions.Command> COMMANDS = Codec.records(Sessions.Command.class);
+    private static final Codec<Timers.Tick> TICKS = Codec.records(Timers.Tick.class);
 
     private record Owner(SimNode node, Lease lease) {}
 
@@ -38,6 +40,7 @@ final class SessionChecks {
                 Lease lease = client.session().usableLease();
                 if (lease != null) {
                     owners.put(lease.session(), new Owner(node, lease));
+                    node.leaseBound.onLease(lease);
                     run.note(node.id(), "has session", new Zxid(lease.session()).toString());
                 }
                 if (hadSession) {
@@ -49,6 +52,7 @@ final class SessionChecks {
     }
 
     void afterRecord(LogEntry entry) {
+        checkTick(entry);
         Sessions sessions = run.reference().state().sessions();
         for (Known each : List.copyOf(known.values())) {
             if (sessions.get(each.session().id()) == null) {
@@ -65,6 +69,18 @@ final class SessionChecks {
                     run.count(Activity.REFUTATIONS);
                 }
             }
+        }
+    }
+
+    private void checkTick(LogEntry entry) {
+        Timers.Tick tick = entry.command(LogEntry.TICK, TICKS);
+        if (tick != null && tick.epoch() != new Zxid(entry.zxid()).epoch()) {
+            run.count(Activity.STALE_TICKS);
+            run.check(
+                    run.reference().state().timers().lastTick() != entry.zxid(),
+                    "StaleTickIsVoid",
+                    "%s moved the clock in a later epoch",
+                    tick);
         }
     }
 

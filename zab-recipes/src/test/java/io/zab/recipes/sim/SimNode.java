@@ -33,6 +33,8 @@ final class SimNode implements ProcessClient, Port {
 
     private static final long HOP_NANOS = 200_000;
 
+    final LeaseBound leaseBound;
+
     private final RecipeRun run;
     private final Deque<Runnable> inbox = new ArrayDeque<>();
     private ProcessHost host;
@@ -44,6 +46,7 @@ final class SimNode implements ProcessClient, Port {
 
     SimNode(RecipeRun run) {
         this.run = run;
+        this.leaseBound = new LeaseBound(run, this);
     }
 
     Engine zab() {
@@ -182,6 +185,7 @@ final class SimNode implements ProcessClient, Port {
 
     @Override
     public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
+        leaseBound.onPropose(record);
         host.propose(
                 record,
                 deadline.toNanos(),
@@ -191,9 +195,13 @@ final class SimNode implements ProcessClient, Port {
 
     @Override
     public void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion) {
+        long began = nanoTime();
         host.read(
                 deadline.toNanos(),
-                () -> locked(() -> completion.complete(new Zxid(client.state().zxid()), null)),
+                () -> {
+                    leaseBound.onRead(began);
+                    locked(() -> completion.complete(new Zxid(client.state().zxid()), null));
+                },
                 cause -> post(() -> completion.complete(null, exception(new Outcome.NotApplied(cause)))));
     }
 

@@ -40,11 +40,6 @@ public final class RunControl {
         return options.timings;
     }
 
-    /** Returns the number of records after which a leader starts a new epoch. */
-    public long epochRecordsMax() {
-        return options.limits.epochRecordsMax();
-    }
-
     /** Returns how far a clock's rate may differ from virtual time without a {@link Fault#CLOCK}, in permille. */
     public int clockDriftPermille() {
         return options.clockDrift;
