@@ -25,9 +25,6 @@ import java.util.WeakHashMap;
  * describes the options. The exit status is 0 if every invariant held, 1 if one was violated and 2 on a usage error.
  */
 public final class RecipeCampaign {
-    /** A lease lasts for hundreds of events, so these runs are longer than the simulator's own. */
-    private static final int STEPS = 12_000;
-
     /** Most seeds of the full mix end processes before a lease can run out, so odd seeds use only these faults. */
     private static final Set<Fault> SURVIVABLE = Set.of(
             Fault.PARTITION,
@@ -43,11 +40,12 @@ public final class RecipeCampaign {
             Fault.COUP);
 
     private static final String USAGE = "Usage: RecipeCampaign (--seed=N [--trace] | --seeds=FROM..TO | --minutes=N)"
-            + " [--threads=N] [--lines=N] [--failures=N] [--peers=N] [--steps=N] [--without=FAULT,...]";
+            + " [--threads=N] [--lines=N] [--failures=N] [--peers=N] [--leases=N] [--without=FAULT,...]";
 
     private final PrintStream out;
     private final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
     private final Map<Simulation, RecipeRun> running = Collections.synchronizedMap(new WeakHashMap<>());
+    private int leases = 12;
     private int lines = 60;
     private int failuresToPrint = 3;
     private long lastTraceHash;
@@ -69,7 +67,7 @@ public final class RecipeCampaign {
     }
 
     int run(String... args) throws InterruptedException {
-        Plan plan = Plan.of(1).length(STEPS, Long.MAX_VALUE);
+        Plan plan = Plan.of(1);
         Long last = null;
         Duration time = null;
         int threads = 1;
@@ -85,6 +83,7 @@ public final class RecipeCampaign {
                 }
                 case "minutes" -> time = Duration.ofMillis((long) (Double.parseDouble(value) * 60_000));
                 case "threads" -> threads = Integer.parseInt(value);
+                case "leases" -> leases = Integer.parseInt(value);
                 case "lines" -> lines = Integer.parseInt(value);
                 case "failures" -> failuresToPrint = Integer.parseInt(value);
                 case "trace" -> trace = true;
@@ -120,9 +119,11 @@ public final class RecipeCampaign {
         Set<Fault> faults = plan.seed() % 2 == 0 ? null : SURVIVABLE;
         Setup setup = new Setup(RecipeRun.PAYLOAD_BYTES, 0, faults, true, plan.seed() % 7 == 0);
         Reduction load = plan.reduction().load(0, 0); // The recipes make their own requests and reads.
-        RecipeRun recipes = new RecipeRun(plan.seed());
+        // The cost of a run grows with the square of the cluster size, so most seeds use three peers.
+        int peers = plan.peers() == 0 && plan.seed() % 5 != 0 ? 3 : plan.peers();
+        RecipeRun recipes = new RecipeRun(plan.seed(), leases);
         Simulation simulation =
-                new Simulation(new Options(plan.seed(), plan.peers(), plan.steps(), load, setup), recipes, trace, kept);
+                new Simulation(new Options(plan.seed(), peers, plan.steps(), load, setup), recipes, trace, kept);
         running.put(simulation, recipes);
         return simulation;
     }
@@ -143,10 +144,9 @@ public final class RecipeCampaign {
         out.println(replayLine(plan));
     }
 
-    static String replayLine(Plan plan) {
-        // The plan omits the simulator's default length, which is not the default here.
+    String replayLine(Plan plan) {
         return "replay with: java -cp \"$RECIPES\" " + RecipeCampaign.class.getName() + " " + plan.words()
-                + (plan.steps() == Plan.STEPS ? " --steps=" + Plan.STEPS : "");
+                + " --leases=" + leases;
     }
 
     Map<Activity, Long> counts() {

@@ -57,6 +57,7 @@ final class RecipeRun implements Workload {
     private final List<RecipeWorkload> workloads = new ArrayList<>();
     private final Map<Integer, SimNode> nodes = new TreeMap<>();
     private final Map<SimNode, Integer> pending = new HashMap<>();
+    private final int leases;
     private RunControl control;
     private Reference reference;
     private SessionChecks sessions;
@@ -67,7 +68,9 @@ final class RecipeRun implements Workload {
     private boolean fillsLog;
     private Violation violation;
 
-    RecipeRun(long seed) {
+    /** @param leases the least duration of the faults */
+    RecipeRun(long seed, int leases) {
+        this.leases = leases;
         random = Randoms.of(seed, "recipes");
     }
 
@@ -78,7 +81,7 @@ final class RecipeRun implements Workload {
         control = started;
         long timeout = control.timings().followerTimeout().toNanos();
         leaseNanos = timeout * random.nextInt(2, 4);
-        paceNanos = timeout / random.nextInt(2, 12);
+        paceNanos = timeout * control.peers() / random.nextInt(4, 24);
         fastRelease = oneIn(4);
         fillsLog = !oneIn(3);
         reference = new Reference(settings(PeerId.of(1)));
@@ -177,6 +180,11 @@ final class RecipeRun implements Workload {
             workloads.forEach(workload -> workload.afterRecord(entry));
         }
         return reference.resultAt(transaction.zxid().value());
+    }
+
+    @Override
+    public boolean needsMoreTime() {
+        return now() < leases * leaseNanos;
     }
 
     @Override

@@ -22,7 +22,7 @@ class RecipeSimulationTest {
 
     @Test
     void invariantsHoldForAFewSeeds() throws InterruptedException {
-        assertPasses("--seeds=1..8", "--peers=3", "--steps=5000");
+        assertPasses("--seeds=1..8", "--peers=3", "--leases=5");
         assertThat(List.of(
                         Activity.GRANTS,
                         Activity.EXPIRIES,
@@ -47,13 +47,12 @@ class RecipeSimulationTest {
 
     @Test
     void replayLineRepeatsTheRun() throws InterruptedException {
-        Plan plan = Plan.of(5).peers(3);
+        Plan plan = Plan.of(5).peers(2);
         Simulation original = campaign.simulation(plan, null, 1);
         original.run(plan.until());
 
-        String[] options = RecipeCampaign.replayLine(plan)
-                .replaceFirst(".*RecipeCampaign ", "")
-                .split(" ");
+        String[] options =
+                campaign.replayLine(plan).replaceFirst(".*RecipeCampaign ", "").split(" ");
         assertPasses(options);
         assertThat(campaign.lastTraceHash()).isEqualTo(original.traceHash());
     }

@@ -122,7 +122,7 @@ public final class Simulation implements Environment {
             load.start();
             faults.start();
         }
-        while (steps < options.steps && steps < until && !isBeyond()) {
+        while ((steps < options.steps || workload.needsMoreTime()) && steps < until && !isBeyond()) {
             step();
         }
         if (steps < until && !isBeyond() && (!beyondBudget || isBorne(until))) {

@@ -37,6 +37,11 @@ public interface Workload {
     /** Called before the first event. */
     default void start(RunControl run) {}
 
+    /** Whether the faults must continue although the planned number of events has run. */
+    default boolean needsMoreTime() {
+        return false;
+    }
+
     /** Called when the faults have stopped and the cluster has been healed. */
     default void onHealed() {}
 
