@@ -12,7 +12,7 @@ enum Activity {
     STALE_TICKS,
     /** Snapshots that a process restored at its start. */
     RESTORES,
-    /** Snapshots that replaced the state of a process that had a session. */
+    /** Snapshots that replaced the state of a running process. */
     CATCH_UPS,
     LOST_RESULTS,
     UNKNOWN_OUTCOMES,

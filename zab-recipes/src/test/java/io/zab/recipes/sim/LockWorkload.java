@@ -18,7 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Acquires, cancels and releases a lock, a read-write lock and a semaphore. */
+/** Acquires, cancels and releases a lock, a read-write lock and two semaphores. */
 final class LockWorkload implements RecipeWorkload {
     private static final Codec<LockState.Acquire> COMMANDS = Codec.records(LockState.Acquire.class);
     private static final int PERMITS = 3;
@@ -28,7 +28,10 @@ final class LockWorkload implements RecipeWorkload {
     private static final Resource LOCK = new Resource("lock", 1);
     private static final Resource READ_WRITE = new Resource("read-write", Integer.MAX_VALUE);
     private static final Resource SEMAPHORE = new Resource("semaphore", PERMITS);
-    private static final List<Resource> RESOURCES = List.of(LOCK, READ_WRITE, SEMAPHORE);
+    /** Uncontended and held for long, so that most lapses lose a hold. */
+    private static final Resource POOL = new Resource("pool", 100);
+
+    private static final List<Resource> RESOURCES = List.of(LOCK, READ_WRITE, SEMAPHORE, POOL);
 
     private record Held(SimNode node, Resource resource, int weight, Hold hold) {
         boolean isValid() {
@@ -50,8 +53,8 @@ final class LockWorkload implements RecipeWorkload {
     public void act(SimNode node) {
         Resource resource = run.pick(RESOURCES);
         Duration wait = run.oneIn(2) ? null : run.anyWait();
-        if (resource.equals(SEMAPHORE)) {
-            FencedSemaphore semaphore = node.zab().semaphore(resource.name(), PERMITS);
+        if (resource.equals(SEMAPHORE) || resource.equals(POOL)) {
+            FencedSemaphore semaphore = node.zab().semaphore(resource.name(), resource.capacity());
             int weight = run.random.nextInt(1, PERMITS + 1);
             request(
                     node,
@@ -129,7 +132,9 @@ final class LockWorkload implements RecipeWorkload {
                 },
                 failure -> {});
         node.after(
-                run.isLoaded() && run.oneIn(5) ? run.random.nextLong(3 * run.leaseNanos()) : run.upToLeases(0.1),
+                run.isLoaded() && (resource.equals(POOL) || run.oneIn(8))
+                        ? run.random.nextLong(3 * run.leaseNanos())
+                        : run.upToLeases(0.1),
                 () -> {
                     run.expect(node, hold.release(), released -> {});
                     run.check(!hold.isValid(), "ReleasedIsInvalid", "%s is valid after its release", granted);

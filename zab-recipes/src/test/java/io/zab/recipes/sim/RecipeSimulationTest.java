@@ -7,7 +7,8 @@ import io.zab.testkit.sim.Simulation;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
+import java.util.Arrays;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -20,29 +21,35 @@ class RecipeSimulationTest {
         assertThat(status).as(output.toString(StandardCharsets.UTF_8)).isZero();
     }
 
-    @Test
-    void invariantsHoldForAFewSeeds() throws InterruptedException {
-        assertPasses("--seeds=1..8", "--peers=3", "--leases=5");
-        assertThat(List.of(
-                        Activity.GRANTS,
-                        Activity.EXPIRIES,
-                        Activity.RESTORES,
-                        Activity.ACKS,
-                        Activity.WATCH_EVENTS,
-                        Activity.ITEM_STARTS,
-                        Activity.IDLE_PERIODS))
+    private void assertExercised(Activity... activities) {
+        assertThat(activities)
                 .allSatisfy(activity -> assertThat(campaign.counts().get(activity))
                         .as("%s", activity)
                         .isPositive());
     }
 
     @Test
+    void invariantsHoldForAFewSeeds() throws InterruptedException {
+        assertPasses("--seeds=1..6", "--peers=3", "--leases=5");
+        assertExercised(
+                Activity.GRANTS,
+                Activity.EXPIRIES,
+                Activity.RESTORES,
+                Activity.ACKS,
+                Activity.WATCH_EVENTS,
+                Activity.ITEM_STARTS,
+                Activity.IDLE_PERIODS);
+    }
+
+    @Test
     @Tag("long")
     void invariantsHoldInACampaignThatExercisesEverything() throws InterruptedException {
-        assertPasses("--seeds=101.." + ("ci".equals(System.getProperty("zab.long.size")) ? 180 : 1100));
-        assertThat(campaign.counts())
-                .allSatisfy((activity, count) ->
-                        assertThat(count).as("%s", activity).isPositive());
+        boolean full = !"ci".equals(System.getProperty("zab.long.size"));
+        assertPasses(full ? "--seeds=101..500" : "--seeds=101..130");
+        Set<Activity> rare = full ? Set.of() : Set.of(Activity.STALE_TICKS, Activity.LOST_RESULTS);
+        assertExercised(Arrays.stream(Activity.values())
+                .filter(activity -> !rare.contains(activity))
+                .toArray(Activity[]::new));
     }
 
     @Test

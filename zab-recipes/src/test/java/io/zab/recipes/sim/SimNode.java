@@ -101,7 +101,7 @@ final class SimNode implements ProcessClient, Port {
 
     @Override
     public void restore(DataInputStream in) throws IOException {
-        run.count(client.session().id() == 0 ? Activity.RESTORES : Activity.CATCH_UPS);
+        run.count(client.state().zxid() == 0 ? Activity.RESTORES : Activity.CATCH_UPS);
         client.restore(in);
     }
 
