@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Command-line model checker: explores every execution of a three-peer cluster up to a bounded number of choices.
  *
  * <p>Without options, it explores every start state to its default bounds and then checks leader election on every
- * connectivity graph. An unknown option prints the list of options.
+ * connectivity graph. {@code --help} prints the list of options.
  *
  * <p>The exit status is 0 if all invariants held, 1 if one was violated, and 2 for an invalid command line.
  */
@@ -26,6 +26,7 @@ public final class Exhaust {
               --states=N       Stop after N states for each start state and bound.
               --first          Stop at the first violation.
               --graphs         Only check leader election on every connectivity graph.
+              -h, --help       Show this help.
             """;
 
     private static final int NEARBY_DEPTH = 5;
@@ -40,7 +41,7 @@ public final class Exhaust {
     private boolean graphsOnly;
     private boolean list;
 
-    private Exhaust() {}
+    Exhaust() {}
 
     /**
      * Runs the search and exits the JVM with the status described above.
@@ -51,7 +52,11 @@ public final class Exhaust {
         System.exit(new Exhaust().run(args, System.out));
     }
 
-    private int run(String[] args, PrintStream out) {
+    int run(String[] args, PrintStream out) {
+        if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
+            out.print(USAGE);
+            return 0;
+        }
         try {
             for (String arg : args) {
                 parse(arg);

@@ -13,13 +13,14 @@ import io.zab.testkit.sim.HealTimes;
 import io.zab.testkit.sim.Simulation;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Runs and replays simulations from the command line.
  *
  * <p>Use {@code --seed=17} for one run, {@code --seeds=1..2000} for a range, or {@code --minutes=30} for fresh seeds.
- * An unknown option prints the list of options. A failed run prints the command that replays it.
+ * {@code --help} prints the list of options. A failed run prints the command that replays it.
  *
  * <p>The exit status is 0 if all invariants held, 1 if one was violated, and 2 for an invalid command line.
  */
@@ -56,8 +57,10 @@ public final class Simulate {
               --failures=N         Failures to print in full. Default: 1.
               --hashes             Print the trace hash of each seed.
               --marks              Print the count of every coverage mark.
+              -h, --help           Show this help.
             """;
 
+    private static final int PEERS_MAX = 7;
     private static final long SHRINKING_SECONDS = 50;
 
     private final PrintStream out;
@@ -76,7 +79,7 @@ public final class Simulate {
     private int threads = Runtime.getRuntime().availableProcessors();
     private int failuresMax = 1;
 
-    private Simulate(PrintStream out) {
+    Simulate(PrintStream out) {
         this.out = out;
     }
 
@@ -90,7 +93,11 @@ public final class Simulate {
         System.exit(new Simulate(System.out).run(args));
     }
 
-    private int run(String[] args) throws InterruptedException {
+    int run(String[] args) throws InterruptedException {
+        if (List.of(args).contains("--help") || List.of(args).contains("-h")) {
+            out.print(USAGE);
+            return 0;
+        }
         try {
             for (String arg : args) {
                 parse(arg);
@@ -126,8 +133,10 @@ public final class Simulate {
         switch (name) {
             case "--seeds" -> {
                 int dots = value.indexOf("..");
-                plan = plan.seed(Long.parseLong(value.substring(0, Math.max(0, dots))));
+                require(dots > 0, arg, "use FROM..TO");
+                plan = plan.seed(Long.parseLong(value.substring(0, dots)));
                 to = Long.parseLong(value.substring(dots + 2));
+                require(plan.seed() <= to, arg, "use FROM..TO with FROM <= TO");
             }
             case "--minutes" -> minutes = Double.parseDouble(value);
             case "--steps" -> lengths = Lengths.parse(value);
@@ -149,6 +158,15 @@ public final class Simulate {
                 plan = plan.with(name.substring(2), value);
                 to = name.equals("--seed") ? plan.seed() : to;
             }
+        }
+        // A plan with 0 peers lets the seed choose.
+        require(plan.peers() >= 0 && plan.peers() <= PEERS_MAX, arg, "the cluster size must be from 1 to " + PEERS_MAX);
+        require(threads >= 1, arg, "it must be at least 1");
+    }
+
+    private static void require(boolean valid, String arg, String rule) {
+        if (!valid) {
+            throw new IllegalArgumentException(arg + "; " + rule);
         }
     }
 
