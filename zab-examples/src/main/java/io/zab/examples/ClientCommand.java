@@ -16,11 +16,10 @@ import picocli.CommandLine;
 abstract class ClientCommand extends Command {
     @CommandLine.Option(
             names = "--server",
-            paramLabel = "URL",
-            split = ",",
+            paramLabel = "URL[,URL...]",
             defaultValue = "http://127.0.0.1:8081",
-            description = "Comma-separated node URLs. If a node is unavailable, the next one is tried."
-                    + " Default: ${DEFAULT-VALUE}")
+            description = "The nodes, each as a URL, host:port or local port. If a node is unavailable, the next one"
+                    + " is tried. Default: ${DEFAULT-VALUE}")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private List<String> servers;
 
@@ -148,19 +147,11 @@ abstract class ClientCommand extends Command {
     }
 
     private List<URI> uris() {
-        List<URI> uris = new ArrayList<>();
-        for (String server : servers) {
-            try {
-                URI uri = URI.create(server.contains("://") ? server : "http://" + server);
-                if (!"http".equals(uri.getScheme()) || uri.getHost() == null) {
-                    throw new IllegalArgumentException("it has no host");
-                }
-                uris.add(uri);
-            } catch (IllegalArgumentException e) {
-                throw misused("--server contains the invalid URL \"" + server + "\"; use http://host:port");
-            }
+        try {
+            return Addresses.servers(servers);
+        } catch (IllegalArgumentException e) {
+            throw misused(String.valueOf(e.getMessage()));
         }
-        return uris;
     }
 
     /** Returns the response if its status is 200, and fails the command otherwise. */

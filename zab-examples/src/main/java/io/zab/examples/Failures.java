@@ -5,6 +5,8 @@ import io.zab.StartException;
 import io.zab.ZabException;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.util.ArrayList;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
@@ -19,10 +21,31 @@ final class Failures {
     private Failures() {}
 
     static int misused(Terminal terminal, CommandLine.ParameterException problem) {
-        terminal.err().println(problem.getMessage());
+        if (problem instanceof CommandLine.UnmatchedArgumentException unmatched
+                && !unmatched.getUnmatched().isEmpty()) {
+            explainUnknownWord(terminal, unmatched);
+        } else {
+            terminal.err().println(problem.getMessage());
+        }
         terminal.err()
                 .println("Try: " + problem.getCommandLine().getCommandSpec().qualifiedName() + " --help");
         return ExitStatus.MISUSED;
+    }
+
+    private static void explainUnknownWord(Terminal terminal, CommandLine.UnmatchedArgumentException problem) {
+        CommandLine.Model.CommandSpec command = problem.getCommandLine().getCommandSpec();
+        String word = problem.getUnmatched().get(0);
+        boolean isCommand = !word.startsWith("-") && !command.subcommands().isEmpty();
+        terminal.err()
+                .println(isCommand ? "Unknown command \"" + RecipeCommand.cell(word) + "\"" : problem.getMessage());
+        List<String> names = new ArrayList<>(command.subcommands().keySet());
+        command.options().stream()
+                .filter(option -> !option.hidden())
+                .forEach(option -> names.add(option.longestName()));
+        List<String> similar = Suggestions.similar(word, names);
+        if (!similar.isEmpty()) {
+            terminal.err().println("Did you mean " + String.join(" or ", similar) + "?");
+        }
     }
 
     static int report(Terminal terminal, Exception thrown) {

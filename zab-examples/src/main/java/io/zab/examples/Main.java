@@ -4,6 +4,7 @@ import io.zab.testkit.run.Worlds;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine;
 
@@ -14,6 +15,8 @@ import picocli.CommandLine;
                 + " Its commands run, try, verify and benchmark it.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {
+            "",
+            "Use \"help COMMAND\" for the options of a command.",
             "",
             "Exit status: 0 success, 1 rejected or failed, 2 usage error,",
             "3 no quorum in time, 4 data directory unusable.",
@@ -46,6 +49,13 @@ public final class Main implements Runnable {
     @SuppressWarnings("UnusedVariable") // read by picocli
     private boolean help;
 
+    @CommandLine.Option(
+            names = {"-V", "--version"},
+            versionHelp = true,
+            description = "Show the version.")
+    @SuppressWarnings("UnusedVariable") // read by picocli
+    private boolean version;
+
     private Main() {}
 
     public static void main(String[] args) {
@@ -53,8 +63,12 @@ public final class Main implements Runnable {
     }
 
     /** Runs one command and returns its exit status. */
-    static int run(Terminal terminal, String... args) {
+    static int run(Terminal terminal, String... given) {
+        String[] args = expandHelp(given);
         CommandLine program = new CommandLine(new Main());
+        // The version is in the jar's manifest.
+        String release = Main.class.getPackage().getImplementationVersion();
+        program.getCommandSpec().version("zab " + (release == null ? "(not run from its jar)" : release));
         // picocli is slow to inspect a command, so add the others only for the help or a usage error.
         for (String name : args.length > 0 && COMMANDS.contains(args[0]) ? List.of(args[0]) : COMMANDS) {
             program.addSubcommand(create(name, terminal));
@@ -72,6 +86,19 @@ public final class Main implements Runnable {
             return ExitStatus.FAILED;
         }
         return status;
+    }
+
+    /** Turns {@code help queue take} into {@code queue take --help}. An unknown command remains a usage error. */
+    private static String[] expandHelp(String[] args) {
+        if (args.length == 0 || !args[0].equals("help")) {
+            return args;
+        }
+        List<String> words = new ArrayList<>(List.of(args).subList(1, args.length));
+        words.remove("help");
+        if (words.isEmpty() || COMMANDS.contains(words.get(0)) && !words.contains("--help")) {
+            words.add("--help");
+        }
+        return words.toArray(String[]::new);
     }
 
     private static Object create(String name, Terminal terminal) {

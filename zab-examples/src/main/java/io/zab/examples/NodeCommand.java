@@ -240,17 +240,10 @@ final class NodeCommand extends Command {
     }
 
     private InetSocketAddress address(String text) {
-        int colon = text.lastIndexOf(':');
-        String host = colon < 0 ? "127.0.0.1" : text.substring(0, colon);
         try {
-            int port = Integer.parseInt(text.substring(colon + 1));
-            InetSocketAddress address = new InetSocketAddress(host.isEmpty() ? "127.0.0.1" : host, port);
-            if (address.isUnresolved()) {
-                throw misused("--http is \"" + text + "\": cannot resolve the host " + host);
-            }
-            return address;
+            return Addresses.listen(text);
         } catch (IllegalArgumentException e) {
-            throw misused("--http is \"" + text + "\"; use a port from 0 to 65535, or host:port");
+            throw misused(String.valueOf(e.getMessage()));
         }
     }
 

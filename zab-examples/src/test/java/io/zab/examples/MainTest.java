@@ -27,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the output and exit status of the commands. */
@@ -111,6 +112,54 @@ class MainTest {
         assertThat(run(arguments.split(" "))).isEqualTo(2);
         assertThat(err()).isNotBlank().contains("--help").doesNotContain("\tat ");
         assertThat(out()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"help, Exit status", "help put, jar put", "help queue take, jar queue take", "--version, zab "})
+    void helpAndVersionSucceed(String arguments, String expected) {
+        assertThat(run(arguments.split(" "))).isZero();
+        assertThat(out()).contains(expected);
+        assertThat(err()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "stauts, status",
+        "gte a, get",
+        "help lokc, lock",
+        "queue ofer a b, offer",
+        "version, --version",
+        "status --sever=a, --server"
+    })
+    void mistypedWordGetsASuggestion(String arguments, String meant) {
+        assertThat(run(arguments.split(" "))).isEqualTo(2);
+        assertThat(err()).contains("Did you mean " + meant + "?");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "put @ a b",
+                "get @ a",
+                "delete @ a",
+                "status @",
+                "lock @ a -- true",
+                "queue offer @ a b",
+                "config get @ a",
+                "work join @ a"
+            })
+    void invalidServerPortIsAUsageError(String arguments) {
+        assertThat(run(arguments.replace("@", "--server 127.0.0.1:99999").split(" ")))
+                .isEqualTo(2);
+        assertThat(err()).contains("127.0.0.1:99999", "from 1 to 65535").doesNotContain("bug");
+    }
+
+    @Test
+    void serverMayBeAPortOrAListWithSpacesAndACarriageReturn() {
+        assertThat(run("put", "--server", "" + server.address().getPort(), "a", "one"))
+                .isZero();
+        assertThat(run("get", "--server", url + ", " + url + "\r", "a")).isZero();
+        assertThat(out()).contains("one");
     }
 
     /** For example, a backup redirected to a full disk. */
