@@ -5,6 +5,8 @@ import io.zab.StateMachine;
 import io.zab.Transaction;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,21 +134,38 @@ final class MountTable {
         };
     }
 
-    void restore(int format, DataInputStream in) throws IOException {
+    /**
+     * Restores all state machines.
+     *
+     * @return the number of bytes that the application's {@link StateMachine} left unread; a mount must leave none
+     */
+    long restore(int format, DataInputStream in, SnapshotSection.Source again) throws IOException {
         if (format == 1) {
-            application().restore(in);
-            return;
+            return restoreApplication(in);
         }
-        for (int left = in.readInt(); left > 0; left--) {
+        SnapshotSection.Lengths lengths = new SnapshotSection.Lengths(again);
+        long unread = 0;
+        int count = in.readInt();
+        for (int i = 0; i < count; i++) {
             MountVersion version = MountVersion.read(in);
-            SnapshotSection.Reader section = new SnapshotSection.Reader(in);
+            SnapshotSection.Reader section = new SnapshotSection.Reader(in, lengths, i);
             if (version.id() == 0) {
-                application().restore(new DataInputStream(section));
-                section.skipRest();
+                unread = restoreApplication(section);
             } else {
                 restoreMount(version, section);
             }
         }
+        return unread;
+    }
+
+    private long restoreApplication(InputStream state) throws IOException {
+        application().restore(new DataInputStream(state) {
+            @Override
+            public void close() {
+                // The rest is counted below.
+            }
+        });
+        return state.transferTo(OutputStream.nullOutputStream());
     }
 
     private void restoreMount(MountVersion version, SnapshotSection.Reader section) throws IOException {

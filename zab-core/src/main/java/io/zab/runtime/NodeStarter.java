@@ -122,6 +122,7 @@ public final class NodeStarter {
                 new MountTable(config.stateMachine(), config.mounts(), mounts::onActive),
                 store,
                 users,
+                log,
                 firstWrites::applied);
         SnapshotWriter snapshots = new SnapshotWriter(
                 runner, store, users, mailbox, space, log, config.snapshotTransactions(), config.snapshotLogBytes());

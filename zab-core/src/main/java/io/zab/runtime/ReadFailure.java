@@ -32,6 +32,15 @@ final class ReadFailure {
             }
 
             @Override
+            public int available() throws IOException {
+                try {
+                    return super.available();
+                } catch (IOException e) {
+                    throw recordFailure(e);
+                }
+            }
+
+            @Override
             public long skip(long count) throws IOException {
                 try {
                     return super.skip(count);

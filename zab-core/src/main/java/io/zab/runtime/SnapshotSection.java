@@ -7,7 +7,10 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The framing of one state machine's bytes within a snapshot of format 2: chunks with a 32-bit length, ended by a
@@ -52,18 +55,59 @@ final class SnapshotSection {
         }
     }
 
-    /** Reads one section. {@link #available} is 0 only at its end. */
+    /** Opens another stream on the snapshot that is being restored. */
+    interface Source {
+        DataInputStream open() throws IOException;
+    }
+
+    /**
+     * The lengths of a snapshot's sections. The format does not store them, so they are measured in a second pass over
+     * the snapshot, and only if a state machine calls {@code available()}.
+     */
+    static final class Lengths {
+        private final Source source;
+        private @Nullable List<Long> measured;
+
+        Lengths(Source source) {
+            this.source = source;
+        }
+
+        long of(int section) throws IOException {
+            if (measured == null) {
+                List<Long> lengths = new ArrayList<>();
+                try (DataInputStream in = source.open()) {
+                    for (int left = in.readInt(); left > 0; left--) {
+                        MountVersion.read(in);
+                        lengths.add(new Reader(in, this, lengths.size()).skipRest());
+                    }
+                }
+                measured = lengths;
+            }
+            return measured.get(section);
+        }
+    }
+
+    /** Reads one section. {@link #available} is exact, and a read is short only at the end of the section. */
     static final class Reader extends InputStream {
         private final DataInputStream snapshot;
+        private final Lengths lengths;
+        private final int section;
+        private long position;
         private int leftInChunk;
         private boolean ended;
 
-        Reader(DataInputStream snapshot) {
+        Reader(DataInputStream snapshot, Lengths lengths, int section) {
             this.snapshot = snapshot;
+            this.lengths = lengths;
+            this.section = section;
         }
 
         @Override
         public int available() throws IOException {
+            return hasMore() ? (int) Math.min(Integer.MAX_VALUE, lengths.of(section) - position) : 0;
+        }
+
+        private boolean hasMore() throws IOException {
             if (leftInChunk == 0 && !ended) {
                 leftInChunk = snapshot.readInt();
                 ended = leftInChunk == 0;
@@ -71,33 +115,33 @@ final class SnapshotSection {
                     throw new IOException("a snapshot section has a chunk of length " + leftInChunk);
                 }
             }
-            return leftInChunk;
+            return leftInChunk > 0;
         }
 
         @Override
         public int read() throws IOException {
-            if (available() == 0) {
+            if (!hasMore()) {
                 return -1;
             }
             leftInChunk--;
+            position++;
             return snapshot.readUnsignedByte();
         }
 
         @Override
         public int read(byte[] bytes, int offset, int length) throws IOException {
             Objects.checkFromIndexSize(offset, length, bytes.length);
-            if (length == 0) {
-                return 0;
+            int done = 0;
+            while (done < length && hasMore()) {
+                int count = snapshot.read(bytes, offset + done, Math.min(length - done, leftInChunk));
+                if (count < 0) {
+                    throw new EOFException("the snapshot ends within a section");
+                }
+                leftInChunk -= count;
+                position += count;
+                done += count;
             }
-            if (available() == 0) {
-                return -1;
-            }
-            int count = snapshot.read(bytes, offset, Math.min(length, leftInChunk));
-            if (count < 0) {
-                throw new EOFException("the snapshot ends within a section");
-            }
-            leftInChunk -= count;
-            return count;
+            return done == 0 && length > 0 ? -1 : done;
         }
 
         /** Skips to the end of the section and returns the number of bytes skipped. */

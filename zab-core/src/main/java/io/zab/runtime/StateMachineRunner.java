@@ -16,6 +16,7 @@ final class StateMachineRunner {
     private final MountTable machines;
     private final Store store;
     private final StoreUsers users;
+    private final NodeLog log;
     private final Consumer<Zxid> firstOfEpoch;
     private long epoch;
 
@@ -24,10 +25,11 @@ final class StateMachineRunner {
      *
      * @param firstOfEpoch receives the zxid of each epoch's first transaction after it is applied
      */
-    StateMachineRunner(MountTable machines, Store store, StoreUsers users, Consumer<Zxid> firstOfEpoch) {
+    StateMachineRunner(MountTable machines, Store store, StoreUsers users, NodeLog log, Consumer<Zxid> firstOfEpoch) {
         this.machines = machines;
         this.store = store;
         this.users = users;
+        this.log = log;
         this.firstOfEpoch = firstOfEpoch;
     }
 
@@ -104,7 +106,16 @@ final class StateMachineRunner {
             int format = opening(zxid, () -> store.snapshotFormat(zxid));
             try (DataInputStream in =
                     new DataInputStream(failure.wrap(opening(zxid, () -> store.openSnapshot(zxid))))) {
-                machines.restore(format, in);
+                long unread = machines.restore(
+                        format, in, () -> new DataInputStream(failure.wrap(store.openSnapshot(zxid))));
+                if (unread > 0) {
+                    log.warn(
+                            "the state machine left " + unread + " bytes of the snapshot at " + zxid
+                                    + " unread, so its state may be incomplete. Check that restore reads everything"
+                                    + " that writeTo wrote. If it ignores these bytes on purpose, skip them to silence"
+                                    + " this warning",
+                            null);
+                }
             }
         } catch (StoreFailure | StateMachineFailure e) {
             throw e;

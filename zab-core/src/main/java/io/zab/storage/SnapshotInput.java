@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Locale;
+import java.util.Objects;
 
 /**
  * Streams the application state from a snapshot. It verifies each chunk before returning any of its bytes, and checks
@@ -24,6 +25,9 @@ final class SnapshotInput extends InputStream {
     private long position;
     private long chunks;
     private long total;
+    /** The length of the state according to the end marker, or -1 until it is needed. */
+    private long announcedTotal = -1;
+
     private int taken;
     private int available;
     private boolean ended;
@@ -79,18 +83,34 @@ final class SnapshotInput extends InputStream {
         return fill() ? chunk[taken++] & 0xFF : -1;
     }
 
+    /** Reads fewer than {@code length} bytes only at the end of the state. */
     @Override
     public int read(byte[] bytes, int offset, int length) throws IOException {
-        if (length == 0) {
+        Objects.checkFromIndexSize(offset, length, bytes.length);
+        int done = 0;
+        while (done < length && fill()) {
+            int count = Math.min(length - done, available - taken);
+            System.arraycopy(chunk, taken, bytes, offset + done, count);
+            taken += count;
+            done += count;
+        }
+        return done == 0 && length > 0 ? -1 : done;
+    }
+
+    /** Returns the number of bytes left, up to {@code Integer.MAX_VALUE}. It is 0 only after the end is verified. */
+    @Override
+    public int available() throws IOException {
+        if (!fill()) {
             return 0;
         }
-        if (!fill()) {
-            return -1;
+        if (announcedTotal < 0) {
+            // The end marker's checksum is verified only when it is reached, so limit its value by the file size.
+            long size = file.size();
+            long stored = readFully(size - Long.BYTES, ByteBuffer.allocate(Long.BYTES))
+                    .getLong(0);
+            announcedTotal = Math.max(0, Math.min(stored, size));
         }
-        int count = Math.min(length, available - taken);
-        System.arraycopy(chunk, taken, bytes, offset, count);
-        taken += count;
-        return count;
+        return (int) Math.min(Integer.MAX_VALUE, Math.max(0, announcedTotal - total) + available - taken);
     }
 
     /** Loads the next chunk if needed, and returns whether a byte is available. */

@@ -80,8 +80,8 @@ class ApplyThreadTest {
     private final OpenReads reads = new OpenReads();
     private final StatusBoard board = new StatusBoard("test", SELF, permits, null, status());
     private final List<Reason> failures = new CopyOnWriteArrayList<>();
-    private final StateMachineRunner runner =
-            new StateMachineRunner(new MountTable(stateMachine, List.of(), active -> {}), store, users, zxid -> {});
+    private final StateMachineRunner runner = new StateMachineRunner(
+            new MountTable(stateMachine, List.of(), active -> {}), store, users, log, zxid -> {});
     private final ApplyThread apply = new ApplyThread(
             new Applier(SELF, BOOT, null),
             runner,

@@ -23,6 +23,11 @@ class ReadFailureTest {
         }
 
         @Override
+        public int available() throws IOException {
+            throw new IOException("thrown by a test");
+        }
+
+        @Override
         public long skip(long count) throws IOException {
             throw new IOException("thrown by a test");
         }
@@ -51,6 +56,7 @@ class ReadFailureTest {
         assertNoted(in -> in.skipBytes(3));
         assertNoted(in -> in.skipNBytes(3));
         assertNoted(InputStream::readAllBytes);
+        assertNoted(InputStream::available);
     }
 
     @Test

@@ -82,7 +82,8 @@ class SnapshotWriterTest {
 
     private SnapshotWriter writer(long everyTransactions) {
         return new SnapshotWriter(
-                new StateMachineRunner(new MountTable(stateMachine, List.of(), active -> {}), store, users, zxid -> {}),
+                new StateMachineRunner(
+                        new MountTable(stateMachine, List.of(), active -> {}), store, users, log, zxid -> {}),
                 store,
                 users,
                 protocol,

@@ -8,7 +8,6 @@ import io.zab.Zxid;
 import io.zab.testkit.model.Mix;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Application;
-import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -178,11 +177,13 @@ final class GuardedMachine<M extends StateMachine> implements Application {
     }
 
     private void restore(M to, byte[] snapshot) {
+        RestoreInput in = new RestoreInput(snapshot);
         try {
-            to.restore(new DataInputStream(new ByteArrayInputStream(snapshot)));
+            to.restore(new DataInputStream(in));
         } catch (IOException | RuntimeException | Error e) {
             throw MachineWorkload.thrown(where() + " restore of its own snapshot of " + snapshot.length + " bytes", e);
         }
+        workload.unreadBytes().report(to, in.available(), snapshot.length);
     }
 
     private String where() {

@@ -30,6 +30,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
     private final boolean snapshotsAreDigests;
     private final List<Consumer<? super M>> each;
     private final List<Consumer<? super List<M>>> atEnd;
+    private final UnreadBytesWarning unreadBytes;
 
     /** Called once for each distinct applied transaction. */
     private final Runnable transactions;
@@ -49,7 +50,9 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
             boolean snapshotsAreDigests,
             List<Consumer<? super M>> each,
             List<Consumer<? super List<M>>> atEnd,
+            UnreadBytesWarning unreadBytes,
             Runnable transactions) {
+        this.unreadBytes = unreadBytes;
         this.transactions = transactions;
         this.fresh = fresh;
         this.requests = requests;
@@ -58,6 +61,10 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         this.snapshotsAreDigests = snapshotsAreDigests;
         this.each = List.copyOf(each);
         this.atEnd = List.copyOf(atEnd);
+    }
+
+    UnreadBytesWarning unreadBytes() {
+        return unreadBytes;
     }
 
     @Override

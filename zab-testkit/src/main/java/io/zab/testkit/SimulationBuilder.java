@@ -28,6 +28,7 @@ public final class SimulationBuilder<M extends StateMachine> {
     private @Nullable Function<M, byte[]> digest;
     private final List<Consumer<? super M>> each = new ArrayList<>();
     private final List<Consumer<? super List<M>>> atEnd = new ArrayList<>();
+    private final UnreadBytesWarning unreadBytes = new UnreadBytesWarning();
     private int peers;
     private int steps = Plan.STEPS;
     private int snapshotEvery;
@@ -263,6 +264,7 @@ public final class SimulationBuilder<M extends StateMachine> {
                 digest == null,
                 each,
                 atEnd,
+                unreadBytes,
                 transactions);
     }
 

@@ -26,7 +26,7 @@ class SimulationLoggingTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.zab");
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();
 
-    private static final class Stateless implements StateMachine {
+    private static class Stateless implements StateMachine {
         @Override
         public byte[] apply(Transaction transaction) {
             return new byte[0];
@@ -78,6 +78,35 @@ class SimulationLoggingTest {
                 .anyMatch(event -> event.getLevel().equals(Level.WARN)
                         && event.getLoggerName().equals("io.zab.storage.Recovery")
                         && event.getFormattedMessage().contains(directory.toString()));
+    }
+
+    @Test
+    void unreadSnapshotBytesAreLoggedOnceAndDoNotFailTheRun() {
+        class IgnoresSnapshot extends Stateless {
+            @Override
+            public Snapshot snapshot() {
+                return out -> out.writeLong(7);
+            }
+
+            @Override
+            public void restore(DataInputStream in) {
+                assertThat(in.markSupported()).as("mark, which a node lacks").isFalse();
+            }
+        }
+        Simulation.builder()
+                .peers(3)
+                .steps(500)
+                .stateMachine(IgnoresSnapshot::new)
+                .requests(random -> new byte[1])
+                .build()
+                .run(3);
+
+        assertThat(events.list)
+                .filteredOn(event -> event.getLevel().equals(Level.WARN))
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .singleElement()
+                .asString()
+                .contains("IgnoresSnapshot left 8 bytes of a snapshot of 8 bytes unread");
     }
 
     private static void startAndClose(Path directory) {

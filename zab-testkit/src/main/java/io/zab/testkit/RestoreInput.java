@@ -1,0 +1,28 @@
+package io.zab.testkit;
+
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+
+/** A snapshot's bytes, behaving like the stream that a node passes to {@code restore}: without mark and reset. */
+final class RestoreInput extends InputStream {
+    private final ByteArrayInputStream bytes;
+
+    RestoreInput(byte[] snapshot) {
+        bytes = new ByteArrayInputStream(snapshot);
+    }
+
+    @Override
+    public int read() {
+        return bytes.read();
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) {
+        return length == 0 ? 0 : bytes.read(into, offset, length);
+    }
+
+    @Override
+    public int available() {
+        return bytes.available();
+    }
+}
