@@ -56,17 +56,9 @@ final class DiskSpace {
      */
     void measure() {
         try {
-            if (!store.exists()) {
-                // Do not stop: that would destroy what may be the last copy of the data.
-                log.warnRateLimited(
-                        "directory-gone",
-                        "the data directory was deleted while this node was running. Its data will be lost"
-                                + " when the node stops, which happens at the latest when the log needs a new file."
-                                + " If other nodes report the same, write a backup first. Otherwise restart this"
-                                + " node, and it fetches the state from the others");
-                return;
+            if (store.exists()) { // DirectoryMonitor reports a deleted directory
+                update(store.usableBytes());
             }
-            update(store.usableBytes());
         } catch (IOException e) {
             // A failing disk is detected by writes, so this is only a warning.
             log.warnRateLimited("disk-space", "cannot determine the free disk space: " + e);

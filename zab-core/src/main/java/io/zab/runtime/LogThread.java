@@ -26,6 +26,7 @@ final class LogThread implements Runnable {
     private final NodeLog log;
     private final StoreUsers users;
     private final DiskSpace space;
+    private final DirectoryMonitor directory;
     private List<List<LogWork>> inProgress = List.of();
     private long nextPeriodicNanos = System.nanoTime();
     private boolean rollbackMarkerWritten;
@@ -40,6 +41,7 @@ final class LogThread implements Runnable {
             NodeLog log) {
         this.store = store;
         this.space = space;
+        this.directory = new DirectoryMonitor(store, log);
         this.users = users;
         this.protocol = protocol;
         this.fatalErrors = fatalErrors;
@@ -89,6 +91,7 @@ final class LogThread implements Runnable {
     }
 
     private void runPeriodicTasks() throws IOException {
+        directory.check();
         store.prove(); // Lets recovery distinguish lost durable records from a torn write.
         space.measure();
         nextPeriodicNanos = System.nanoTime() + SECOND;

@@ -106,8 +106,8 @@ final class StateMachineRunner {
             int format = opening(zxid, () -> store.snapshotFormat(zxid));
             try (DataInputStream in =
                     new DataInputStream(failure.wrap(opening(zxid, () -> store.openSnapshot(zxid))))) {
-                long unread = machines.restore(
-                        format, in, () -> new DataInputStream(failure.wrap(store.openSnapshot(zxid))));
+                long unread =
+                        machines.restore(format, in, () -> new DataInputStream(failure.wrap(store.openSnapshot(zxid))));
                 if (unread > 0) {
                     log.warn(
                             "the state machine left " + unread + " bytes of the snapshot at " + zxid

@@ -17,6 +17,16 @@ public interface Disk extends AutoCloseable {
     /** Opens a file for reading and writing. If {@code create} is set, a missing file is created empty. */
     DiskFile open(String name, boolean create) throws IOException;
 
+    /** Like {@link #open}, which may wait for a free file descriptor, but fails at once. */
+    default DiskFile openWithoutWaiting(String name, boolean create) throws IOException {
+        return open(name, create);
+    }
+
+    /** Whether the name no longer refers to the file that was last opened under it. */
+    default boolean isReplaced(String name) throws IOException {
+        return false;
+    }
+
     /** Whether the file or folder exists. */
     boolean exists(String name) throws IOException;
 
@@ -29,7 +39,7 @@ public interface Disk extends AutoCloseable {
      */
     void createFolder(String folder) throws IOException;
 
-    /** Renames a file, replacing the target atomically. */
+    /** Renames a file, replacing the target atomically. Across file systems, a crash may leave both names. */
     void rename(String from, String to) throws IOException;
 
     /** Deletes a file, if it exists. */
@@ -48,6 +58,14 @@ public interface Disk extends AutoCloseable {
      * @throws io.zab.DataDirectoryException if another process, or another node in this process, holds the lock
      */
     void lock(String owner) throws IOException;
+
+    /**
+     * Takes the lock again, in case the operating system has released it.
+     *
+     * @throws io.zab.DataDirectoryException if another process has opened the directory
+     * @throws IOException if this attempt failed; a later one may succeed
+     */
+    default void renewLock() throws IOException {}
 
     /** Records that a notable code path was taken. The simulator uses this to measure coverage. */
     default void mark(StorageMark mark) {}

@@ -14,6 +14,8 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ public final class DiskStore implements Store {
     private final Disk disk;
     private final AtomicLong syncs = new AtomicLong();
     private final Snapshots snapshots;
+    private final SegmentCreator segmentFiles;
     private final Recovered recovered;
     private final DiskFile metaFile;
     private final SegmentedLog log;
@@ -49,6 +52,7 @@ public final class DiskStore implements Store {
         log = opened.log();
         recovered = opened.recovered();
         snapshots = new Snapshots(disk);
+        segmentFiles = new SegmentCreator(disk);
     }
 
     /**
@@ -170,8 +174,13 @@ public final class DiskStore implements Store {
 
     /** Starts a new segment. The meta slot names it before it gets any data, so that losing the file is detected. */
     private void roll() throws IOException {
+        SegmentName name = new SegmentName(log.durable(), meta.generation());
+        DiskFile file = segmentFiles.tryCreate(name);
+        if (file == null) {
+            return;
+        }
         disk.mark(StorageMark.ROLLED);
-        Segment next = log.prepare(new SegmentName(log.durable(), meta.generation()));
+        Segment next = log.prepare(name, file);
         writeMeta(meta.withSegment(log.durable(), log.durable()));
         log.roll(next);
     }
@@ -319,6 +328,32 @@ public final class DiskStore implements Store {
     @Override
     public boolean exists() throws IOException {
         return disk.exists(Identity.NAME);
+    }
+
+    @Override
+    public List<String> lostFiles() throws IOException {
+        List<String> lost = new ArrayList<>();
+        if (!disk.exists(Identity.NAME)) {
+            lost.add(Identity.NAME);
+        }
+        if (!disk.exists(MetaFile.NAME) || disk.isReplaced(MetaFile.NAME) || metaFile.size() == 0) {
+            lost.add(MetaFile.NAME);
+        }
+        if (!meta.base().equals(Zxid.NONE) && !disk.exists(Snapshots.path(meta.base()))) {
+            lost.add(Snapshots.path(meta.base()));
+        }
+        lost.addAll(log.lostSegments());
+        return lost;
+    }
+
+    @Override
+    public void renewLock() throws IOException {
+        try {
+            disk.renewLock();
+        } catch (DataDirectoryException e) {
+            failure = e;
+            throw e;
+        }
     }
 
     @Override

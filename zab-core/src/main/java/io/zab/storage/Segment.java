@@ -160,6 +160,11 @@ final class Segment {
         throw new IllegalStateException(batchEnd + " is not the end of a batch in " + path());
     }
 
+    /** Whether written data is gone. A write after a truncation restores the length, but not the first header. */
+    boolean wasTruncated() throws IOException {
+        return end > 0 && (file.size() < end || Groups.headerAt(new FileWindow(file, GroupHeader.BYTES), 0) == null);
+    }
+
     void close() throws IOException {
         file.close();
     }

@@ -141,7 +141,11 @@ final class SegmentedLog implements AutoCloseable {
      * <p>The folder sync also makes earlier deletions durable, so no file of an older generation can reappear.
      */
     Segment prepare(SegmentName name) throws IOException {
-        DiskFile file = disk.open(name.path(), true);
+        return prepare(name, disk.open(name.path(), true));
+    }
+
+    /** Like {@link #prepare(SegmentName)}, with the file already open. */
+    Segment prepare(SegmentName name, DiskFile file) throws IOException {
         prepared = file;
         file.setSize(0);
         syncFolder();
@@ -317,6 +321,17 @@ final class SegmentedLog implements AutoCloseable {
                 at = batch.last();
             }
         }
+    }
+
+    /** Returns the paths of the segments that were deleted, replaced or truncated by another program. */
+    List<String> lostSegments() throws IOException {
+        List<String> lost = new ArrayList<>();
+        for (Segment segment : segments) {
+            if (!disk.exists(segment.path()) || disk.isReplaced(segment.path()) || segment.wasTruncated()) {
+                lost.add(segment.path());
+            }
+        }
+        return lost;
     }
 
     @Override

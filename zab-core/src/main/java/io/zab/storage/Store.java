@@ -9,6 +9,7 @@ import io.zab.message.StoreOp;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
 
 /**
  * A peer's open data directory. The log thread performs operations in the order in which the protocol issued them.
@@ -78,6 +79,19 @@ public interface Store extends AutoCloseable {
      * process ends. Thread-safe.
      */
     boolean exists() throws IOException;
+
+    /** Returns the files that the next start needs but that were deleted, replaced or truncated. Log thread. */
+    default List<String> lostFiles() throws IOException {
+        return List.of();
+    }
+
+    /**
+     * Takes the directory lock again, in case the operating system has released it. Log thread.
+     *
+     * @throws io.zab.DataDirectoryException if another process has opened the directory; the store then writes no more
+     * @throws IOException if this attempt failed; a later one may succeed
+     */
+    default void renewLock() throws IOException {}
 
     /** Returns an estimate of the free space in bytes. Thread-safe. */
     long usableBytes() throws IOException;

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import io.zab.DataDirectoryException;
 import io.zab.Zxid;
 import io.zab.message.ReadOp;
 import io.zab.message.ReadResult;
@@ -37,6 +38,8 @@ final class FakeStore implements Store {
     long usableBytes = Long.MAX_VALUE;
     boolean usableIsUnknown;
     boolean deleted;
+    boolean lockLost;
+    List<String> lostFiles = List.of();
 
     private void call(String what) throws IOException {
         calls.add(what);
@@ -132,6 +135,18 @@ final class FakeStore implements Store {
     @Override
     public boolean exists() {
         return !deleted;
+    }
+
+    @Override
+    public List<String> lostFiles() {
+        return lostFiles;
+    }
+
+    @Override
+    public void renewLock() {
+        if (lockLost) {
+            throw new DataDirectoryException("opened by a test");
+        }
     }
 
     @Override

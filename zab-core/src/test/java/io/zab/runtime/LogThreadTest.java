@@ -100,6 +100,35 @@ class LogThreadTest {
         assertThat(store.calls).containsExactly("perform 1:1", "sync", "close");
     }
 
+    @Test
+    void lostFilesAreLoggedAndDoNotStopNode() throws InterruptedException {
+        store.lostFiles = List.of("meta", "log/a.log");
+        Thread thread = new Thread(log, "log");
+        thread.start();
+        store.proven.take();
+        log.close();
+        thread.join();
+
+        assertThat(failures).isEmpty();
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .singleElement()
+                .asString()
+                .contains("meta, log/a.log", "write a backup");
+    }
+
+    @Test
+    void lostLockStopsNodeBeforeItWrites() {
+        store.lockLost = true;
+        log.enqueue(List.of(perform(1)));
+
+        log.run();
+
+        assertThat(failures).singleElement().asString().contains("lost its directory lock", "opened by a test");
+        assertThat(store.calls).containsExactly("close");
+        assertThat(store.proven).isEmpty();
+    }
+
     /** Stopping would destroy what may be the last copy of the data. */
     @Test
     void deletedDirectoryIsLoggedAndDoesNotStopNode() throws InterruptedException {

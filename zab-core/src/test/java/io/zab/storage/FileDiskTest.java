@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class FileDiskTest {
     @TempDir
@@ -135,9 +136,8 @@ class FileDiskTest {
     /** Models a redeployment while the old node still runs. Closing the lock file would release that node's lock. */
     @Test
     void rejectsDirectoryLockedByAnotherClassLoader() throws Exception {
-        URL classes = FileDisk.class.getProtectionDomain().getCodeSource().getLocation();
         try (DiskStore store = open(new FileDisk(temporary));
-                URLClassLoader other = new URLClassLoader(new URL[] {classes}, ClassLoader.getPlatformClassLoader())) {
+                URLClassLoader other = anotherClassLoader()) {
             Class<?> type = other.loadClass(FileDisk.class.getName());
             Object disk = type.getConstructor(Path.class).newInstance(temporary);
             assertThat(type).isNotEqualTo(FileDisk.class);
@@ -162,6 +162,14 @@ class FileDiskTest {
             Files.delete(temporary.resolve("identity"));
             assertThat(store.exists()).isFalse();
         }
+    }
+
+    /** Loads a second copy of the library, as a redeployed application does. */
+    static URLClassLoader anotherClassLoader() {
+        URL[] path = Stream.of(FileDisk.class, LoggerFactory.class)
+                .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
+                .toArray(URL[]::new);
+        return new URLClassLoader(path, ClassLoader.getPlatformClassLoader());
     }
 
     private Process holder(ProcessBuilder.Redirect errors) throws IOException {

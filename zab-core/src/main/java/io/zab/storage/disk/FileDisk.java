@@ -4,11 +4,8 @@ import io.zab.DataDirectoryException;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystems;
@@ -34,25 +31,26 @@ import org.jspecify.annotations.Nullable;
  * <p>Do not interrupt a thread that uses it: an interrupt closes the file channel for all threads.
  */
 public final class FileDisk implements Disk {
-    private static final String LOCK = "LOCK";
+    static final String IDENTITY = "identity";
+    private static final String LOG_FOLDER = "log";
 
-    /**
-     * The directories locked by nodes in this process. An OS file lock belongs to the process and is released when the
-     * process closes any descriptor of the file, so a second node must be rejected before it opens the lock file.
-     */
-    private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
-
-    /**
-     * Lock files that a node in another class loader holds, for example after a redeployment. Closing them would
-     * release that node's lock, so they stay open until the node is gone or this class is unloaded.
-     */
-    private static final Map<Path, FileChannel> LEFT_OPEN = new ConcurrentHashMap<>();
+    /** The folders that may be mount points, or links to other file systems. */
+    private static final List<String> FOLDERS = List.of(LOG_FOLDER, "snapshots");
 
     private final Path root;
     private final boolean posix;
     private final boolean readOnly;
-    private @Nullable Path held;
-    private @Nullable FileChannel lockChannel;
+    private final DescriptorRetry descriptors;
+
+    /** The file key that each name had when it was last opened. */
+    private final Map<String, Object> openedKeys = new ConcurrentHashMap<>();
+
+    private @Nullable DirectoryLock lock;
+
+    /** Stays open, so that a segment that could be created can also be made durable without another descriptor. */
+    private @Nullable FileChannel logFolder;
+
+    private @Nullable Object logFolderKey;
 
     /** Creates a disk at {@code root}. The directory is created by {@link #lock}. */
     public FileDisk(Path root) {
@@ -63,6 +61,7 @@ public final class FileDisk implements Disk {
         this.root = root.toAbsolutePath();
         this.posix = root.getFileSystem().supportedFileAttributeViews().contains("posix");
         this.readOnly = readOnly;
+        this.descriptors = new DescriptorRetry(this.root);
     }
 
     /** Returns a disk that creates nothing and opens all files read-only. */
@@ -72,14 +71,41 @@ public final class FileDisk implements Disk {
 
     @Override
     public DiskFile open(String name, boolean create) throws IOException {
+        return descriptors.open(() -> openWithoutWaiting(name, create));
+    }
+
+    @Override
+    public DiskFile openWithoutWaiting(String name, boolean create) throws IOException {
         Path path = root.resolve(name);
         if (readOnly) {
             return new ChannelFile(FileChannel.open(path, StandardOpenOption.READ));
         }
-        return new ChannelFile(
+        DiskFile file = new ChannelFile(
                 create
                         ? openOrCreate(name)
                         : FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE));
+        try {
+            Object key = fileKey(path);
+            if (key != null) {
+                openedKeys.put(name, key);
+            }
+            return file;
+        } catch (IOException e) {
+            DiskFile.closeAfter(file, e);
+            throw e;
+        }
+    }
+
+    @Override
+    public boolean isReplaced(String name) throws IOException {
+        Object opened = openedKeys.get(name);
+        return opened != null && !opened.equals(fileKey(root.resolve(name)));
+    }
+
+    /** Returns what identifies a file regardless of its name, or null if it is missing or the system has no keys. */
+    static @Nullable Object fileKey(Path path) throws IOException {
+        BasicFileAttributes attributes = attributes(path);
+        return attributes == null ? null : attributes.fileKey();
     }
 
     private FileChannel openOrCreate(String name) throws IOException {
@@ -104,7 +130,7 @@ public final class FileDisk implements Disk {
      * Returns null if the file does not exist. {@code Files.exists} is unsuitable: it also returns false on an I/O
      * error, and a missing file is treated as corruption.
      */
-    private static @Nullable BasicFileAttributes attributes(Path path) throws IOException {
+    static @Nullable BasicFileAttributes attributes(Path path) throws IOException {
         try {
             return Files.readAttributes(path, BasicFileAttributes.class);
         } catch (NoSuchFileException e) {
@@ -113,6 +139,7 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    @SuppressWarnings("StreamResourceLeak") // the lambda returns the stream to the try statement
     public List<String> list(String folder) throws IOException {
         Path path = root.resolve(folder);
         BasicFileAttributes attributes = attributes(path);
@@ -120,7 +147,7 @@ public final class FileDisk implements Disk {
             return List.of();
         }
         List<String> names = new ArrayList<>();
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
+        try (DirectoryStream<Path> files = descriptors.open(() -> Files.newDirectoryStream(path))) {
             for (Path file : files) {
                 BasicFileAttributes found = attributes(file);
                 if (found != null && found.isRegularFile()) {
@@ -144,38 +171,79 @@ public final class FileDisk implements Disk {
 
     @Override
     public void rename(String from, String to) throws IOException {
-        Files.move(
-                root.resolve(from),
-                root.resolve(to),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        try {
+            Files.move(
+                    root.resolve(from),
+                    root.resolve(to),
+                    StandardCopyOption.ATOMIC_MOVE,
+                    StandardCopyOption.REPLACE_EXISTING);
+        } catch (AtomicMoveNotSupportedException e) {
+            new CrossDeviceMove(this, root).move(from, to);
+        }
+        openedKeys.remove(from);
+        openedKeys.remove(to);
     }
 
     @Override
     public void delete(String name) throws IOException {
         Files.deleteIfExists(root.resolve(name));
+        openedKeys.remove(name);
     }
 
     @Override
     public void syncDirectory(String folder) throws IOException {
-        sync(root.resolve(folder));
+        if (posix && folder.equals(LOG_FOLDER)) {
+            logFolder().force(true);
+        } else {
+            sync(root.resolve(folder));
+        }
+    }
+
+    private FileChannel logFolder() throws IOException {
+        Path path = root.resolve(LOG_FOLDER);
+        Object key = fileKey(path);
+        FileChannel channel = logFolder;
+        if (channel == null || !channel.isOpen() || key == null || !key.equals(logFolderKey)) {
+            if (channel != null) {
+                channel.close();
+            }
+            channel = openFolder(path);
+            logFolder = channel;
+            logFolderKey = key;
+        }
+        return channel;
+    }
+
+    private FileChannel openFolder(Path folder) throws IOException {
+        return descriptors.open(() -> FileChannel.open(folder, StandardOpenOption.READ));
     }
 
     private void sync(Path folder) throws IOException {
         if (posix) { // other systems cannot open a directory, and write its entries through
-            try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+            try (FileChannel channel = openFolder(folder)) {
                 channel.force(true);
             }
         }
     }
 
+    /** Returns the least free space of the file systems that hold the directory, its log and its snapshots. */
     @Override
     public long usableBytes() throws IOException {
+        long least = usableBytes(root);
+        for (String folder : FOLDERS) {
+            if (exists(folder)) {
+                least = Math.min(least, usableBytes(root.resolve(folder)));
+            }
+        }
+        return least;
+    }
+
+    private static long usableBytes(Path folder) throws IOException {
         // This runs every second, and FileStore reads the mount table on each call. Use it only when File returns 0,
         // which can mean either "unknown" or "full".
-        boolean usual = root.getFileSystem().equals(FileSystems.getDefault());
-        long usable = usual ? root.toFile().getUsableSpace() : 0;
-        return usable > 0 ? usable : Files.getFileStore(root).getUsableSpace();
+        boolean usual = folder.getFileSystem().equals(FileSystems.getDefault());
+        long usable = usual ? folder.toFile().getUsableSpace() : 0;
+        return usable > 0 ? usable : Files.getFileStore(folder).getUsableSpace();
     }
 
     @Override
@@ -183,18 +251,25 @@ public final class FileDisk implements Disk {
         if (!readOnly) {
             create(root);
         }
-        Path real = root.toRealPath();
-        if (!HELD.add(real)) {
-            throw new DataDirectoryException(
-                    root + " is in use by another node of this process. Give each node a directory of its own.");
+        requireLinkTargets();
+        lock = DirectoryLock.acquire(root, owner, readOnly ? null : this::openOrCreate);
+    }
+
+    /** A volume that is not mounted yet must not be mistaken for lost files, which would quarantine the rest. */
+    private void requireLinkTargets() throws IOException {
+        for (String folder : FOLDERS) {
+            Path path = root.resolve(folder);
+            if (Files.isSymbolicLink(path) && !exists(folder)) {
+                throw new DataDirectoryException(path + " is a link to " + Files.readSymbolicLink(path)
+                        + ", which does not exist. Mount that volume, or create the folder if its files are lost.");
+            }
         }
-        held = real;
-        try {
-            closeWhatWasLeftOpen(real);
-            lockFile(real, owner);
-        } catch (IOException | RuntimeException e) {
-            close();
-            throw e;
+    }
+
+    @Override
+    public void renewLock() throws IOException {
+        if (lock != null) {
+            lock.renew();
         }
     }
 
@@ -213,65 +288,6 @@ public final class FileDisk implements Disk {
         }
     }
 
-    private void closeWhatWasLeftOpen(Path real) throws IOException {
-        FileChannel left = LEFT_OPEN.get(real);
-        if (left != null) {
-            try {
-                left.tryLock(0, Long.MAX_VALUE, true);
-            } catch (OverlappingFileLockException e) {
-                throw lockedByOtherClassLoader(e);
-            }
-            LEFT_OPEN.remove(real);
-            left.close();
-        }
-    }
-
-    private DataDirectoryException lockedByOtherClassLoader(OverlappingFileLockException e) {
-        return new DataDirectoryException(
-                root + " is in use by this process, by a node of another class loader or under another path. Close that"
-                        + " node first; this can happen when an application is redeployed.",
-                e);
-    }
-
-    private void lockFile(Path real, String owner) throws IOException {
-        if (readOnly && !exists(LOCK)) {
-            return;
-        }
-        FileChannel channel =
-                readOnly ? FileChannel.open(root.resolve(LOCK), StandardOpenOption.READ) : openOrCreate(LOCK);
-        lockChannel = channel;
-        FileLock lock;
-        try {
-            lock = channel.tryLock(0, Long.MAX_VALUE, readOnly);
-        } catch (OverlappingFileLockException e) {
-            LEFT_OPEN.put(real, channel);
-            lockChannel = null;
-            throw lockedByOtherClassLoader(e);
-        }
-        if (lock == null && !readOnly && channel.tryLock(0, Long.MAX_VALUE, true) != null) {
-            throw new DataDirectoryException(
-                    root + " is being inspected. Start the node again when the inspection has finished.");
-        }
-        if (lock == null) {
-            throw new DataDirectoryException(root + " is in use by " + readOwner(channel)
-                    + ". Stop that process or give this node its own directory. (A process in another container may"
-                    + " have the same pid as this one.) The lock is released when that process ends. Do not delete"
-                    + " the file "
-                    + LOCK + ": both processes could then write.");
-        }
-        if (!readOnly) {
-            channel.truncate(0);
-            channel.write(ByteBuffer.wrap((owner + "\n").getBytes(StandardCharsets.UTF_8)), 0);
-        }
-    }
-
-    private static String readOwner(FileChannel channel) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(512);
-        channel.read(bytes, 0);
-        String owner = new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8).strip();
-        return owner.isEmpty() ? "another process" : owner;
-    }
-
     @Override
     public String describe() {
         return root.toString();
@@ -279,17 +295,13 @@ public final class FileDisk implements Disk {
 
     @Override
     public void close() throws IOException {
-        FileChannel channel = lockChannel;
-        lockChannel = null;
-        try {
-            if (channel != null) {
-                channel.close();
-            }
-        } finally {
-            if (held != null) {
-                HELD.remove(held);
-                held = null;
-            }
+        DirectoryLock held = lock;
+        FileChannel folder = logFolder;
+        lock = null;
+        logFolder = null;
+        try (held;
+                folder) {
+            openedKeys.clear();
         }
     }
 }
