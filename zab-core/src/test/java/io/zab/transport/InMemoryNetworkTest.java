@@ -51,6 +51,31 @@ class InMemoryNetworkTest {
     }
 
     @Test
+    void peerThatHasClosedRefusesConnections() throws Exception {
+        network.cut(1, 3);
+        Node one = new Node(1);
+        Node two = new Node(2);
+        one.up(2);
+        one.refusals.clear();
+
+        two.endpoint.close();
+
+        assertThat(one.next("linkDown").loss).isEqualTo(LinkLoss.RESET);
+        assertThat(one.nextRefusal()).isEqualTo(2);
+        one.endpoint.close();
+    }
+
+    @Test
+    void peerBehindACutRefusesNoConnection() throws Exception {
+        network.cut(1, 2);
+        Node one = new Node(1);
+
+        // Neither peer 2 nor peer 3 is open, and peer 2 is tried first.
+        assertThat(one.nextRefusal()).isEqualTo(3);
+        one.endpoint.close();
+    }
+
+    @Test
     void acceptsAnyDelayExceptANegativeOne() throws Exception {
         Node one = new Node(1);
         Node two = new Node(2);
@@ -276,6 +301,7 @@ class InMemoryNetworkTest {
 
     private class Node extends Quiet {
         final BlockingQueue<Event> events = new LinkedBlockingQueue<>();
+        final BlockingQueue<PeerId> refusals = new LinkedBlockingQueue<>();
         final Endpoint endpoint;
         volatile boolean closeOnMessage;
         volatile Throwable thrownOnDown;
@@ -295,6 +321,12 @@ class InMemoryNetworkTest {
 
         Event next(String kind) throws InterruptedException {
             return next(event -> event.kind.equals(kind));
+        }
+
+        int nextRefusal() throws InterruptedException {
+            PeerId peer = refusals.poll(60, TimeUnit.SECONDS);
+            assertThat(peer).as("a refused connection within 60 s").isNotNull();
+            return peer.value();
         }
 
         boolean saw(String kind, int peer) {
@@ -332,6 +364,11 @@ class InMemoryNetworkTest {
             } else if (thrownOnDown instanceof RuntimeException exception) {
                 throw exception;
             }
+        }
+
+        @Override
+        public void connectionRefused(PeerId peer) {
+            refusals.add(peer);
         }
     }
 

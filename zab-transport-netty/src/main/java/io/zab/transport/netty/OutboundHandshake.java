@@ -56,11 +56,12 @@ final class OutboundHandshake implements Phase {
 
     private void connect(InetAddress host) {
         limit("no connection could be made", endpoint.connectMillis());
+        long began = System.nanoTime();
         ChannelFuture future = endpoint.connect(new InetSocketAddress(host, address.port()), this);
         if (future.isDone() && !future.isSuccess()) {
             // No socket could be created, perhaps for lack of file descriptors. The channel has no event loop, so it
             // cannot be closed.
-            fail(reason(future.cause()));
+            onConnectFailure(future.cause(), began);
             return;
         }
         connecting = future;
@@ -68,23 +69,20 @@ final class OutboundHandshake implements Phase {
             if (ended) {
                 var unused = future.channel().close();
             } else if (done.cause() != null) {
-                fail(reason(done.cause()));
-                if (isRefusal(done.cause())) {
-                    endpoint.connectionRefused(connector.peer);
-                }
+                onConnectFailure(done.cause(), began);
             } else {
                 sayHello(future.channel().pipeline().get(Connection.class));
             }
         });
     }
 
-    private static String reason(Throwable failure) {
-        String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
-        return isRefusal(failure) ? "connection refused, no process is listening on that port" : message;
-    }
-
-    private static boolean isRefusal(Throwable failure) {
-        return String.valueOf(failure.getMessage()).contains("Connection refused");
+    private void onConnectFailure(Throwable failure, long beganNanos) {
+        if (ConnectFailures.isRefusal(failure, System.nanoTime() - beganNanos)) {
+            fail("connection refused, no process is listening on that port");
+            endpoint.connectionRefused(connector.peer);
+        } else {
+            fail(failure.getMessage() == null ? failure.toString() : failure.getMessage());
+        }
     }
 
     private void sayHello(Connection connected) {
