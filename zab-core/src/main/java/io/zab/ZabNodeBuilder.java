@@ -1,5 +1,6 @@
 package io.zab;
 
+import io.zab.runtime.MemoryBudget;
 import io.zab.runtime.MountSpec;
 import io.zab.runtime.NodeConfig;
 import io.zab.runtime.NodeStarter;
@@ -51,8 +52,10 @@ public final class ZabNodeBuilder {
     private Timeouts timeouts = Timeouts.defaults();
     private Duration proposeTimeout = Duration.ofSeconds(10);
     private int payloadBytesMax = 1 << 20;
-    private int outstandingRequestsMax = 16_384;
-    private long outstandingBytesMax = 64L << 20;
+    private boolean outstandingMaxSet;
+    private int outstandingRequestsMax;
+    private long outstandingBytesMax;
+    private @Nullable Long memoryBudget;
     private boolean waitForRoom;
     private long snapshotTransactions = 100_000;
     private long snapshotLogBytes = 256L << 20;
@@ -224,7 +227,28 @@ public final class ZabNodeBuilder {
     }
 
     /**
-     * Limits this node's outstanding requests, to provide backpressure. The defaults are 16,384 requests and 64 MiB.
+     * Sets the most heap that this node uses for requests and log records. The default is half of the JVM's maximum
+     * heap, so set it if several nodes share a JVM or the application needs more than the other half.
+     *
+     * <p>The node shrinks its buffers and the default {@link #outstandingMax} until their worst case fits. It never
+     * grows them beyond their full size. The budget does not cover state machines, their results or their snapshots.
+     * Nodes of one cluster may have different budgets.
+     *
+     * @param bytes the budget. Its minimum depends on {@link #payloadBytesMax} and the number of peers, and
+     *     {@link #start()} reports it if the budget is too small
+     * @return this builder
+     */
+    public ZabNodeBuilder memoryBudget(long bytes) {
+        this.memoryBudget = bytes;
+        return this;
+    }
+
+    /**
+     * Limits this node's outstanding requests, to provide backpressure. The defaults are 16,384 requests and 64 MiB, or
+     * less if the {@link #memoryBudget} is small.
+     *
+     * <p>Limits set here are never reduced. If {@code memoryBudget} is set too, they must fit into it. Otherwise they
+     * replace the default limits, and the other buffers keep their sizes.
      *
      * <p>A request over the limit fails with {@link OverloadedException}, unless {@link #waitForRoom} is set. Local
      * reads ({@code readLocal} and {@code readAtLeast}) are counted separately, against a limit of the same size.
@@ -234,6 +258,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder outstandingMax(int requests, long bytes) {
+        this.outstandingMaxSet = true;
         this.outstandingRequestsMax = requests;
         this.outstandingBytesMax = bytes;
         return this;
@@ -355,7 +380,17 @@ public final class ZabNodeBuilder {
         List<String> problems = new ArrayList<>();
         SortedMap<PeerId, PeerAddress> addresses = checkPeers(problems);
         checkParts(problems);
+        int before = problems.size();
         checkNumbers(problems);
+        MemoryBudget.Outstanding explicit =
+                outstandingMaxSet ? new MemoryBudget.Outstanding(outstandingRequestsMax, outstandingBytesMax) : null;
+        int peerCount = Math.max(1, addresses.size());
+        MemoryBudget memory = memoryBudget == null
+                ? MemoryBudget.fit(Runtime.getRuntime().maxMemory() / 2, payloadBytesMax, peerCount, null)
+                : MemoryBudget.fit(memoryBudget, payloadBytesMax, peerCount, explicit);
+        if (memoryBudget != null && problems.size() == before) {
+            memory.check(problems);
+        }
         Integer self = id;
         Transport network = transport;
         StateMachine application = stateMachine;
@@ -367,6 +402,7 @@ public final class ZabNodeBuilder {
         if (!problems.isEmpty() || self == null || network == null || data == null) {
             throw startException(problems);
         }
+        MemoryBudget.Outstanding outstanding = explicit != null ? explicit : memory.outstanding();
         List<MountSpec> specs = new ArrayList<>();
         for (Mount<?, ?, ?> mount : mounts) {
             specs.add(new MountSpec(
@@ -389,8 +425,9 @@ public final class ZabNodeBuilder {
                 timeouts,
                 proposeTimeout,
                 payloadBytesMax,
-                outstandingRequestsMax,
-                outstandingBytesMax,
+                outstanding.requests(),
+                outstanding.bytes(),
+                memory,
                 waitForRoom,
                 snapshotTransactions,
                 snapshotLogBytes,
@@ -463,10 +500,13 @@ public final class ZabNodeBuilder {
             problems.add("proposeTimeout(" + proposeTimeout + ") must be positive");
         }
         check(problems, "payloadBytesMax", payloadBytesMax, 1, PAYLOAD_BYTES_LIMIT);
-        check(problems, "outstandingMax: requests", outstandingRequestsMax, 1, OUTSTANDING_LIMIT);
-        if (outstandingBytesMax < payloadBytesMax) {
-            problems.add("outstandingMax: bytes is " + outstandingBytesMax + "; it must be at least payloadBytesMax, "
-                    + payloadBytesMax + ", or the largest payload could never be proposed");
+        if (outstandingMaxSet) {
+            check(problems, "outstandingMax: requests", outstandingRequestsMax, 1, OUTSTANDING_LIMIT);
+            if (outstandingBytesMax < payloadBytesMax) {
+                problems.add(
+                        "outstandingMax: bytes is " + outstandingBytesMax + "; it must be at least payloadBytesMax, "
+                                + payloadBytesMax + ", or the largest payload could never be proposed");
+            }
         }
         check(problems, "snapshotEvery: transactions", snapshotTransactions, 1, Long.MAX_VALUE);
         check(problems, "snapshotEvery: logBytes", snapshotLogBytes, 1, Long.MAX_VALUE);

@@ -46,6 +46,11 @@ class ZabNodeBuilderTest {
         return Stream.of(
                 invalid(b -> b.cluster("a/b"), "cluster(\"a/b\") is not a valid name"),
                 invalid(b -> b.cluster(""), "cluster(\"\") is not a valid name"),
+                invalid(b -> b.memoryBudget(64), "memoryBudget is 64 bytes; it must be at least "),
+                invalid(b -> b.memoryBudget(-1), "memoryBudget is -1 bytes"),
+                invalid(
+                        b -> b.memoryBudget(64 << 20).outstandingMax(1000, 64 << 20),
+                        "Raise it, or lower payloadBytesMax(...) or outstandingMax(...)"),
                 invalid(b -> b.id(0), "id(0) is outside 1..65535"),
                 invalid(
                         b -> b.id(4),

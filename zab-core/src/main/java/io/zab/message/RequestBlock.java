@@ -71,9 +71,12 @@ public record RequestBlock(int count, ByteBuffer body) {
             return count;
         }
 
-        /** Returns the block. The builder must not be used afterwards. */
+        /** Returns the block, which keeps little spare capacity alive. The builder must not be used afterwards. */
         public RequestBlock build() {
-            return new RequestBlock(count, out.flip().slice());
+            out.flip();
+            boolean wasteful = out.capacity() - out.limit() > out.limit() / 8 + 64;
+            return new RequestBlock(
+                    count, wasteful ? ByteBuffer.allocate(out.limit()).put(out).flip() : out.slice());
         }
     }
 

@@ -78,8 +78,9 @@ final class ApplyFeed {
 
     private void dispatch(Batch batch) {
         cursor = batch.last();
-        dispatched.addLast(new Dispatched(cursor, batch.lengthBytes()));
-        dispatchedBytes += batch.lengthBytes();
+        int weight = context.settings.limits().weigh(batch);
+        dispatched.addLast(new Dispatched(cursor, weight));
+        dispatchedBytes += weight;
         context.effects.apply(batch);
     }
 

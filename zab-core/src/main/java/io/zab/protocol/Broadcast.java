@@ -71,7 +71,7 @@ final class Broadcast {
                     session.forwardedBytes + " bytes of forwarded requests exceed the credit of " + session.credit);
             return Transition.STAY;
         }
-        session.forwarded.addLast(forward.requests());
+        session.queueForwarded(forward.requests(), context.settings.limits());
         return Transition.STAY;
     }
 

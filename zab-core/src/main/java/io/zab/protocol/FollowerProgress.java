@@ -8,6 +8,7 @@ import io.zab.message.Promise;
 import io.zab.message.RequestBlock;
 import io.zab.message.Sighting;
 import io.zab.message.StorageId;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,11 @@ import org.jspecify.annotations.Nullable;
 final class FollowerProgress {
     /** With more unanswered heartbeats than this, the follower gets only the periodic ones. */
     private static final int BEATS_MAX = 32;
+
+    /** With this many forwarded blocks queued, further ones are merged into blocks of {@link #MERGED_BYTES_MAX}. */
+    private static final int UNMERGED_BLOCKS_MAX = 1024;
+
+    private static final int MERGED_BYTES_MAX = 2048;
 
     final PeerId peer;
     final StorageId storage;
@@ -93,6 +99,27 @@ final class FollowerProgress {
     /** The commit point to send to this follower: none until its history is known to be compatible (rule B10). */
     Zxid commitToSend(Zxid commit) {
         return sender == null ? Zxid.NONE : commit;
+    }
+
+    /**
+     * Queues forwarded requests. Credit counts only their bytes, but a block of one small request takes several times
+     * that in heap, so a long queue merges small blocks.
+     */
+    void queueForwarded(RequestBlock block, PeerSettings.Limits limits) {
+        if (forwarded.size() >= UNMERGED_BLOCKS_MAX) {
+            RequestBlock last = forwarded.getLast();
+            int length = last.lengthBytes() + block.lengthBytes();
+            int count = last.count() + block.count();
+            if (length <= Math.min(MERGED_BYTES_MAX, limits.batchBytesMax()) && count <= limits.batchRecordsMax()) {
+                ByteBuffer body = ByteBuffer.allocate(length)
+                        .put(last.body().duplicate())
+                        .put(block.body().duplicate());
+                forwarded.removeLast();
+                forwarded.addLast(new RequestBlock(count, body.flip()));
+                return;
+            }
+        }
+        forwarded.addLast(block);
     }
 
     void recordAck(Zxid zxid) {

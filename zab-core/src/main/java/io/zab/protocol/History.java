@@ -29,7 +29,7 @@ final class History {
     private record Pending(long operation, Zxid end, long bytes, long sinceNanos) {}
 
     private final Effects effects;
-    private final long cacheBytesMax;
+    private final PeerSettings.Limits limits;
     private final TreeMap<Long, Batch> cache = new TreeMap<>();
     private long cacheBytes;
     private long appendedBytes;
@@ -51,9 +51,9 @@ final class History {
     private long generation;
     private long membershipVersion;
 
-    History(Recovered recovered, Effects effects, long cacheBytesMax) {
+    History(Recovered recovered, Effects effects, PeerSettings.Limits limits) {
         this.effects = effects;
-        this.cacheBytesMax = cacheBytesMax;
+        this.limits = limits;
         base = recovered.range().base();
         closedEpochs = recovered.range().ends();
         last = recovered.range().last();
@@ -127,7 +127,7 @@ final class History {
         return pending.isEmpty();
     }
 
-    /** Bytes submitted to the log and not yet durable. */
+    /** The weight of the batches submitted to the log and not yet durable. */
     long undurableBytes() {
         return pendingBytes;
     }
@@ -202,12 +202,12 @@ final class History {
         last = batch.last();
         leadership = batch.leadership();
         cache.put(batch.previous().value(), batch);
-        cacheBytes += batch.lengthBytes();
+        cacheBytes += limits.weigh(batch);
         appendedBytes += batch.lengthBytes();
-        while (cacheBytes > cacheBytesMax && cache.size() > 1) {
-            cacheBytes -= cache.pollFirstEntry().getValue().lengthBytes();
+        while (cacheBytes > limits.historyCacheBytes() && cache.size() > 1) {
+            cacheBytes -= limits.weigh(cache.pollFirstEntry().getValue());
         }
-        store(new StoreOp.Append(batch), batch.lengthBytes(), now);
+        store(new StoreOp.Append(batch), limits.weigh(batch), now);
     }
 
     private void learnConfiguration(Batch batch) {
@@ -246,7 +246,7 @@ final class History {
         configurations.replaceAll(entry -> entry.cutAfter(to));
         membershipVersion++;
         capPending(to);
-        cache.tailMap(to.value()).values().forEach(batch -> cacheBytes -= batch.lengthBytes());
+        cache.tailMap(to.value()).values().forEach(batch -> cacheBytes -= limits.weigh(batch));
         cache.tailMap(to.value()).clear();
         generation++;
         store(new StoreOp.Truncate(to, committed), 0, now);

@@ -36,15 +36,9 @@ final class HistorySender {
      */
     private static final int COMMIT_MESSAGES_MAX = 32;
 
-    /**
-     * The most log retained for a lagging receiver, in windows, in addition to the length of its snapshot. A receiver
-     * that is slower than the log grows never catches up and must not fill this disk.
-     */
-    private static final int KEPT_WINDOWS = 32;
-
     private static final long SNAPSHOT_WINDOW_CHUNKS = 16;
 
-    private record Sent(Zxid end, int bytes) {}
+    private record Sent(Zxid end, int bytes, int weight) {}
 
     private final PeerContext context;
     private final PeerId to;
@@ -149,7 +143,7 @@ final class HistorySender {
      * during every long snapshot transfer, and the receiver would never catch up.
      */
     Zxid retainAfter() {
-        long kept = snapshotLength + KEPT_WINDOWS * context.settings.limits().followerWindowBytes();
+        long kept = snapshotLength + context.settings.limits().catchUpLogBytes();
         boolean retained = mode != Mode.ENDED && context.history.appendedBytes() - firstBytes - caughtUpBytes < kept;
         return retained ? receiverEnd : context.history.last();
     }
@@ -160,7 +154,7 @@ final class HistorySender {
         commitMessagesSinceAck = 0;
         while (!inFlight.isEmpty() && !inFlight.getFirst().end.isAfter(zxid)) {
             Sent taken = inFlight.removeFirst();
-            inFlightBytes -= taken.bytes;
+            inFlightBytes -= taken.weight;
             caughtUpBytes += taken.end.isAfter(firstEnd) ? taken.bytes : 0;
         }
     }
@@ -187,8 +181,9 @@ final class HistorySender {
 
     private void send(Batch batch) {
         cursor = batch.last();
-        inFlight.addLast(new Sent(cursor, batch.lengthBytes()));
-        inFlightBytes += batch.lengthBytes();
+        int weight = context.settings.limits().weigh(batch);
+        inFlight.addLast(new Sent(cursor, batch.lengthBytes(), weight));
+        inFlightBytes += weight;
         commitSent = context.history.committed();
         creditSent = creditNow.getAsLong();
         context.send(to, new Message.Records(session, epoch, batch, commitSent, creditSent));

@@ -65,7 +65,7 @@ final class LeaderBatcher {
         }
         Batch batch = builder.build();
         uncommitted.addLast(batch);
-        uncommittedBytes += batch.lengthBytes();
+        uncommittedBytes += limits.weigh(batch);
         return batch;
     }
 
@@ -120,7 +120,7 @@ final class LeaderBatcher {
 
     void onCommitted(Zxid zxid) {
         while (!uncommitted.isEmpty() && !uncommitted.getFirst().last().isAfter(zxid)) {
-            uncommittedBytes -= uncommitted.removeFirst().lengthBytes();
+            uncommittedBytes -= limits.weigh(uncommitted.removeFirst());
         }
     }
 }

@@ -74,7 +74,7 @@ final class PeerContext {
         this.effects = effects;
         this.random = random;
         this.promise = recovered.promise();
-        history = new History(recovered, effects, settings.limits().historyCacheBytes());
+        history = new History(recovered, effects, settings.limits());
         links = new Links(self, settings.timings().linkTimeout().toNanos());
         logReads = new PendingLogReads(effects, () -> now);
         gate = new DurableGate(this::release);

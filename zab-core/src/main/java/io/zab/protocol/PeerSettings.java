@@ -2,6 +2,7 @@ package io.zab.protocol;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
+import io.zab.message.Batch;
 import io.zab.message.BootId;
 import java.time.Duration;
 import java.util.SortedSet;
@@ -58,7 +59,8 @@ public record PeerSettings(
     }
 
     /**
-     * Size limits, in bytes except for the last two.
+     * Size limits. The cache, the two windows and the undurable and uncommitted tails count each batch at its
+     * {@linkplain #weigh weight}. Credit counts encoded bytes only, because two peers must agree on it.
      *
      * @param batchBytesMax the size at which a batch is closed; a larger record gets a batch of its own
      * @param historyCacheBytes the size of the in-memory cache of recent batches
@@ -71,6 +73,9 @@ public record PeerSettings(
      * @param batchRecordsMax the record count at which a batch is closed
      * @param epochRecordsMax the record count after which the leader starts a new epoch, well before the counter
      *     overflows
+     * @param batchOverheadBytes the heap that holding one batch takes in addition to its bytes
+     * @param catchUpLogBytes the most log retained for a lagging receiver, in addition to the length of its snapshot. A
+     *     receiver that is slower than the log grows never catches up and must not fill this disk
      */
     public record Limits(
             int batchBytesMax,
@@ -82,8 +87,43 @@ public record PeerSettings(
             long forwardCreditBytes,
             int snapshotChunkBytes,
             int batchRecordsMax,
-            long epochRecordsMax) {
+            long epochRecordsMax,
+            int batchOverheadBytes,
+            long catchUpLogBytes) {
         private static final long COUNTERS_LEFT = 1 << 20;
+        private static final int CATCH_UP_WINDOWS = 32;
+
+        /** Creates limits that count no overhead and retain 32 follower windows of log for a lagging receiver. */
+        public Limits(
+                int batchBytesMax,
+                long historyCacheBytes,
+                long followerWindowBytes,
+                long applyWindowBytes,
+                long undurableTailBytes,
+                long uncommittedBytes,
+                long forwardCreditBytes,
+                int snapshotChunkBytes,
+                int batchRecordsMax,
+                long epochRecordsMax) {
+            this(
+                    batchBytesMax,
+                    historyCacheBytes,
+                    followerWindowBytes,
+                    applyWindowBytes,
+                    undurableTailBytes,
+                    uncommittedBytes,
+                    forwardCreditBytes,
+                    snapshotChunkBytes,
+                    batchRecordsMax,
+                    epochRecordsMax,
+                    0,
+                    CATCH_UP_WINDOWS * followerWindowBytes);
+        }
+
+        /** Returns the bytes that {@code batch} counts against a limit. */
+        int weigh(Batch batch) {
+            return batch.lengthBytes() + batchOverheadBytes;
+        }
 
         /** Returns the default limits. */
         public static Limits defaults() {

@@ -226,7 +226,8 @@ final class Submissions {
     private int expectedBytes(int bytesMax, int recordsMax) {
         Request first = waiting.peekFirst();
         long one = first == null ? 0 : RequestBlock.sizeOf(first.payload().remaining());
-        return (int) Math.min(bytesMax + one, one * Math.min(waiting.size(), recordsMax));
+        long fitting = one == 0 ? 0 : Math.max(1, Math.min(bytesMax, credit - sentBytes) / one);
+        return (int) (one * Math.min(fitting, Math.min(waiting.size(), recordsMax)));
     }
 
     private RequestBlock registrationBlock() {

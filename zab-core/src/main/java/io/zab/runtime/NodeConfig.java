@@ -35,6 +35,7 @@ public record NodeConfig(
         int payloadBytesMax,
         int outstandingRequestsMax,
         long outstandingBytesMax,
+        MemoryBudget memory,
         boolean waitForRoom,
         long snapshotTransactions,
         long snapshotLogBytes,
@@ -63,7 +64,7 @@ public record NodeConfig(
                 boot,
                 payloadBytesMax,
                 timings(),
-                limits());
+                memory.limits());
     }
 
     private PeerSettings.Timings timings() {
@@ -84,22 +85,5 @@ public record NodeConfig(
 
     private static Duration longer(Duration a, Duration b) {
         return a.compareTo(b) >= 0 ? a : b;
-    }
-
-    /** Makes every window hold two maximum-size payloads, so that such a payload can always pass. */
-    private PeerSettings.Limits limits() {
-        PeerSettings.Limits defaults = PeerSettings.Limits.defaults();
-        long two = 2L * payloadBytesMax + (64 << 10);
-        return new PeerSettings.Limits(
-                defaults.batchBytesMax(),
-                Math.max(two, defaults.historyCacheBytes()),
-                Math.max(two, defaults.followerWindowBytes()),
-                Math.max(two, defaults.applyWindowBytes()),
-                Math.max(two, defaults.undurableTailBytes()),
-                Math.max(two, defaults.uncommittedBytes()),
-                Math.max(two, defaults.forwardCreditBytes()),
-                defaults.snapshotChunkBytes(),
-                defaults.batchRecordsMax(),
-                defaults.epochRecordsMax());
     }
 }

@@ -94,6 +94,7 @@ public final class NodeStarter {
                             + " Use three nodes to tolerate one failure",
                     null);
         }
+        config.memory().report(log, Runtime.getRuntime().maxMemory());
         if (!JvmWarmup.run(config.peerSettings(boot))) {
             log.debug("the JVM warm-up did not complete; the first leadership of this process will be slower to start");
         }

@@ -50,7 +50,8 @@ final class RequestExceptions {
                         + " are outstanding, and the limit is " + permits.requestsMax() + " requests or "
                         + permits.bytesMax() + " bytes";
         return new OverloadedException(prefix + taken + how
-                + ". Phase: not accepted. Retry when some have completed, or raise outstandingMax(...)");
+                + ". Phase: not accepted. Retry when some have completed, or raise outstandingMax(...) or"
+                + " memoryBudget(...)");
     }
 
     ZabException storageLow(long usableBytes, long reserveBytes, long enoughAgainBytes) {

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 
 class HistoryTest {
     private final OnePeer effects = new OnePeer(1, 3, Recovered.empty(OnePeer.storage(1)));
-    private final History history = new History(Recovered.empty(OnePeer.storage(1)), effects, 1 << 20);
+    private final History history =
+            new History(Recovered.empty(OnePeer.storage(1)), effects, PeerSettings.Limits.defaults());
 
     /** The snapshot header of a bootstrapped cluster with {@code size} peers. */
     static SnapshotHeader header(String zxid, int size) {
@@ -182,7 +183,7 @@ class HistoryTest {
                         new ConfigurationEntry(Zxid.of(1, 2), rebound(7), null)),
                 cut.committed(),
                 0);
-        History again = new History(found, effects, 1 << 20);
+        History again = new History(found, effects, PeerSettings.Limits.defaults());
         Membership membership = Membership.of(
                 again.configurations(),
                 again.committed(),
@@ -237,7 +238,10 @@ class HistoryTest {
 
     @Test
     void cacheSizeIsBounded() {
-        History small = new History(Recovered.empty(OnePeer.storage(1)), effects, 200);
+        History small = new History(
+                Recovered.empty(OnePeer.storage(1)),
+                effects,
+                new PeerSettings.Limits(1000, 200, 1, 1, 1, 1, 1, 1, 1, 1));
         small.append(batch("0:0", "1:0"), 0);
         for (int i = 0; i < 10; i++) {
             small.append(batch("1:" + i, "1:" + (i + 1), "x"), 0);

@@ -33,6 +33,7 @@ final class NodeConfigs {
                 payloadBytesMax,
                 1000,
                 1 << 20,
+                MemoryBudget.fit(Long.MAX_VALUE, payloadBytesMax, size, null),
                 false,
                 1_000_000,
                 1 << 30,

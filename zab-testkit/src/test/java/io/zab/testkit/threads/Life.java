@@ -8,6 +8,7 @@ import io.zab.Role;
 import io.zab.RoleChange;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
+import io.zab.runtime.MemoryBudget;
 import io.zab.runtime.NodeConfig;
 import io.zab.runtime.NodeStarter;
 import io.zab.testkit.disk.SimDisk;
@@ -68,6 +69,7 @@ final class Life implements NodeListener {
                 /* payloadBytesMax= */ 4096,
                 /* outstandingRequestsMax= */ 2 << random.nextInt(8),
                 /* outstandingBytesMax= */ 8192L << random.nextInt(8),
+                MemoryBudget.fit(Long.MAX_VALUE, 4096, machine.peers.size(), null),
                 /* waitForRoom= */ random.nextBoolean(),
                 /* snapshotTransactions= */ 4 << random.nextInt(5),
                 /* snapshotLogBytes= */ 1 << 20,
