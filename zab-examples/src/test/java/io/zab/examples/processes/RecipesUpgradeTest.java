@@ -28,11 +28,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Upgrades a cluster of 0.1.0 example nodes, one at a time, to nodes that use the recipes at once. */
 @Tag("long")
 @Timeout(600)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGTERM and Bash")
 class RecipesUpgradeTest {
     private static final List<Integer> IDS = List.of(1, 2, 3);
     private static final int SNAPSHOT_EVERY = 10;

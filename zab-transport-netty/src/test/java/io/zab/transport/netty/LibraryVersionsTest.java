@@ -32,9 +32,11 @@ class LibraryVersionsTest {
     @TempDir
     Path directory;
 
+    /** The default tier runs the other suites on these versions. */
     @Test
     void conformsOnNetty42AndProtobuf4() throws Exception {
-        assertThat(run(SuiteRunner.class, CONFORMANCE)).contains("netty-transport=4.2.", "protobuf 4.");
+        assertThat(run(SuiteRunner.class, NettyConformanceTest.class.getName()))
+                .contains("netty-transport=4.2.", "protobuf 4.");
     }
 
     @Test
