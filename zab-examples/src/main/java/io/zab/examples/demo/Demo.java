@@ -14,6 +14,7 @@ import java.util.Optional;
 /** Runs the failover demo and prints its progress. Not thread-safe. */
 public final class Demo {
     private static final Duration READY = Duration.ofSeconds(60);
+    private static final Duration THROTTLED_PAUSE = Duration.ofMillis(100);
     private static final int WRITERS_PER_NODE = 2;
     private static final int PREPARE_ATTEMPTS = 10;
     private static final long INTERRUPTED_MILLIS = 500;
@@ -32,6 +33,7 @@ public final class Demo {
     private final int kills;
     private final int restarts;
     private final PauseWatch pause = new PauseWatch();
+    private final Throttle throttle = new Throttle(THROTTLED_PAUSE);
     private final RollingRestarts rolling;
     private final RecipeDemo recipes;
 
@@ -42,7 +44,7 @@ public final class Demo {
         this.seconds = seconds;
         this.kills = kills;
         this.restarts = restarts;
-        this.rolling = new RollingRestarts(cluster, pause, READY, this::say);
+        this.rolling = new RollingRestarts(cluster, pause, throttle, READY, this::say);
         this.recipes = new RecipeDemo(cluster, client, this::say);
     }
 
@@ -137,8 +139,8 @@ public final class Demo {
     private void startWriters() {
         for (NodeProcess node : cluster.nodes()) {
             for (int i = 0; i < WRITERS_PER_NODE; i++) {
-                Writer writer =
-                        new Writer(writers.size() + 1, node.id() - 1, cluster.nodes(), client, ledger, watch, pause);
+                Writer writer = new Writer(
+                        writers.size() + 1, node.id() - 1, cluster.nodes(), client, ledger, watch, pause, throttle);
                 Thread thread = new Thread(writer, "writer-" + (writers.size() + 1));
                 thread.setDaemon(true);
                 writers.add(writer);
@@ -171,12 +173,14 @@ public final class Demo {
         }
         long millis = Math.round((first.nanos() - nanos) / 1e6);
         failoverMillis.add(millis);
+        throttle.engage();
         // Query the surviving nodes only now, because status requests would slow down the failover.
         Story.tell(cluster.views(), killed).forEach(out::println);
         say("node " + first.node() + " acknowledged the next write, " + first.zxid() + ": failover took " + millis
                 + " ms");
         recipes.reportItems(victim, killed);
         restart(victim);
+        throttle.release();
         recipes.reportLock(victim, killed);
     }
 

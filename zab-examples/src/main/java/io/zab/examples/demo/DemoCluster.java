@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -14,7 +15,7 @@ import java.util.stream.IntStream;
 /** The demo's node processes, observed through their HTTP status. */
 final class DemoCluster {
     private static final Duration ASK = Duration.ofSeconds(2);
-    private static final long POLL_MILLIS = 10;
+    private static final long POLL_MILLIS = 100;
 
     private final List<NodeProcess> nodes;
     private final KvClient client;
@@ -71,12 +72,20 @@ final class DemoCluster {
      */
     NodeView awaitAllReady(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
+        List<NodeProcess> order = new ArrayList<>(nodes);
         while (true) {
-            List<NodeView> views = views();
+            // A status is costly to build and parse, so poll only one node that is not ready, and then all again.
+            List<NodeView> views = new ArrayList<>();
+            for (NodeProcess node : List.copyOf(order)) {
+                Optional<NodeView> view = view(node).filter(NodeView::ready);
+                if (view.isEmpty()) {
+                    Collections.swap(order, 0, order.indexOf(node));
+                    break;
+                }
+                views.add(view.get());
+            }
             Optional<NodeView> leader = NodeView.leaderAmong(views);
-            if (leader.isPresent()
-                    && views.size() == nodes.size()
-                    && views.stream().allMatch(NodeView::ready)) {
+            if (leader.isPresent() && views.size() == nodes.size()) {
                 return leader.get();
             }
             for (NodeProcess node : nodes) {
@@ -86,7 +95,8 @@ final class DemoCluster {
                 }
             }
             if (System.nanoTime() > deadline) {
-                throw new DemoFailed("Not all nodes are ready after " + timeout.toSeconds() + " s: " + missing(views));
+                throw new DemoFailed(
+                        "Not all nodes are ready after " + timeout.toSeconds() + " s: " + missing(views()));
             }
             Thread.sleep(POLL_MILLIS);
         }

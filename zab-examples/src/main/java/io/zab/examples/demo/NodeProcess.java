@@ -97,6 +97,8 @@ final class NodeProcess {
                 "-XX:+UseSerialGC",
                 // The manifest's Enable-Native-Access applies only to java -jar.
                 "--enable-native-access=ALL-UNNAMED",
+                // The nodes live for seconds, so the optimising compiler would cost more CPU time than it saves.
+                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath,
                 "io.zab.examples.Main",

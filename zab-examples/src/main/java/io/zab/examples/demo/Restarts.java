@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param leaderPauseMillis the pause during each shutdown of a leader
  * @param otherPauseMillis the pause during each shutdown of a follower
- * @param startPauseMillis the pause during each start, mostly caused by the new JVM competing for the CPU
+ * @param startPauseMillis the pause during each start, which includes up to 100 ms because the writers are throttled
  * @param failed the number of writes that were neither acknowledged nor retried on another node
  * @param sentElsewhere the number of writes that a closing node rejected and that were retried on another node
  */

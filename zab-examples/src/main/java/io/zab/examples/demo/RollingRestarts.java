@@ -11,15 +11,17 @@ import java.util.function.Consumer;
 final class RollingRestarts {
     private final DemoCluster cluster;
     private final PauseWatch pause;
+    private final Throttle throttle;
     private final Duration ready;
     private final Consumer<String> out;
     private final List<Long> leaderPauses = new ArrayList<>();
     private final List<Long> otherPauses = new ArrayList<>();
     private final List<Long> startPauses = new ArrayList<>();
 
-    RollingRestarts(DemoCluster cluster, PauseWatch pause, Duration ready, Consumer<String> out) {
+    RollingRestarts(DemoCluster cluster, PauseWatch pause, Throttle throttle, Duration ready, Consumer<String> out) {
         this.cluster = cluster;
         this.pause = pause;
+        this.throttle = throttle;
         this.ready = ready;
         this.out = out;
     }
@@ -52,9 +54,11 @@ final class RollingRestarts {
     private void start(NodeProcess node) throws IOException, InterruptedException {
         Instant began = Instant.now();
         pause.begin();
+        throttle.engage();
         node.start();
         cluster.awaitAllReady(ready);
         long paused = pause.endMillis();
+        throttle.release();
         node.serves();
         startPauses.add(paused);
         out.accept("node " + node.id() + " restarted and was ready after "

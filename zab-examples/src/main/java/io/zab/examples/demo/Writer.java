@@ -28,6 +28,7 @@ final class Writer implements Runnable {
     private final Ledger ledger;
     private final FailoverWatch watch;
     private final PauseWatch pause;
+    private final Throttle throttle;
     /** The index in {@code nodes} of the node that this writer normally uses. */
     private final int home;
 
@@ -43,7 +44,8 @@ final class Writer implements Runnable {
             KvClient client,
             Ledger ledger,
             FailoverWatch watch,
-            PauseWatch pause) {
+            PauseWatch pause,
+            Throttle throttle) {
         this.number = number;
         this.home = home;
         this.nodes = nodes;
@@ -51,6 +53,7 @@ final class Writer implements Runnable {
         this.ledger = ledger;
         this.watch = watch;
         this.pause = pause;
+        this.throttle = throttle;
     }
 
     /** Stops after the write in flight. */
@@ -62,7 +65,8 @@ final class Writer implements Runnable {
     public void run() {
         try {
             for (long n = 1; !stopped; n++) {
-                if (write(String.format("writer-%02d-%08d", number, n)) != Outcome.ACKNOWLEDGED) {
+                Outcome outcome = write(String.format("writer-%02d-%08d", number, n));
+                if (!throttle.pause() && outcome != Outcome.ACKNOWLEDGED) {
                     Thread.sleep(BACK_OFF_MILLIS);
                 }
             }

@@ -131,7 +131,14 @@ class RollingUpgradeTest {
     private void startWriters() {
         for (NodeProcess node : cluster.nodes()) {
             Writer writer = new Writer(
-                    node.id(), node.id() - 1, cluster.nodes(), client, ledger, new FailoverWatch(), new PauseWatch());
+                    node.id(),
+                    node.id() - 1,
+                    cluster.nodes(),
+                    client,
+                    ledger,
+                    new FailoverWatch(),
+                    new PauseWatch(),
+                    new Throttle(Duration.ZERO));
             Thread thread = new Thread(writer, "writer-" + node.id());
             thread.setDaemon(true);
             writers.add(writer);

@@ -13,6 +13,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -103,7 +104,15 @@ class UnknownTest {
             writer.get(0).stop();
             answer.to(exchange);
         });
-        writer.add(new Writer(1, 0, List.of(node), new KvClient(), ledger, new FailoverWatch(), new PauseWatch()));
+        writer.add(new Writer(
+                1,
+                0,
+                List.of(node),
+                new KvClient(),
+                ledger,
+                new FailoverWatch(),
+                new PauseWatch(),
+                new Throttle(Duration.ZERO)));
         writer.get(0).run();
     }
 
