@@ -210,6 +210,7 @@ final class DirectoryLock implements AutoCloseable {
         boolean interrupted = Thread.interrupted();
         try (closing) {
             if (closing != null
+                    && closing.isOpen()
                     && !written.isEmpty()
                     && LockOwner.read(closing).line().equals(written)) {
                 new LockOwner(owner).write(closing);

@@ -2,6 +2,7 @@ package io.zab.storage.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -32,10 +33,12 @@ record LockOwner(String line) {
     }
 
     /** Reads the line. It is empty if unreadable, as on Windows while version 0.1.0 locks the whole file. */
-    static LockOwner read(FileChannel channel) {
+    static LockOwner read(FileChannel channel) throws ClosedChannelException {
         ByteBuffer bytes = ByteBuffer.allocate(MAX_BYTES);
         try {
             channel.read(bytes, 0);
+        } catch (ClosedChannelException e) {
+            throw e; // the thread was interrupted
         } catch (IOException e) {
             return new LockOwner("");
         }
