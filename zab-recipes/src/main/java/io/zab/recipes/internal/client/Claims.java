@@ -173,7 +173,7 @@ public final class Claims {
                     claim,
                     new DeadlinePassedException(
                             "Not applied: peer " + client.settings().self() + " had no session within "
-                                    + timeout / 1_000_000 + " ms. It is safe to retry. Cause: "
+                                    + timeout / 1_000_000 + " ms. Cause: "
                                     + client.session().describeMissing())));
             sweepScheduled = false;
             scheduleSweep();

@@ -71,7 +71,9 @@ public final class SessionKeeper {
 
     /** Explains why there is no usable session. */
     String describeMissing() {
-        return lastFailure == null ? "the cluster has not answered" : String.valueOf(lastFailure.getMessage());
+        return lastFailure == null
+                ? "the cluster has not answered"
+                : String.valueOf(lastFailure.getMessage()).replaceFirst("^Not (applied|read): ", "");
     }
 
     private boolean isCurrent(Attempt attempt) {

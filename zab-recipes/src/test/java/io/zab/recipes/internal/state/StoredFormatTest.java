@@ -1,0 +1,66 @@
+package io.zab.recipes.internal.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.Codec;
+import io.zab.PeerId;
+import io.zab.Transaction;
+import io.zab.Zxid;
+import io.zab.recipes.internal.ScriptedCluster;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Logs and snapshots of mount version 1 keep their meaning. The fixture must never be regenerated: a change that fails this
+ * test needs a new mount version.
+ *
+ * <p>The fixture is a count of runs. A run is a count of records, each record's proposer and bytes, and the snapshot after the
+ * last one. The records are arbitrary commands of every kind, including malformed ones.
+ */
+class StoredFormatTest {
+    private static ReplicatedState newState() {
+        ScriptedCluster engines = new ScriptedCluster();
+        engines.restart(2);
+        return engines.zab(2).client().state();
+    }
+
+    private static byte[] snapshot(ReplicatedState state) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        state.snapshot().writeTo(new DataOutputStream(bytes));
+        return bytes.toByteArray();
+    }
+
+    @Test
+    void storedLogsReplayToTheirStoredSnapshots() throws IOException {
+        try (DataInputStream in =
+                new DataInputStream(new GZIPInputStream(getClass().getResourceAsStream("/mount-version-1.gz")))) {
+            int runs = in.readInt();
+            assertThat(runs).isPositive();
+            for (int run = 0; run < runs; run++) {
+                ReplicatedState replayed = newState();
+                int records = in.readInt();
+                for (int counter = 1; counter <= records; counter++) {
+                    PeerId proposer = PeerId.of(in.readByte());
+                    byte[] record = Codec.bytes().read(in);
+                    replayed.apply(
+                            record,
+                            new Transaction(Zxid.of(1, counter), proposer, Instant.EPOCH, ByteBuffer.wrap(record)));
+                }
+                byte[] stored = Codec.bytes().read(in);
+                ReplicatedState restored = newState();
+                restored.read(new DataInputStream(new ByteArrayInputStream(stored)))
+                        .run();
+
+                assertThat(snapshot(replayed)).as("replay of run " + run).isEqualTo(stored);
+                assertThat(snapshot(restored)).as("restore of run " + run).isEqualTo(stored);
+            }
+        }
+    }
+}
