@@ -323,7 +323,7 @@ final class NodeCommand extends Command {
         @Override
         public void onReady(boolean ready) {
             if (!json) {
-                print("node " + id + (ready ? " is ready" : " is not ready"));
+                print("node " + id + (ready ? " serves requests" : " does not serve requests"));
             }
         }
 

@@ -143,7 +143,7 @@ class ArbitraryCommandsTest {
             constructor.setAccessible(true);
             return constructor.newInstance(values);
         } else if (plain.isEnum()) {
-            return pick(plain.getEnumConstants());
+            return odd ? pick(plain.getEnumConstants()) : pick(Kind.LOCK, Kind.SEMAPHORE, Kind.SEMAPHORE);
         } else if (plain == long.class) {
             return odd ? pick(-1L, 0L, Long.MIN_VALUE, Long.MAX_VALUE) : arbitraryLong(name);
         } else if (plain == int.class) {
@@ -151,7 +151,7 @@ class ArbitraryCommandsTest {
                     ? pick(-1, 0, Integer.MIN_VALUE, Integer.MAX_VALUE)
                     : name.startsWith("max") ? 2 : 1 + random.nextInt(2);
         } else if (plain == String.class) {
-            return odd ? pick("", "x".repeat(600), "name") : name + random.nextInt(2);
+            return odd ? pick("", "x".repeat(600), "name") : name + random.nextInt(name.equals("name") ? 12 : 2);
         }
         return plain == boolean.class ? random.nextBoolean() : new byte[random.nextInt(3)];
     }
