@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs nodes with default settings in processes that have a small heap and 10 MiB of direct memory. */
+/**
+ * Runs nodes with default settings in processes that have little memory. Direct memory is capped at 4 MiB, so that the
+ * documented 10 MiB leave room for larger clusters.
+ */
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("long")
 class SmallMemoryTest {
@@ -64,7 +67,7 @@ class SmallMemoryTest {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 heap,
                 "-XX:+UseG1GC",
-                "-XX:MaxDirectMemorySize=10M",
+                "-XX:MaxDirectMemorySize=4M",
                 "-XX:+DisableExplicitGC",
                 "-XX:+ExitOnOutOfMemoryError",
                 "-XX:TieredStopAtLevel=1",
