@@ -51,8 +51,8 @@ public interface StateMachine {
      * replays the log from the beginning. It also calls this method when it is so far behind that the leader sends it a
      * snapshot.
      *
-     * <p>The stream's {@code available()} is the exact number of bytes left, up to {@code Integer.MAX_VALUE}. It does not
-     * support {@code mark}. If this method leaves bytes unread, the node logs a warning and continues.
+     * <p>The stream's {@code available()} is the exact number of bytes left, up to {@code Integer.MAX_VALUE}. It does
+     * not support {@code mark}. If this method leaves bytes unread, the node logs a warning and continues.
      *
      * @param in the snapshot's bytes, followed by end of stream; use it only until this method returns. It need not be
      *     closed

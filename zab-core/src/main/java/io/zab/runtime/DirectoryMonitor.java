@@ -18,7 +18,8 @@ final class DirectoryMonitor {
     }
 
     /**
-     * Runs the checks. Lost files are only logged, because stopping would destroy what may be the last copy of the data.
+     * Runs the checks. Lost files are only logged, because stopping would destroy what may be the last copy of the
+     * data.
      *
      * @throws IOException if another process has opened the directory
      */

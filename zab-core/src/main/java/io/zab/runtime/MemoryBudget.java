@@ -28,8 +28,8 @@ public final class MemoryBudget {
     private static final int SCALE_FULL_REQUESTS = 64;
 
     /**
-     * The most heap that an array takes per byte. G1 gives an array of over half a region whole regions, so a payload of
-     * 1 MiB takes 2 MiB. The factor holds for every region size.
+     * The most heap that an array takes per byte. G1 gives an array of over half a region whole regions, so a payload
+     * of 1 MiB takes 2 MiB. The factor holds for every region size.
      */
     private static final int ARRAY_FACTOR = 2;
 

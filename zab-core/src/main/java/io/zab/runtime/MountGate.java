@@ -119,6 +119,7 @@ final class MountGate implements ApplyThread.Announcements {
             releaseHeld(peer, effects, now);
         }
         if (allActive || !board.peer().ready()) {
+            warnAtNanos = now + WARN_AFTER_NANOS; // Time without a leader is not the fault of a missing mount.
             return;
         }
         activation.poll(now).forEach(proposal -> propose(proposal, now));

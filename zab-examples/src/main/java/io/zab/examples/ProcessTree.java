@@ -14,7 +14,8 @@ final class ProcessTree {
     private ProcessTree() {}
 
     /**
-     * Sends SIGTERM to all processes of the tree, then SIGKILL to those that still run when {@code mayWait} turns false.
+     * Sends SIGTERM to all processes of the tree, then SIGKILL to those that still run when {@code mayWait} turns
+     * false.
      *
      * @return whether the root process has ended
      */

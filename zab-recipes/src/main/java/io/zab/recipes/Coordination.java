@@ -34,14 +34,16 @@ import java.util.Objects;
  * <p>Every node of the cluster must have this mount. An instance serves one node and ends when that node is closed. All
  * methods may be called by any thread.
  *
- * <p>The factory methods return light handles and contact no other node. They throw {@link IllegalArgumentException} for
- * an empty name or an invalid number, and {@link LimitExceededException} for a name that is too long. All recipes except
- * the configuration store share one namespace; using a name for two kinds at once gives a {@link NameConflictException}.
+ * <p>The factory methods return light handles and contact no other node. They throw {@link IllegalArgumentException}
+ * for an empty name or an invalid number, and {@link LimitExceededException} for a name that is too long. All recipes
+ * except the configuration store share one namespace; using a name for two kinds at once gives a
+ * {@link NameConflictException}.
  *
- * <p>A method that returns a future reports every failure through it, except that a null argument throws {@link
- * NullPointerException} and a call before the node has started throws {@link IllegalStateException}. Writes such as offer,
- * put and add fail like {@link ZabNode#propose}. Waits such as acquire and take never have an unknown outcome. Futures
- * complete on the {@linkplain CoordinationOptions#executor(Executor) callback executor}, in no guaranteed order.
+ * <p>A method that returns a future reports every failure through it, except that a null argument throws
+ * {@link NullPointerException} and a call before the node has started throws {@link IllegalStateException}. Writes such
+ * as offer, put and add fail like {@link ZabNode#propose}. Waits such as acquire and take never have an unknown
+ * outcome. Futures complete on the {@linkplain CoordinationOptions#executor(Executor) callback executor}, in no
+ * guaranteed order.
  */
 public final class Coordination {
     private final Engine engine;

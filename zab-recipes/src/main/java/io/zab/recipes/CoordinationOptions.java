@@ -47,9 +47,9 @@ public final class CoordinationOptions {
      * Enables fast release. The leader then ends this node's session at once when its connection was reset and a new
      * connection is refused. After {@code kill -9}, locks and work move within a failover time instead of a lease.
      *
-     * <p><b>This is not proof that the process has ended.</b> A firewall or proxy can reset and refuse connections while
-     * the process keeps running, and {@link Hold#isValid()} may then be true on two nodes at once. In this mode only the
-     * fencing token protects the resource.
+     * <p><b>This is not proof that the process has ended.</b> A firewall or proxy can reset and refuse connections
+     * while the process keeps running, and {@link Hold#isValid()} may then be true on two nodes at once. In this mode
+     * only the fencing token protects the resource.
      */
     public CoordinationOptions releaseOnDisconnect(boolean enabled) {
         return new CoordinationOptions(lease, enabled, executor);
@@ -61,8 +61,8 @@ public final class CoordinationOptions {
     }
 
     /**
-     * Sets where futures complete and where watchers and work handlers run. The caller shuts it down, after the node.
-     * A task that it rejects, or has not begun half a second after the node has closed, runs on a thread of the recipes.
+     * Sets where futures complete and where watchers and work handlers run. The caller shuts it down, after the node. A
+     * task that it rejects, or has not begun half a second after the node has closed, runs on a thread of the recipes.
      *
      * <p>The default is one thread, and more while callbacks block, so a blocked callback does not hold up the others.
      */

@@ -27,8 +27,8 @@ public interface Hold extends AutoCloseable {
     CompletableFuture<Void> lost();
 
     /**
-     * Invalidates this hold and frees the resource. The node retries until the release is committed. Further calls return
-     * the same future and change nothing.
+     * Invalidates this hold and frees the resource. The node retries until the release is committed. Further calls
+     * return the same future and change nothing.
      *
      * @return completes when the resource is free, or at once if the hold was already lost. Fails with {@link
      *     SessionLostException} or {@link NodeClosedException} if the session ends first, which frees the resource too

@@ -104,8 +104,8 @@ public final class RecipeRoutes implements Routes, AutoCloseable {
     }
 
     /**
-     * Without this read, a node that is cut off would report a busy lock, an empty queue or an unknown outcome. With it,
-     * the client learns that nothing happened and can try another node.
+     * Without this read, a node that is cut off would report a busy lock, an empty queue or an unknown outcome. With
+     * it, the client learns that nothing happened and can try another node.
      */
     private CompletableFuture<Void> confirmQuorum(Call call) {
         return node.read(() -> zab.mount().activeVersion() > 0, call.timeout()).thenAccept(active -> {

@@ -16,8 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * One HTTP client's request for a lock, and later its hold.
  *
- * <p>The client may rely on the lock for its ttl, counted from when it sent a request that the node answered with "held".
- * The node answers so only while its own {@link Hold} is valid. Two rules keep the next client out for that long:
+ * <p>The client may rely on the lock for its ttl, counted from when it sent a request that the node answered with
+ * "held". The node answers so only while its own {@link Hold} is valid. Two rules keep the next client out for that
+ * long:
  *
  * <ol>
  *   <li>If the client goes silent, the node keeps the lock for 1.25 ttl. The factor allows for different clock rates.

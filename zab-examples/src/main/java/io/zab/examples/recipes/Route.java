@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param method the HTTP method
  * @param path the path. A segment in braces is a variable, and a final <code>{key}</code> may contain slashes
- * @param needsQuorum whether the node confirms that it has a quorum first. Renewals and releases skip that, so that they
- *     work during a leader change
+ * @param needsQuorum whether the node confirms that it has a quorum first. Renewals and releases skip that, so that
+ *     they work during a leader change
  * @param parser validates the request, and returns the action that executes it
  */
 record Route(String method, String path, boolean needsQuorum, Function<Call, Action> parser) {

@@ -8,9 +8,9 @@
  *                             ──▶ WorkRoutes   ──▶ RemoteWorker
  * </pre>
  *
- * <p>Recipes belong to a node's session, and an HTTP client has no session. So a node holds locks, deliveries and workers
- * for its clients, each as a {@code Handle} with a deadline in a bounded {@code HandleTable}. No thread waits for the
- * cluster or for a long poll. Start at {@link io.zab.examples.recipes.RecipeRoutes}.
+ * <p>Recipes belong to a node's session, and an HTTP client has no session. So a node holds locks, deliveries and
+ * workers for its clients, each as a {@code Handle} with a deadline in a bounded {@code HandleTable}. No thread waits
+ * for the cluster or for a long poll. Start at {@link io.zab.examples.recipes.RecipeRoutes}.
  */
 @NullMarked
 package io.zab.examples.recipes;

@@ -33,8 +33,8 @@ import java.util.concurrent.ExecutionException;
 /**
  * The node program of these tests: the example's key-value store and the recipes, on Netty and a data directory.
  *
- * <p>Its arguments are {@code key=value} settings. It reads numbered commands from standard input, writes {@link Event}s
- * to standard output, and closes the node at the end of its input.
+ * <p>Its arguments are {@code key=value} settings. It reads numbered commands from standard input, writes
+ * {@link Event}s to standard output, and closes the node at the end of its input.
  */
 final class RecipeNode {
     static final String HOST = "127.0.0.1";

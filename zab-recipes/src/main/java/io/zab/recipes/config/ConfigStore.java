@@ -13,10 +13,10 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A replicated map from keys to small values, with revisions, transactions and watches.
  *
- * <p>Keys are non-empty strings, sorted by {@link String#compareTo}. By convention {@code /} separates their parts; there
- * are no parent nodes. Each write has a <em>revision</em>, which is higher than all earlier ones. Revisions are not
- * consecutive. Reads are linearizable, except {@link #getLocal}. Writes fail like {@link ZabNode#propose}, or with a {@link
- * LimitExceededException}.
+ * <p>Keys are non-empty strings, sorted by {@link String#compareTo}. By convention {@code /} separates their parts;
+ * there are no parent nodes. Each write has a <em>revision</em>, which is higher than all earlier ones. Revisions are
+ * not consecutive. Reads are linearizable, except {@link #getLocal}. Writes fail like {@link ZabNode#propose}, or with
+ * a {@link LimitExceededException}.
  */
 public interface ConfigStore {
     /** Reads a key. */
@@ -26,7 +26,8 @@ public interface ConfigStore {
     CompletableFuture<Optional<Entry>> getLocal(String key);
 
     /**
-     * Lists the entries whose keys start with a prefix, in key order. Each page is a consistent view; two pages are not.
+     * Lists the entries whose keys start with a prefix, in key order. Each page is a consistent view; two pages are
+     * not.
      *
      * @param prefix empty for all keys
      * @param afterKey empty for the first page, else the last key of the previous page
@@ -35,8 +36,8 @@ public interface ConfigStore {
     CompletableFuture<List<Entry>> list(String prefix, String afterKey, int max);
 
     /**
-     * Lists the values of a key's last {@value Limits#KEY_VERSIONS} versions, newest first. A deletion counts as a version
-     * but is not listed. A deleted key keeps its history until the deletion leaves the change log.
+     * Lists the values of a key's last {@value Limits#KEY_VERSIONS} versions, newest first. A deletion counts as a
+     * version but is not listed. A deleted key keeps its history until the deletion leaves the change log.
      */
     CompletableFuture<List<Entry>> history(String key);
 
@@ -67,8 +68,8 @@ public interface ConfigStore {
     Txn txn();
 
     /**
-     * Watches a prefix. The watcher first gets {@link Watcher#onReset} with the current entries, which include every write
-     * completed before this call, and then all later changes.
+     * Watches a prefix. The watcher first gets {@link Watcher#onReset} with the current entries, which include every
+     * write completed before this call, and then all later changes.
      *
      * @param prefix empty for all keys
      * @throws NodeClosedException if the node is closed

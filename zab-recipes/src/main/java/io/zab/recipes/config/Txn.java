@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Conditions and writes that take effect together, in one revision. If a condition fails, nothing changes.
  *
- * <p>Conditions see the state before the transaction. If it writes a key twice, the last write counts. It may have {@value
- * Limits#TXN_OPERATIONS} operations, and must fit the node's {@code payloadBytesMax}. Not thread-safe.
+ * <p>Conditions see the state before the transaction. If it writes a key twice, the last write counts. It may have
+ * {@value Limits#TXN_OPERATIONS} operations, and must fit the node's {@code payloadBytesMax}. Not thread-safe.
  */
 public interface Txn {
     /** Requires that the key has this revision; 0 requires that it does not exist. */

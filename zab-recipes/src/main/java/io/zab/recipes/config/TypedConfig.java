@@ -11,8 +11,8 @@ import java.util.function.Function;
 
 /**
  * A view of a {@link ConfigStore} that encodes and decodes values. Its methods behave like those of the store. A value
- * that the codec cannot encode or decode fails the future with an {@link UncheckedIOException}. In a watcher, decode with
- * {@link Entry#value(Codec)}.
+ * that the codec cannot encode or decode fails the future with an {@link UncheckedIOException}. In a watcher, decode
+ * with {@link Entry#value(Codec)}.
  *
  * @param <T> the type of the values
  */

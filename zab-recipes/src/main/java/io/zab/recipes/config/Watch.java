@@ -3,8 +3,8 @@ package io.zab.recipes.config;
 /** A running watch. It survives leader changes, lost sessions and snapshot catch-up, and ends with the node. */
 public interface Watch extends AutoCloseable {
     /**
-     * Returns the revision up to which the watcher has been informed, including a call in progress. Before the first reset
-     * it is 0.
+     * Returns the revision up to which the watcher has been informed, including a call in progress. Before the first
+     * reset it is 0.
      */
     long revision();
 

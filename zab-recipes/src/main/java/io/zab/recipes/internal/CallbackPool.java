@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the application's callbacks. One thread is enough while they return promptly. While they block, more are added, so
- * a blocked callback delays the others, such as the report of a lost hold, only briefly.
+ * Runs the application's callbacks. One thread is enough while they return promptly. While they block, more are added,
+ * so a blocked callback delays the others, such as the report of a lost hold, only briefly.
  *
- * <p>An application's own executor is called from these threads, so it may block, reject or run a task directly. The queue
- * is bounded by the limits on operations, claims and work items.
+ * <p>An application's own executor is called from these threads, so it may block, reject or run a task directly. The
+ * queue is bounded by the limits on operations, claims and work items.
  */
 final class CallbackPool {
     static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -108,8 +108,9 @@ final class CallbackPool {
     }
 
     /**
-     * Lets every thread end as soon as it is idle, and waits up to a second for the callbacks. Those that the application's
-     * executor does not begin in time run here, because it may be shut down next. A late callback still gets a thread.
+     * Lets every thread end as soon as it is idle, and waits up to a second for the callbacks. Those that the
+     * application's executor does not begin in time run here, because it may be shut down next. A late callback still
+     * gets a thread.
      */
     void close() {
         pool.setKeepAliveTime(1, TimeUnit.NANOSECONDS);

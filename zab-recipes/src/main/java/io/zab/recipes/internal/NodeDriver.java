@@ -35,8 +35,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs an {@link Engine} on a real node. It is the mount's state machine and listener, and owns the timer thread.
  *
- * <p>The node's protocol thread must not wait for the client's monitor. So events and completions go through an inbox to
- * the timer thread, except for results that arrive on the apply thread, which takes the monitor for every record anyway.
+ * <p>The node's protocol thread must not wait for the client's monitor. So events and completions go through an inbox
+ * to the timer thread, except for results that arrive on the apply thread, which takes the monitor for every record
+ * anyway.
  */
 public final class NodeDriver implements Port, MountListener, TypedStateMachine<byte[], Object> {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);

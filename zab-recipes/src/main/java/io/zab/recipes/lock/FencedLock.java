@@ -15,9 +15,9 @@ import java.util.concurrent.locks.Lock;
  * <p>Requests are granted in log order. The waiters of a node that seems to have failed are passed over, but keep their
  * place. A hold is not reentrant: a second request waits for the first hold, even on the same thread.
  *
- * <p>A request fails with {@link SessionLostException} if the node loses its session, with {@link NodeClosedException} if
- * the node closes, and with another {@link NotAppliedException} if it is rejected or the node has no session within its
- * propose timeout. A failed, cancelled or timed-out request never leaves the lock held.
+ * <p>A request fails with {@link SessionLostException} if the node loses its session, with {@link NodeClosedException}
+ * if the node closes, and with another {@link NotAppliedException} if it is rejected or the node has no session within
+ * its propose timeout. A failed, cancelled or timed-out request never leaves the lock held.
  */
 public interface FencedLock {
     /** Requests the lock. Cancelling the future withdraws the request. */
@@ -25,8 +25,8 @@ public interface FencedLock {
 
     /**
      * Requests the lock and gives up after {@code wait}. A wait of zero makes one attempt without queueing, and ends
-     * with the cluster's answer or one of the failures described above. Any other wait shorter than a second is extended,
-     * up to a second, until the cluster has answered the first attempt.
+     * with the cluster's answer or one of the failures described above. Any other wait shorter than a second is
+     * extended, up to a second, until the cluster has answered the first attempt.
      *
      * @return completes with the hold, or empty if the lock was not granted in time
      */

@@ -7,9 +7,9 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A message that is leased to one consumer.
  *
- * <p>A slow consumer may still be working when the message is delivered again. Its token is stale then, so {@link #ack},
- * {@link #nack} and {@link #extend} complete with false and change nothing. They fail like {@link ZabNode#propose}, and
- * are safe to repeat.
+ * <p>A slow consumer may still be working when the message is delivered again. Its token is stale then, so
+ * {@link #ack}, {@link #nack} and {@link #extend} complete with false and change nothing. They fail like
+ * {@link ZabNode#propose}, and are safe to repeat.
  *
  * @param <T> the type of the message
  */

@@ -36,7 +36,9 @@ public final class QueueOptions {
         return maxMessages;
     }
 
-    /** Sets the most bytes of encoded messages that the queue holds; at least 1. {@link Limits#TOTAL_BYTES} applies too. */
+    /**
+     * Sets the most bytes of encoded messages that the queue holds; at least 1. {@link Limits#TOTAL_BYTES} applies too.
+     */
     public QueueOptions maxBytes(long bytes) {
         requirePositive("maxBytes", bytes);
         return new QueueOptions(maxMessages, bytes, maxAttempts);

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A durable queue with at-least-once delivery. Messages are delivered by priority, then in offer order. Waiting consumers
- * are served in the order of their requests.
+ * A durable queue with at-least-once delivery. Messages are delivered by priority, then in offer order. Waiting
+ * consumers are served in the order of their requests.
  *
  * <p>A taken message is leased to its consumer. It returns to its original position if the consumer calls {@link
  * Delivery#nack}, the lease expires or the consumer's session ends. After {@linkplain QueueOptions#maxAttempts(int) too
@@ -28,18 +28,21 @@ public interface WorkQueue<T> {
      *
      * @param priority any number; higher priorities are delivered first
      * @param delay the minimum time between the commit and the first delivery
-     * @return completes with the message's id. Fails with {@link LimitExceededException} if the queue is full or the value
-     *     too large, or like {@link ZabNode#propose}. Repeating an offer with an unknown outcome may duplicate the message
+     * @return completes with the message's id. Fails with {@link LimitExceededException} if the queue is full or the
+     *     value too large, or like {@link ZabNode#propose}. Repeating an offer with an unknown outcome may duplicate
+     *     the message
      */
     CompletableFuture<Long> offer(T value, int priority, Duration delay);
 
     /**
-     * Takes the next message. Cancelling the future withdraws the request and costs the message no attempt. A message that
-     * the codec cannot decode is logged and returned to the queue with a delay of a second, and the wait continues.
+     * Takes the next message. Cancelling the future withdraws the request and costs the message no attempt. A message
+     * that the codec cannot decode is logged and returned to the queue with a delay of a second, and the wait
+     * continues.
      *
      * @param lease how long the consumer has to acknowledge the message; positive
      * @param wait how long to wait for a message, as in {@link FencedLock#tryAcquire}
-     * @return completes with the delivery, or empty if no message arrived in time. Fails like {@link FencedLock#acquire}
+     * @return completes with the delivery, or empty if no message arrived in time. Fails like
+     *     {@link FencedLock#acquire}
      */
     CompletableFuture<Optional<Delivery<T>>> take(Duration lease, Duration wait);
 
@@ -51,7 +54,9 @@ public interface WorkQueue<T> {
      */
     CompletableFuture<List<DeadLetter<T>>> deadLetters(long afterId, int max);
 
-    /** Returns a dead letter to the queue and resets its attempts. Completes with false if there is no such dead letter. */
+    /**
+     * Returns a dead letter to the queue and resets its attempts. Completes with false if there is no such dead letter.
+     */
     CompletableFuture<Boolean> redrive(long id);
 
     /** Deletes a dead letter. Completes with false if there is no such dead letter. */

@@ -28,8 +28,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Three engines on one ideal log, with one thread and a clock that the test advances. Node 1 leads at first. The lease is
- * 3 s, the follower timeout 1 s and the propose timeout 10 s. Nothing happens between calls of {@link #run}.
+ * Three engines on one ideal log, with one thread and a clock that the test advances. Node 1 leads at first. The lease
+ * is 3 s, the follower timeout 1 s and the propose timeout 10 s. Nothing happens between calls of {@link #run}.
  */
 public final class ScriptedCluster {
     public static final Duration LEASE = Duration.ofSeconds(3);

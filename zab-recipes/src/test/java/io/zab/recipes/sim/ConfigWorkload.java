@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Reads, writes, watches and registers keys. Every write has a unique value. An operation is linearizable if it fits the
- * store at a revision between the last one applied anywhere at its call and its return.
+ * Reads, writes, watches and registers keys. Every write has a unique value. An operation is linearizable if it fits
+ * the store at a revision between the last one applied anywhere at its call and its return.
  */
 final class ConfigWorkload implements RecipeWorkload {
     private static final List<String> PREFIXES = List.of("", "a/", "b/", "service/");

@@ -20,7 +20,9 @@ final class CounterWorkload implements RecipeWorkload {
     /** Keeps the search for a linearization short. */
     private static final int OPERATIONS_PER_COUNTER = 24;
 
-    /** Adds {@code delta}, which is 0 for a read. With an expected value, it adds only if the counter has that value. */
+    /**
+     * Adds {@code delta}, which is 0 for a read. With an expected value, it adds only if the counter has that value.
+     */
     private record Input(long delta, Long expected) {
         long applyTo(long value) {
             return expected == null || expected == value ? value + delta : value;

@@ -5,9 +5,9 @@ import io.zab.recipes.internal.client.Lease;
 import io.zab.recipes.internal.state.Sessions;
 
 /**
- * Checks that a process's lease ends at most one lease after the start of its last successful read or its last open command.
- * The expiry's safety rests on this bound, but an overlap of holds would reveal a small excess only in rare schedules. It
- * uses one clock, so it also applies under clock faults.
+ * Checks that a process's lease ends at most one lease after the start of its last successful read or its last open
+ * command. The expiry's safety rests on this bound, but an overlap of holds would reveal a small excess only in rare
+ * schedules. It uses one clock, so it also applies under clock faults.
  */
 final class LeaseBound {
     private static final Codec<Sessions.Command> COMMANDS = Codec.records(Sessions.Command.class);

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Checks that the recipes come to rest after healing, and that the cluster then appends nothing for two leases while a lock
- * is held and awaited.
+ * Checks that the recipes come to rest after healing, and that the cluster then appends nothing for two leases while a
+ * lock is held and awaited.
  */
 final class RestCheck {
     private static final int IDLE_LEASES = 2;

@@ -33,8 +33,7 @@ final class UnfitDoesNotLead extends PeerInvariant {
             throw broken("is a candidate although a disk read is stalled");
         }
         if (it.term.leads()
-                && it.isPast(
-                        it.readsWaitSince, it.timings.diskStall().multipliedBy(GivesOthersTheirTime.PATIENCE_MAX))) {
+                && it.isPast(it.readsWaitSince, it.timings.diskStall().multipliedBy(ExtendsTimeouts.PATIENCE_MAX))) {
             throw broken("keeps leading although a disk read is stalled");
         }
     }

@@ -30,21 +30,21 @@ public final class WatchedPeer {
     public WatchedPeer(PeerSettings settings, Recovered found, Effects effects, RandomGenerator random) {
         it = new Situation(settings, found);
         duties = new Duties(
-                new ElectsWhomItReaches(it),
-                new FollowsWhoLeads(it),
+                new VotesOnlyForReachablePeers(it),
+                new FollowsAnnouncedLeader(it),
                 new UnfitDoesNotLead(it),
                 new GivesUpInTime(it),
-                new GivesOthersTheirTime(it),
+                new ExtendsTimeouts(it),
                 new StaysForItsSuccessor(it),
                 new KeepsItsFollowers(it),
-                new BindsWhoHasLearnt(it),
+                new PromotesCaughtUpLearners(it),
                 new KnowsItsConfiguration(it, () -> peer().configurations()),
-                new KeepsToItsFormation(it),
+                new KeepsClusterIdentity(it),
                 new BeginsAnEpochOnce(it),
                 new LearnsWhatIsCommitted(it, () -> peer().status().committed()),
                 new AdoptsWithoutLoss(it, () -> peer().status().committed()),
-                new TellsWhatItHasSeen(it),
-                new BelievesWhoCounts(it));
+                new ReportsObservations(it),
+                new TrustsOnlyVoterReports(it));
         peer = new Peer(settings, found, new WatchedEffects(effects, it, duties), random);
     }
 

@@ -18,7 +18,7 @@ import java.util.List;
 
 /** An action of one peer during a step, to be reported to the model and the invariants. */
 sealed interface Event {
-    void applyTo(Model model, ModelPeer peer);
+    void tell(Model model, ModelPeer peer);
 
     /** Whether the event changes the state of the model or an invariant, rather than only being checked. */
     default boolean isRemembered() {
@@ -27,7 +27,7 @@ sealed interface Event {
 
     record Sent(PeerId to, Message message) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.tell().send(peer, to, message);
         }
 
@@ -37,9 +37,9 @@ sealed interface Event {
         }
     }
 
-    record StatusReport(PeerStatus status) implements Event {
+    record Says(PeerStatus status) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.tell().status(peer, status);
         }
 
@@ -51,7 +51,7 @@ sealed interface Event {
 
     record HandedOver(Batch batch) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.handedOver(peer, batch);
         }
 
@@ -63,63 +63,63 @@ sealed interface Event {
 
     record Asked(long number, StoreOp op) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.asked(peer, number, op);
         }
     }
 
     record Durable(long number) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.durable(peer, number);
         }
     }
 
     record Applied(Batch batch, long digest) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.applied(peer, batch, digest);
         }
     }
 
     record Effect(Transaction transaction) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.tell().effect(peer, transaction);
         }
     }
 
     record RoleChanged(Role from, Role to, Reason reason) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.role(peer, from, to, reason);
         }
     }
 
     record Established(long epoch) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.tell().established(peer, epoch);
         }
     }
 
     record Submitted(long request) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.tell().submitted(peer, request);
         }
     }
 
     record Completed(long request, Zxid zxid) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.tell().completed(peer, request, zxid);
         }
     }
 
     record Settled(long request, Outcome outcome) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             if (outcome instanceof Outcome.NotApplied) {
                 model.tell().notApplied(peer, request);
             } else if (outcome instanceof Outcome.Unknown) {
@@ -132,35 +132,35 @@ sealed interface Event {
 
     record ReadAsked(ModelRead read) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.tell().readAsked(peer, read);
         }
     }
 
     record ReadPointed(ModelRead read, Zxid point) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.tell().readPointed(peer, read, point);
         }
     }
 
     record ReadDone(ModelRead read, Zxid seen) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.tell().readDone(peer, read, seen);
         }
     }
 
     record Opened(Recovered found, List<Batch> content) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.recovered(peer, found, content);
         }
     }
 
     record Crashed(boolean wiped) implements Event {
         @Override
-        public void applyTo(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.crashed(peer);
             if (wiped) {
                 model.wiped(peer);

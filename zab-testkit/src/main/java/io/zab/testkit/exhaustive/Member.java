@@ -170,7 +170,7 @@ final class Member implements Effects, Applier.Sink {
             peer().endOfInput();
         }
         work();
-        events.add(new Event.StatusReport(peer().status()));
+        events.add(new Event.Says(peer().status()));
     }
 
     private void begin() {

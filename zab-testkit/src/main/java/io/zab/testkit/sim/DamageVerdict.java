@@ -1,6 +1,6 @@
 package io.zab.testkit.sim;
 
-/** The result of opening a corrupted directory, as determined by {@link DamageJudge}. */
+/** The result of opening a corrupted directory, as determined by {@link CorruptionClassifier}. */
 enum DamageVerdict {
     /** The corruption is detected and the directory is quarantined. */
     NOTICED,

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks liveness after healing. Every {@link Goal} must be met within its time limit, and the cluster must then stay
- * stable ({@link NothingChanges}) and quiet ({@link QuietIsQuiet}).
+ * stable ({@link NothingChanges}) and quiet ({@link IdleTrafficCheck}).
  */
 final class Liveness {
     /** The time limits for electing a leader and for becoming idle, in follower timeouts. */
@@ -216,7 +216,7 @@ final class Liveness {
     private void staysSo(long until) {
         for (int i = 0; i < CHANGES; i++) {
             NothingChanges changes = new NothingChanges(simulation, healthyQuorum, leader());
-            QuietIsQuiet quiet = new QuietIsQuiet(simulation, options, healthyQuorum);
+            IdleTrafficCheck quiet = new IdleTrafficCheck(simulation, options, healthyQuorum);
             long end = simulation.now() + QUIET * timeout;
             while (simulation.now() < end) {
                 if (!simulation.stepOn(until)) {

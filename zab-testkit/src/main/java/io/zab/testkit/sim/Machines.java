@@ -94,8 +94,8 @@ final class Machines {
     }
 
     /** Returns a classifier for corruptions of this peer's disk in its current state. */
-    DamageJudge judge(int id) {
-        return new DamageJudge(
+    CorruptionClassifier judge(int id) {
+        return new CorruptionClassifier(
                 disk(id),
                 PeerId.of(id),
                 options.segmentBytes,

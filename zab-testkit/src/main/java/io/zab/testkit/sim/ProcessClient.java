@@ -1,8 +1,8 @@
 package io.zab.testkit.sim;
 
 /**
- * An {@link Application} that also acts as a client of its own process, as a mount does on a real node. The events arrive
- * on the simulated protocol thread.
+ * An {@link Application} that also acts as a client of its own process, as a mount does on a real node. The events
+ * arrive on the simulated protocol thread.
  */
 public interface ProcessClient extends Application {
     /** Called once, before the process applies or restores anything. */

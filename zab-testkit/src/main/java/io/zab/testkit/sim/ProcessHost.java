@@ -9,9 +9,9 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * What a simulated process offers its {@link ProcessClient}: a clock, timers, proposals and linearizable reads. Once the
- * workload {@linkplain Workload#isSettled() has settled}, timers, proposals and reads are ignored, so that the liveness
- * checks see an idle cluster.
+ * What a simulated process offers its {@link ProcessClient}: a clock, timers, proposals and linearizable reads. Once
+ * the workload {@linkplain Workload#isSettled() has settled}, timers, proposals and reads are ignored, so that the
+ * liveness checks see an idle cluster.
  */
 public final class ProcessHost {
     /** About 13 days, which no run reaches. */

@@ -112,7 +112,7 @@ final class QuorumLossFault {
         if (!disk.exists("identity") || model.peer(id).rotten()) {
             return null;
         }
-        DamageJudge judge = simulation.machines().judge(id);
+        CorruptionClassifier judge = simulation.machines().judge(id);
         // A new directory holds so little that most corruptions are harmless.
         for (int i = 0; i < TRIES; i++) {
             Rot rot = disk.drawRot(random);

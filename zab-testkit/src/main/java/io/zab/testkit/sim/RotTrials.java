@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Tries corruptions on copies of a disk, so they need not be ones that the cluster can tolerate. {@link DamageJudge}
- * checks each one. In addition, a process that opened the directory before the corruption must read the original data
- * or get an error.
+ * Tries corruptions on copies of a disk, so they need not be ones that the cluster can tolerate.
+ * {@link CorruptionClassifier} checks each one. In addition, a process that opened the directory before the corruption
+ * must read the original data or get an error.
  */
 final class RotTrials {
     private static final int EACH_TIME = 4;
@@ -41,7 +41,7 @@ final class RotTrials {
         if (peer.storage() == null || peer.rotten() || peer.rolledBack() || !disk.exists("identity")) {
             return;
         }
-        DamageJudge judge = simulation.machines().judge(id);
+        CorruptionClassifier judge = simulation.machines().judge(id);
         try {
             Store sound = open(copy(disk), id);
             List<Batch> log = OpenedLog.content(sound);

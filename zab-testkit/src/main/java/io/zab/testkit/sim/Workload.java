@@ -46,8 +46,8 @@ public interface Workload {
     default void onHealed() {}
 
     /**
-     * Whether the workload's {@link ProcessClient}s have finished. After healing, the run continues until this is true and
-     * only then checks liveness. The workload must throw if that takes too long.
+     * Whether the workload's {@link ProcessClient}s have finished. After healing, the run continues until this is true
+     * and only then checks liveness. The workload must throw if that takes too long.
      */
     default boolean isSettled() {
         return true;

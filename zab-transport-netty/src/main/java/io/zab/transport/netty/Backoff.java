@@ -26,8 +26,8 @@ final class Backoff {
     }
 
     /**
-     * Forgets the failed attempts before this link. The delay starts higher only after a series of short-lived links, so a
-     * peer that crashes soon after it connected is still probed at once.
+     * Forgets the failed attempts before this link. The delay starts higher only after a series of short-lived links,
+     * so a peer that crashes soon after it connected is still probed at once.
      */
     void onLinkDown(boolean wasStable) {
         afterLinkMillis = wasStable ? FIRST_MILLIS : Math.min(MAX_MILLIS, afterLinkMillis * 2);

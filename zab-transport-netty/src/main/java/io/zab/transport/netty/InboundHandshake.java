@@ -129,7 +129,7 @@ final class InboundHandshake implements Phase {
         open().send(NettyEndpoint.refusal(kind, reason));
         abandon();
         if (kind != Wire.Refusal.Kind.CROSSED) {
-            endpoint.complain(
+            endpoint.reportError(
                     LinkErrorReporter.Kind.REFUSED,
                     connector == null ? null : connector.peer,
                     name() + " is refused: " + reason);
@@ -139,7 +139,7 @@ final class InboundHandshake implements Phase {
     private void onRefusal(Wire.Refusal refusal) {
         abandon();
         if (refusal.getKind() != Wire.Refusal.Kind.CROSSED) {
-            endpoint.complain(
+            endpoint.reportError(
                     LinkErrorReporter.Kind.REFUSED_THERE,
                     connector == null ? null : connector.peer,
                     name() + " refused this peer: " + ValueCodec.text(refusal.getWhy()));
@@ -170,7 +170,7 @@ final class InboundHandshake implements Phase {
     private void fail(String reason) {
         if (!ended) {
             abandon();
-            endpoint.complain(
+            endpoint.reportError(
                     LinkErrorReporter.Kind.REFUSED,
                     connector == null ? null : connector.peer,
                     name() + " was disconnected: " + reason);

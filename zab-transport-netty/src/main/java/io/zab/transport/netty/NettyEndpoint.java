@@ -213,7 +213,7 @@ final class NettyEndpoint implements Endpoint {
                     .ifPresent(InboundHandshake::evict);
         }
         if (closed || inboundHandshakes.size() >= INBOUND_HANDSHAKES_MAX) {
-            complain(
+            reportError(
                     LinkErrorReporter.Kind.REFUSED,
                     null,
                     "closed the connection from " + channel.remoteAddress() + ": " + inboundHandshakes.size()
@@ -265,8 +265,8 @@ final class NettyEndpoint implements Endpoint {
     }
 
     /**
-     * Returns the timeout for the exchange of hellos. Unlike connecting, that needs CPU time in the other process, so it
-     * grows with the follower timeout, which operators raise for slow machines.
+     * Returns the timeout for the exchange of hellos. Unlike connecting, that needs CPU time in the other process, so
+     * it grows with the follower timeout, which operators raise for slow machines.
      */
     long handshakeMillis() {
         Duration follower = hello().followerTimeout();
@@ -337,7 +337,7 @@ final class NettyEndpoint implements Endpoint {
         }
     }
 
-    void complain(LinkErrorReporter.Kind kind, @Nullable PeerId peer, String reason) {
+    void reportError(LinkErrorReporter.Kind kind, @Nullable PeerId peer, String reason) {
         if (!closed) {
             linkErrors.report(kind, peer, reason);
         }

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Several nodes in one JVM may share a transport and its daemon threads ({@code zab-network-1} and so on). The
  * threads run while any of these nodes is open. The transport uses epoll on Linux and NIO elsewhere.
  *
- * <p>It runs on Netty 4.1.100 or newer, including 4.2, and on protobuf-java 3.25, or 4.28 or newer. On JDK 24 and later,
- * pass {@code --enable-native-access=ALL-UNNAMED} to the JVM to allow the epoll library without a warning.
+ * <p>It runs on Netty 4.1.100 or newer, including 4.2, and on protobuf-java 3.25, or 4.28 or newer. On JDK 24 and
+ * later, pass {@code --enable-native-access=ALL-UNNAMED} to the JVM to allow the epoll library without a warning.
  */
 public final class NettyTransport implements Transport {
     private final @Nullable String bindHost;

@@ -71,7 +71,7 @@ final class OutboundHandshake implements Phase {
             } else if (done.cause() != null) {
                 onConnectFailure(done.cause(), began);
             } else {
-                sayHello(future.channel().pipeline().get(Connection.class));
+                sendHello(future.channel().pipeline().get(Connection.class));
             }
         });
     }
@@ -85,7 +85,7 @@ final class OutboundHandshake implements Phase {
         }
     }
 
-    private void sayHello(Connection connected) {
+    private void sendHello(Connection connected) {
         limit("it accepted the connection, but did not complete the handshake", endpoint.handshakeMillis());
         connection = connected;
         connected.sendPreface();
@@ -95,7 +95,7 @@ final class OutboundHandshake implements Phase {
     }
 
     /** Returns whether this side has sent its hello. */
-    boolean saidHello() {
+    boolean hasSentHello() {
         return connection != null;
     }
 
@@ -146,14 +146,14 @@ final class OutboundHandshake implements Phase {
         }
         abandon();
         connector.onOutboundEnded(this);
-        endpoint.complain(LinkErrorReporter.Kind.REFUSED, connector.peer, name() + " is refused: " + why);
+        endpoint.reportError(LinkErrorReporter.Kind.REFUSED, connector.peer, name() + " is refused: " + why);
     }
 
     private void refused(Wire.Refusal refusal) {
         abandon();
         connector.onOutboundEnded(this);
         if (refusal.getKind() != Wire.Refusal.Kind.CROSSED) {
-            endpoint.complain(
+            endpoint.reportError(
                     LinkErrorReporter.Kind.REFUSED_THERE,
                     connector.peer,
                     name() + " refused this peer: " + ValueCodec.text(refusal.getWhy()));
@@ -191,7 +191,7 @@ final class OutboundHandshake implements Phase {
             abandon();
             // Schedule the next attempt first, in case reporting throws.
             connector.onOutboundEnded(this);
-            endpoint.complain(
+            endpoint.reportError(
                     LinkErrorReporter.Kind.UNREACHABLE, connector.peer, name() + " cannot be reached: " + why);
         }
     }

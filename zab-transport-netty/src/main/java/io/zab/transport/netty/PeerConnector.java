@@ -117,7 +117,7 @@ final class PeerConnector {
     private void decide(InboundHandshake caller) {
         OutboundHandshake own = outbound;
         if (own != null) {
-            if (own.saidHello() && endpoint.self().compareTo(peer) > 0) {
+            if (own.hasSentHello() && endpoint.self().compareTo(peer) > 0) {
                 caller.refuse(
                         Wire.Refusal.Kind.CROSSED, "both sides connected; the connection from the higher id is kept");
                 return;

@@ -17,8 +17,8 @@ import java.util.concurrent.ExecutionException;
  * The process that {@link SmallMemoryTest} runs: a node whose caller keeps the request limit exhausted.
  *
  * <p>The arguments are the id, the peers, the data directory, the payload limit and any number of loads, each written
- * as {@code COUNTxBYTES}. It prints {@value #DONE} after the loads and serves until its input ends. It then restarts the
- * node if it is the only one.
+ * as {@code COUNTxBYTES}. It prints {@value #DONE} after the loads and serves until its input ends. It then restarts
+ * the node if it is the only one.
  */
 final class OverloadedNode implements StateMachine {
     static final String DONE = "all loads applied";

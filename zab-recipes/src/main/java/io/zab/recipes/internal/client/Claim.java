@@ -5,8 +5,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's side of a claim (see {@link ClaimId}). A claim learns its outcome from the replicated state, not from its
- * command's result, so snapshot catch-up cannot hide a grant. All methods run under the client's monitor.
+ * The client's side of a claim (see {@link ClaimId}). A claim learns its outcome from the replicated state, not from
+ * its command's result, so snapshot catch-up cannot hide a grant. All methods run under the client's monitor.
  */
 public abstract class Claim {
     protected final Client client;
@@ -34,7 +34,9 @@ public abstract class Claim {
         return Objects.requireNonNull(lease, "the claim has not been sent");
     }
 
-    /** Returns the record that creates the claim. It is asked again, with a new id, if the claim must be resubmitted. */
+    /**
+     * Returns the record that creates the claim. It is asked again, with a new id, if the claim must be resubmitted.
+     */
     protected abstract byte[] command(ClaimId claim);
 
     /** The claim exists in the replicated state and may have changed. */

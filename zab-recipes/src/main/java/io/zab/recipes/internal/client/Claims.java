@@ -20,8 +20,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This process's claims. A claim waits here until the session is usable, and is then proposed without a deadline, so its
- * outcome is never unknown. Giving up sends a withdrawal behind it.
+ * This process's claims. A claim waits here until the session is usable, and is then proposed without a deadline, so
+ * its outcome is never unknown. Giving up sends a withdrawal behind it.
  */
 public final class Claims {
     private final Client client;

@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The recipes of one process: its copy of the replicated state, its session and its pending operations.
  *
- * <p>This object's monitor guards all of that. The apply thread, the application's threads and the timer thread each hold
- * it briefly. The application's code never runs under it. Unless a method says otherwise, its caller holds the monitor.
+ * <p>This object's monitor guards all of that. The apply thread, the application's threads and the timer thread each
+ * hold it briefly. The application's code never runs under it. Unless a method says otherwise, its caller holds the
+ * monitor.
  */
 public final class Client {
     /** The most operations whose futures have not completed, so that a slow executor cannot pile up results. */
@@ -81,7 +82,9 @@ public final class Client {
         }
     }
 
-    /** Runs what is due, and returns the nanoseconds until the next call is needed; {@link Long#MAX_VALUE} for never. */
+    /**
+     * Runs what is due, and returns the nanoseconds until the next call is needed; {@link Long#MAX_VALUE} for never.
+     */
     public synchronized long poll() {
         return scheduler.runDue();
     }
@@ -118,7 +121,9 @@ public final class Client {
         }
     }
 
-    /** Like {@link #close}, while the node keeps running. The leader sees no failure then, so this suspects the session. */
+    /**
+     * Like {@link #close}, while the node keeps running. The leader sees no failure then, so this suspects the session.
+     */
     public synchronized void abort(String because) {
         if (closedBecause == null) {
             session.suspectOwn();

@@ -11,7 +11,9 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** What the recipes do on the cluster's leader: tick the clock, suspect sessions, and release those of ended processes. */
+/**
+ * What the recipes do on the cluster's leader: tick the clock, suspect sessions, and release those of ended processes.
+ */
 final class LeaderDuties {
     private static final long TICK_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     /** While timers are pending, a restart of all nodes loses at most this much cluster time. */
@@ -134,8 +136,8 @@ final class LeaderDuties {
     // ---- Sessions
 
     /**
-     * Suspects a follower that is being synchronised. It may be a new process. Or its state machine may be stalled, and then
-     * it cannot propose until it has caught up, not even to replace its lapsed session.
+     * Suspects a follower that is being synchronised. It may be a new process. Or its state machine may be stalled, and
+     * then it cannot propose until it has caught up, not even to replace its lapsed session.
      */
     void suspect(int peer) {
         if (term != null) {

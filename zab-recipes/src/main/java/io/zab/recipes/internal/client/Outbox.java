@@ -10,15 +10,17 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends idempotent commands that must not be lost, such as releases. They use the control lane, have no deadline and are
- * retried. There are at most a few per claim or work item, which bounds the queue.
+ * Sends idempotent commands that must not be lost, such as releases. They use the control lane, have no deadline and
+ * are retried. There are at most a few per claim or work item, which bounds the queue.
  */
 public final class Outbox {
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /** The other permits of the control lane stay free for session upkeep and ticks. */
     private static final int IN_FLIGHT_MAX = MountHost.CONTROL_PERMITS / 2;
 
-    /** Is called once: with null when the command is applied, or with an exception if the session or node ends first. */
+    /**
+     * Is called once: with null when the command is applied, or with an exception if the session or node ends first.
+     */
     public interface Waiter {
         Waiter NONE = failure -> {};
 

@@ -57,7 +57,9 @@ public final class Scheduler {
         return at(now() + nanos, action);
     }
 
-    /** Runs the actions that are due, and returns the nanoseconds until the next one; {@link Long#MAX_VALUE} if none. */
+    /**
+     * Runs the actions that are due, and returns the nanoseconds until the next one; {@link Long#MAX_VALUE} if none.
+     */
     long runDue() {
         long now = now();
         nextPoll = Long.MIN_VALUE; // No wake-up is needed for what the actions schedule.

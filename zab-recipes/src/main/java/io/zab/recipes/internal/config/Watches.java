@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watches of one node. A watch is a cursor over the replicated change log, so it buffers nothing. A watcher that falls
- * behind the log's trim point gets a reset.
+ * The watches of one node. A watch is a cursor over the replicated change log, so it buffers nothing. A watcher that
+ * falls behind the log's trim point gets a reset.
  */
 final class Watches implements Observer {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);

@@ -13,7 +13,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
-/** The {@link Lock} view of a fenced lock. Each thread has its own hold, so threads queue in the cluster like nodes do. */
+/**
+ * The {@link Lock} view of a fenced lock. Each thread has its own hold, so threads queue in the cluster like nodes do.
+ */
 public final class ThreadOwnedLock implements Lock {
     /** The holds of one node's threads. An entry exists only while its thread owns the lock. */
     public static final class Owners {

@@ -7,7 +7,11 @@ import io.zab.recipes.queue.QueueOptions;
 /** The commands of the queues. */
 public sealed interface QueueCommand {
     /** The replicated form of {@link QueueOptions}. */
-    record Bounds(int maxMessages, long maxBytes, int maxAttempts) {}
+    record Bounds(int maxMessages, long maxBytes, int maxAttempts) {
+        String describe() {
+            return "maxMessages=" + maxMessages + " maxBytes=" + maxBytes + " maxAttempts=" + maxAttempts;
+        }
+    }
 
     @Tag(1)
     record Offer(String queue, Bounds bounds, int priority, long delayNanos, byte[] value) implements QueueCommand {}

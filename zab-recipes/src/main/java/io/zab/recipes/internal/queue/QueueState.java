@@ -23,8 +23,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of the queues. A queue exists only while it has a message or a waiting take. A message has a timer
- * while it is delayed or leased.
+ * The replicated state of the queues. A queue exists only while it has a message or a waiting take. A message has a
+ * timer while it is delayed or leased.
  */
 public final class QueueState extends Part<QueueCommand> {
     /**
@@ -131,8 +131,8 @@ public final class QueueState extends Part<QueueCommand> {
     private @Nullable Refusal checkBounds(String queue, Bounds bounds) {
         Bounds fixed = queues.get(queue);
         if (fixed != null && !fixed.equals(bounds)) {
-            return Refusal.conflict(Kind.QUEUE.named(queue) + " is in use with " + fixed + ", not " + bounds
-                    + ". Use the same QueueOptions on every node");
+            return Refusal.conflict(Kind.QUEUE.named(queue) + " is in use with " + fixed.describe() + ", not "
+                    + bounds.describe() + ". Use the same QueueOptions on every node");
         }
         return Checks.first(
                 Checks.range("maxMessages", bounds.maxMessages(), 1, Integer.MAX_VALUE),

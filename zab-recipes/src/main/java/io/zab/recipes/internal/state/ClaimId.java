@@ -3,8 +3,8 @@ package io.zab.recipes.internal.state;
 import io.zab.Codec;
 
 /**
- * Identifies a <em>claim</em>: something that a session holds or waits for, and that ends with the session. Lock requests,
- * takes, barrier arrivals and workers are claims.
+ * Identifies a <em>claim</em>: something that a session holds or waits for, and that ends with the session. Lock
+ * requests, takes, barrier arrivals and workers are claims.
  *
  * @param session the session's id
  * @param request the number that the session's process gave the request

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recipes' state machine. It routes a record to a {@link Part} by its first byte, and keeps what the parts share: the
- * namespace, the memory budget and the index of claims. Not thread-safe.
+ * The recipes' state machine. It routes a record to a {@link Part} by its first byte, and keeps what the parts share:
+ * the namespace, the memory budget and the index of claims. Not thread-safe.
  */
 public final class ReplicatedState {
     static final Refusal MALFORMED = Refusal.invalid("the command is malformed");

@@ -8,8 +8,8 @@ import java.util.function.ToLongBiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A sorted table of immutable rows. All replicated state lives in tables; everything else is an index that can be rebuilt
- * from them. A table also sums the memory that its rows are charged for.
+ * A sorted table of immutable rows. All replicated state lives in tables; everything else is an index that can be
+ * rebuilt from them. A table also sums the memory that its rows are charged for.
  */
 public final class Table<K extends Comparable<K>, V> {
     /** The charge for a row apart from its text and value. It includes the row's index entries. */

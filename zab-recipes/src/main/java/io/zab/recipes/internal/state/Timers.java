@@ -9,9 +9,9 @@ import java.util.TreeSet;
 /**
  * The cluster clock and its timers. Cluster time, in nanoseconds, advances only through the leader's ticks.
  *
- * <p>A new timer has only a delay. The first tick from a leader that had applied the timer's record sets its deadline, and
- * the first tick at or past the deadline fires it. Cluster time never outruns the fastest node clock, so no timer fires
- * early.
+ * <p>A new timer has only a delay. The first tick from a leader that had applied the timer's record sets its deadline,
+ * and the first tick at or past the deadline fires it. Cluster time never outruns the fastest node clock, so no timer
+ * fires early.
  */
 public final class Timers extends Part<Timers.Tick> {
     private static final long UNSET = -1;
@@ -121,7 +121,9 @@ public final class Timers extends Part<Timers.Tick> {
         return last == null ? 0 : last.key();
     }
 
-    /** Returns the cluster time from which a tick would start or fire a timer; {@link Long#MAX_VALUE} without timers. */
+    /**
+     * Returns the cluster time from which a tick would start or fire a timer; {@link Long#MAX_VALUE} without timers.
+     */
     public long nextDue() {
         return !unstarted.isEmpty()
                 ? 0

@@ -7,6 +7,7 @@ import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.state.Checks;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -132,7 +133,9 @@ final class ItemRun {
         needsStop = false;
         client.port().dispatch(() -> {
             try {
-                var unused = worker.handler.stop(item).whenComplete((value, failure) -> onStopped(failure));
+                var unused = Objects.requireNonNull(
+                                worker.handler.stop(item), "stop returned null. Return a CompletionStage")
+                        .whenComplete((value, failure) -> onStopped(failure));
             } catch (Throwable t) {
                 onStopped(t);
             }

@@ -18,11 +18,11 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Logs and snapshots of mount version 1 keep their meaning. The fixture must never be regenerated: a change that fails this
- * test needs a new mount version.
+ * Logs and snapshots of mount version 1 keep their meaning. The fixture must never be regenerated: a change that fails
+ * this test needs a new mount version.
  *
- * <p>The fixture is a count of runs. A run is a count of records, each record's proposer and bytes, and the snapshot after the
- * last one. The records are arbitrary commands of every kind, including malformed ones.
+ * <p>The fixture is a count of runs. A run is a count of records, each record's proposer and bytes, and the snapshot
+ * after the last one. The records are arbitrary commands of every kind, including malformed ones.
  */
 class StoredFormatTest {
     private static ReplicatedState newState() {

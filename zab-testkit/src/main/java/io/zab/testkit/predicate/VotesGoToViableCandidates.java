@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only changes in a notification are checked. A vote for the target of a leadership transfer is exempt.
  */
-final class VotesAreOfUse extends Predicate {
+final class VotesGoToViableCandidates extends Predicate {
     /** What a peer has received on one link. */
     private static final class Touch {
         private @Nullable SortedSet<PeerId> theyHear;
@@ -45,7 +45,7 @@ final class VotesAreOfUse extends Predicate {
     private final Set<Pair> named = new LinkedHashSet<>();
     private final Map<Integer, Message.Notify> notifications = new LinkedHashMap<>();
 
-    VotesAreOfUse() {
+    VotesGoToViableCandidates() {
         super("election");
     }
 

@@ -7,13 +7,13 @@ import org.jspecify.annotations.Nullable;
  * A learner that holds the epoch record is promoted once the voting members hold the last seal. A member with a stalled
  * disk does not delay this.
  */
-final class BindsWhoHasLearnt extends PeerInvariant {
+final class PromotesCaughtUpLearners extends PeerInvariant {
 
     private long checkedAt;
     private long version;
     private @Nullable Session wasDue;
 
-    BindsWhoHasLearnt(Situation situation) {
+    PromotesCaughtUpLearners(Situation situation) {
         super(situation, "B7");
     }
 

@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
  * A looking peer follows a connected leader whose epoch is above its accepted epoch, unless it has just left that
  * leader. The quorum may need it.
  */
-final class FollowsWhoLeads extends PeerInvariant {
+final class FollowsAnnouncedLeader extends PeerInvariant {
 
     private final Map<PeerId, Long> leftAt = new LinkedHashMap<>();
 
-    FollowsWhoLeads(Situation situation) {
+    FollowsAnnouncedLeader(Situation situation) {
         super(situation, "election");
     }
 

@@ -12,8 +12,8 @@ import io.zab.testkit.model.ModelPeer;
  * B5, B6: only a voting member creates records, and only voting members count towards establishing a leader. A learner
  * never does, whatever its log holds.
  */
-final class WhoDoesNotCountMovesNothing extends Predicate {
-    WhoDoesNotCountMovesNothing() {
+final class LearnersAreInNoQuorum extends Predicate {
+    LearnersAreInNoQuorum() {
         super("B5, B6");
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The timeout for establishing a leader restarts with each {@code AckEpoch} or ack, and grows after each attempt that
  * timed out. Otherwise slow disks would prevent a leader rather than delay one.
  */
-final class GivesOthersTheirTime extends PeerInvariant {
+final class ExtendsTimeouts extends PeerInvariant {
     /** The maximum timeout multiplier. */
     static final int PATIENCE_MAX = 4;
 
@@ -20,7 +20,7 @@ final class GivesOthersTheirTime extends PeerInvariant {
     private long progressAt;
     private long acknowledgedAt;
 
-    GivesOthersTheirTime(Situation situation) {
+    ExtendsTimeouts(Situation situation) {
         super(situation, "patience");
     }
 

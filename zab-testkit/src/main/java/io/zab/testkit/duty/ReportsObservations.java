@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * recovered less. Once it detects a rollback, it includes that in every {@code AckEpoch}. Checked until the log is
  * truncated or gets a new configuration or seal.
  */
-final class TellsWhatItHasSeen extends PeerInvariant {
+final class ReportsObservations extends PeerInvariant {
     private record Seen(PeerId peer, BootId process, long epoch) {}
 
     private final TreeMap<StorageId, Seen> seen = new TreeMap<>();
@@ -23,7 +23,7 @@ final class TellsWhatItHasSeen extends PeerInvariant {
     private long version;
     private @Nullable Link notified;
 
-    TellsWhatItHasSeen(Situation situation) {
+    ReportsObservations(Situation situation) {
         super(situation, "B9");
     }
 

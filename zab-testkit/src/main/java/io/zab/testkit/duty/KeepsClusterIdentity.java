@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * A leader neither admits nor synchronizes a directory with another cluster identity. It resumes a bootstrap only if a
  * majority of the original directories are present.
  */
-final class KeepsToItsFormation extends PeerInvariant {
+final class KeepsClusterIdentity extends PeerInvariant {
 
-    KeepsToItsFormation(Situation situation) {
+    KeepsClusterIdentity(Situation situation) {
         super(situation, "B2, B3");
     }
 

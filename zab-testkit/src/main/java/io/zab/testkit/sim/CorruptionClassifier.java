@@ -20,7 +20,7 @@ import java.util.function.BiPredicate;
  * Classifies corruptions of a disk in its current state. Each is tried on two copies: one as a running process sees the
  * disk, and one as a power loss would leave it. The uncorrupted contents are read only once.
  */
-final class DamageJudge {
+final class CorruptionClassifier {
     private record Opened(Recovered recovered, List<Batch> content) {}
 
     /**
@@ -45,7 +45,7 @@ final class DamageJudge {
      * @param proof the part of the log that must not be mistaken for a torn write, whatever the directory reports
      * @param leftByCrash whether the crash of the last process alone could have left this history
      */
-    DamageJudge(
+    CorruptionClassifier(
             SimDisk disk, PeerId peer, int segmentBytes, Proof proof, BiPredicate<Recovered, List<Batch>> leftByCrash) {
         this.disk = disk;
         this.peer = peer;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * report. A peer that has served also does not stop for a report sent outside a session, or by a peer that could not
  * follow it (rule B10).
  */
-final class BelievesWhoCounts extends PeerInvariant {
+final class TrustsOnlyVoterReports extends PeerInvariant {
 
     /** Sessions that began after the leader was established, and that know of commits its history lacks. */
     private final Set<Session> divergentSessions = new LinkedHashSet<>();
@@ -40,7 +40,7 @@ final class BelievesWhoCounts extends PeerInvariant {
 
     private Zxid ownEnd = Zxid.NONE;
 
-    BelievesWhoCounts(Situation situation) {
+    TrustsOnlyVoterReports(Situation situation) {
         super(situation, "B9");
     }
 

@@ -3,7 +3,7 @@ package io.zab.testkit.sim;
 import io.zab.testkit.model.Violation;
 
 /** Checks L7: without requests, the peers of the healthy quorum exchange little more than heartbeats. */
-final class QuietIsQuiet {
+final class IdleTrafficCheck {
     private final Simulation simulation;
     private final Options options;
     private final HealthyQuorum healthyQuorum;
@@ -12,7 +12,7 @@ final class QuietIsQuiet {
     private final long committed;
 
     /** Starts counting now. */
-    QuietIsQuiet(Simulation simulation, Options options, HealthyQuorum healthyQuorum) {
+    IdleTrafficCheck(Simulation simulation, Options options, HealthyQuorum healthyQuorum) {
         this.simulation = simulation;
         this.options = options;
         this.healthyQuorum = healthyQuorum;
@@ -36,7 +36,7 @@ final class QuietIsQuiet {
                 (long) healthyQuorum.peers().size() * (healthyQuorum.peers().size() - 1);
         if (said > (4 * beats + 20 + 4 * Math.max(0, committed() - committed)) * pairs) {
             throw new Violation(
-                    "QuietIsQuiet",
+                    "IdleTrafficCheck",
                     "L7",
                     said + " messages in " + beats + " heartbeat intervals of an idle cluster, after " + healthyQuorum);
         }

@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * A peer votes only for a current candidate that it is connected to both ways, and follows no leader on outdated
  * information (ZOOKEEPER-131). The target of a leadership transfer is exempt until the transfer times out.
  */
-final class ElectsWhomItReaches extends PeerInvariant {
+final class VotesOnlyForReachablePeers extends PeerInvariant {
 
     private @Nullable PeerId vote;
     private @Nullable PeerId successor;
 
-    ElectsWhomItReaches(Situation situation) {
+    VotesOnlyForReachablePeers(Situation situation) {
         super(situation, "election");
     }
 
