@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ZabNode extends AutoCloseable {
     /**
-     * Returns a new builder. The id, peers, data directory, transport and state machine are required; all other options
-     * have defaults.
+     * Returns a new builder. It requires the id, the peers, a data directory, a transport, and a state machine or a
+     * mount. All other options have defaults.
      */
     static ZabNodeBuilder builder() {
         return new ZabNodeBuilder();
@@ -182,8 +182,9 @@ public interface ZabNode extends AutoCloseable {
     /**
      * Blocks until this node is ready and all its {@linkplain Mount mounts} (typed state machines) are active.
      *
-     * <p>A mount is active once every voting node has run with this node's version of it or a higher one. Proposals to
-     * a mount wait for its activation anyway, so this method is needed only in a readiness check or a test.
+     * <p>A mount is active once every voting node has run with that mount, in a version at least as high as this
+     * node's. Proposals to a mount wait for its activation anyway, so this method is needed only in a readiness check
+     * or a test.
      *
      * @param timeout the maximum time to wait
      *
@@ -232,13 +233,13 @@ public interface ZabNode extends AutoCloseable {
      * Shuts this node down gracefully. The transport is not closed.
      *
      * <p>The node rejects new proposals and reads, waits for those in flight, and transfers leadership if it is the
-     * leader. This takes at most one second, and is skipped if no quorum is reachable or if the state machine is the
-     * caller. Remaining reads, and proposals not yet sent to a leader, then fail with {@link NodeClosedException}.
-     * Other remaining proposals fail with {@link OutcomeUnknownException}.
+     * leader. This graceful phase takes at most one second. It is skipped if no quorum is reachable, or if the state
+     * machine itself calls this method. Remaining reads, and proposals not yet sent to a leader, then fail with
+     * {@link NodeClosedException}. Other remaining proposals fail with {@link OutcomeUnknownException}.
      *
      * <p>The method returns once the node's threads, sockets and files are released, and after 5 seconds at most. If
-     * application code is still blocking one of the node's threads by then, the node logs where. An interrupt does not
-     * shorten the wait, and the thread's interrupt status is preserved.
+     * application code is still blocking one of the node's threads by then, the node logs where that thread is blocked.
+     * An interrupt does not shorten the wait, and the thread's interrupt status is preserved.
      *
      * <p>This method is idempotent. A second call waits for the first, except that a call from the state machine cuts
      * the first call's graceful phase short.

@@ -16,7 +16,7 @@ final class ApplyHealth {
     /** The priority of a peer whose state machine was stalled recently. Configured priorities rank above it. */
     static final int RECOVERED = BLOCKED + 1;
 
-    /** In stall limits: how long a peer announces {@link #RECOVERED}. */
+    /** How long a peer announces {@link #RECOVERED}, as a multiple of the disk-stall limit. */
     private static final int COOL_DOWN = 30;
 
     private final PeerContext context;

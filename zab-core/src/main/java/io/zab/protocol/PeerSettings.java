@@ -52,7 +52,7 @@ public record PeerSettings(
             Duration finalizeWait,
             Duration diskStall,
             Duration handOver) {
-        /** The stall of the state machine after which a leader transfers leadership. */
+        /** How long one call to the state machine may last before a leader transfers leadership. */
         public Duration applyStall() {
             return diskStall.multipliedBy(3);
         }

@@ -33,7 +33,7 @@ final class StateMachineRunner {
         this.firstOfEpoch = firstOfEpoch;
     }
 
-    /** Returns the result: a byte array for mount 0, any value for a typed state machine. */
+    /** Returns the result: a byte array from the untyped state machine (mount 0), or any value from a typed one. */
     @Nullable
     Object apply(int mount, Transaction transaction) {
         Object result;

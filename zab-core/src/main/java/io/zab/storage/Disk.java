@@ -17,7 +17,7 @@ public interface Disk extends AutoCloseable {
     /** Opens a file for reading and writing. If {@code create} is set, a missing file is created empty. */
     DiskFile open(String name, boolean create) throws IOException;
 
-    /** Like {@link #open}, which may wait for a free file descriptor, but fails at once. */
+    /** Like {@link #open}, but fails at once instead of waiting for a free file descriptor. */
     default DiskFile openWithoutWaiting(String name, boolean create) throws IOException {
         return open(name, create);
     }

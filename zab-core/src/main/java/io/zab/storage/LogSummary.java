@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what the protocol needs to know about a history at startup: its epoch ends and its configurations. */
+/**
+ * Collects what the protocol needs to know about a history at startup: the last position of each epoch, and the
+ * configuration records.
+ */
 final class LogSummary {
     private final Zxid covered;
     private final EpochEnds coveredEnds;

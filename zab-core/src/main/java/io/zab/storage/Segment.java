@@ -160,7 +160,10 @@ final class Segment {
         throw new IllegalStateException(batchEnd + " is not the end of a batch in " + path());
     }
 
-    /** Whether written data is gone. A write after a truncation restores the length, but not the first header. */
+    /**
+     * Whether written data has disappeared from the file. The length alone does not show this: a write after an
+     * external truncation restores the length, but not the first header.
+     */
     boolean wasTruncated() throws IOException {
         return end > 0 && (file.size() < end || Groups.headerAt(new FileWindow(file, GroupHeader.BYTES), 0) == null);
     }

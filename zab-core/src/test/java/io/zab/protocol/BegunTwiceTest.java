@@ -231,7 +231,9 @@ class BegunTwiceTest {
         assertThat(follower.peer.status().last()).isEqualTo(Zxid.of(1, 5));
     }
 
-    /** Its leader leads the epoch a second time, and tells of a commit before it has compared the two histories. */
+    /**
+     * The leader leads the epoch a second time, and reports a commit point before it has compared the two histories.
+     */
     @Test
     void followerIgnoresCommitPointBeforeSyncPlan() {
         OnePeer follower = new OnePeer(2, 3, formed(2, 3, promise(2, 1), "1:5#7", "2:7#8"));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class FollowingTest {
     private static final Zxid NONE = Zxid.NONE;
 
-    /** Its log ends at 2:3, epoch 1 ended at 1:5, and it has accepted epoch 2 from peer 3. */
+    /** The peer's log ends at 2:3, epoch 1 ended at 1:5, and it has accepted epoch 2 from peer 3. */
     private final OnePeer peer = new OnePeer(1, 3, formed(1, 3, promise(2, 3), "1:5", "2:3"));
 
     @Test

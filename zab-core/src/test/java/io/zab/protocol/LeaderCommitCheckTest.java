@@ -405,7 +405,9 @@ class LeaderCommitCheckTest {
         assertThat(isCandidate(leader)).isFalse();
     }
 
-    /** That peer's log is older than the one that lacks the record, so it cannot change which history is newest. */
+    /**
+     * Peer 4's log is older than the log that lacks the record, so it cannot change which history is newest.
+     */
     @Test
     void doesNotWaitForPeerWithOlderHistory() {
         OnePeer leader = leaderLinkedTo("1:8", 4);

@@ -33,7 +33,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class LeadingTest {
-    /** Its log ends at 1:5, and it has accepted epoch 1 from peer 3. */
+    /** The peer's log ends at 1:5, and it has accepted epoch 1 from peer 3. */
     private final OnePeer peer = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"));
 
     private static Message.AckEpoch ackEpoch(int session, long epoch, String... ends) {

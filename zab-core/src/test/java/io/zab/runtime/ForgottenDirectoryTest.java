@@ -103,7 +103,7 @@ class ForgottenDirectoryTest {
         }
     }
 
-    /** The cluster name alone would admit it (rule B2). */
+    /** The names match, so only the cluster identity shows that the directory belongs to another cluster (rule B2). */
     @Test
     void directoryOfEarlierClusterWithSameNameIsRejected() throws Exception {
         Storage old = Storage.inMemory();

@@ -31,7 +31,7 @@ abstract class ClientCommand extends Command {
                     + " still gets up to one second. Default: ${DEFAULT-VALUE}")
     private long timeoutMillis;
 
-    /** The status of a node that was asked about another node's receipt. */
+    /** The HTTP status with which a node rejects a queue receipt that another node issued. */
     private static final int MISDIRECTED = 421;
 
     private static final long RETRY_MILLIS = 100;

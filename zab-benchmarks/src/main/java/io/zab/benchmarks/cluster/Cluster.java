@@ -28,7 +28,7 @@ public interface Cluster extends AutoCloseable {
         void offer(int node, byte[] message) throws Exception;
     }
 
-    /** Is told what happens to the messages of a queue. */
+    /** Receives the events of a queue's messages. */
     interface QueueListener {
         /** Reports that a consumer has received a message and that its acknowledgement is committed. */
         void onAcknowledged(byte[] message);

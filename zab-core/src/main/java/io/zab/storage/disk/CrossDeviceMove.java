@@ -48,7 +48,7 @@ final class CrossDeviceMove {
         String parent = folderOf(target);
         String preferred = source + "/" + parent.replace('/', '-');
         String folder = preferred;
-        // Deleting the quarantine folder leaves the linked files, and its number is then used again.
+        // Deleting a quarantine folder leaves the files that it linked to, and a later quarantine reuses its number.
         for (int i = 2; disk.exists(folder) && !isEmptyFolder(root.resolve(folder)); i++) {
             folder = preferred + "." + i;
         }

@@ -59,7 +59,7 @@ final class DescriptorRetry {
         }
     }
 
-    /** A missing file and a denied access have subclasses; a lack of descriptors has none. */
+    /** A missing file and denied access have their own exception subclasses; a lack of descriptors does not. */
     private static boolean isUnspecific(IOException e) {
         return e.getClass() == FileSystemException.class;
     }

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The lock on a data directory. Not thread-safe.
  *
- * <p>A POSIX file lock belongs to the process and is released when the process closes any descriptor of the file. The
- * OS lock on {@code LOCK} therefore has three supports:
+ * <p>A POSIX file lock belongs to the process and is released when the process closes any descriptor of the file. Three
+ * measures therefore back up the OS lock on {@code LOCK}:
  *
  * <ul>
  *   <li>A second node in this JVM is rejected before it opens the file, whatever its class loader.
- *   <li>The file names its holder ({@link LockOwner}). Another process is rejected while it can see that holder run.
- *   <li>{@link #renew} takes the OS lock again, and detects a process that came in meanwhile.
+ *   <li>The file names its holder ({@link LockOwner}). Another process is rejected if it sees the holder running.
+ *   <li>{@link #renew} takes the OS lock again, and detects a process that opened the directory meanwhile.
  * </ul>
  *
  * <p>The OS lock covers one of two bytes beyond the text, so that the text stays readable where locks are mandatory.

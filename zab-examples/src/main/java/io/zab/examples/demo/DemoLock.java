@@ -11,7 +11,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** A client that asks one node for the demo's lock in the background, and holds it until it is told to release it. */
+/** A client that asks one node for the demo's lock in the background, and holds it until {@link #release}. */
 final class DemoLock {
     static final String NAME = "billing";
     static final Duration TTL = Duration.ofSeconds(1);
@@ -32,7 +32,7 @@ final class DemoLock {
         this.timeout = timeout;
     }
 
-    /** Starts a client. {@code timeout} limits each later wait for it. */
+    /** Starts a client. The methods that wait for the lock fail after {@code timeout}. */
     static DemoLock request(KvClient client, NodeProcess node, Duration timeout) {
         DemoLock lock = new DemoLock(client, node, timeout);
         Thread thread = new Thread(lock.grant, "lock-client-" + node.id());

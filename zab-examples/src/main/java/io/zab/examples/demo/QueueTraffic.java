@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 final class QueueTraffic {
     private static final String QUEUE = "/queues/demo-messages";
 
-    /** So many messages stay in the queue, so that each kill finds some there. */
+    /** The number of messages to keep in the queue, so that each kill finds some there. */
     private static final int BACKLOG = 5;
 
     private final List<NodeProcess> nodes;

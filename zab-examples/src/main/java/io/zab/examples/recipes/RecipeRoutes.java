@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves the recipes of one node: finds the route, maps failures to responses and expires handles. Thread-safe. */
+/**
+ * Serves the recipes of one node: finds the route, maps failures to responses, and expires the handles (lock requests,
+ * receipts and workers) that HTTP clients no longer renew. Thread-safe.
+ */
 public final class RecipeRoutes implements Routes, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecipeRoutes.class);
     private static final long SWEEP_MILLIS = 100;
@@ -130,7 +133,7 @@ public final class RecipeRoutes implements Routes, AutoCloseable {
                 : error(status, String.valueOf(cause.getMessage()), write ? "not_applied" : null);
     }
 
-    /** Returns 0 for a failure that the store's routes map in the same way. */
+    /** Returns the HTTP status for a rejection by the recipes, or 0 to leave the mapping to {@link KvReply}. */
     private static int notAppliedStatus(Throwable cause) {
         if (cause instanceof Rejection rejection) {
             return rejection.status();

@@ -108,9 +108,9 @@ final class CallbackPool {
     }
 
     /**
-     * Lets every thread end as soon as it is idle, and waits up to a second for the callbacks. Those that the
-     * application's executor does not begin in time run here, because it may be shut down next. A late callback still
-     * gets a thread.
+     * Lets every thread end as soon as it is idle, and waits up to a second for the callbacks. A callback that the
+     * application's executor has not started by then runs in this pool, because the application may shut its executor
+     * down next. Callbacks submitted after this call still run.
      */
     void close() {
         pool.setKeepAliveTime(1, TimeUnit.NANOSECONDS);

@@ -45,7 +45,7 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
     private static final int DEFAULT_LEASE_TIMEOUTS = 3;
     private static final long TASKS_STOP_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** A record is passed on as it is, so that the state machine can refuse a malformed one instead of stopping. */
+    /** Passes records through undecoded, so that the state machine can refuse a malformed one instead of stopping. */
     private static final Codec<byte[]> RAW = new Codec<>() {
         @Override
         public void write(byte[] value, DataOutput out) throws IOException {
@@ -214,7 +214,7 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
             } catch (RuntimeException | Error e) {
                 stopAfter(e);
             }
-            // A lock within these calls may have used up the permit of a wake-up.
+            // Check again before parking: a lock wait in the calls above may have consumed an unpark().
             if (inbox.isEmpty() && !stopped) {
                 LockSupport.parkNanos(this, Math.min(wait, CallbackPool.STALL_NANOS));
             }

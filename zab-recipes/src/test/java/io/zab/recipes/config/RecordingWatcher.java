@@ -12,7 +12,10 @@ import java.util.stream.Collectors;
 
 /** Records each call as one line, and keeps the copy of the store that the calls describe. */
 class RecordingWatcher implements Watcher {
-    /** Such as {@code reset a=1 b=2}, or {@code a:1>2 b:2>-} for a revision that changes a and deletes b. */
+    /**
+     * One line per call, such as {@code reset a=1 b=2}, or {@code a:1>2 b:2>-} for a revision that changes a and
+     * deletes b.
+     */
     final List<String> calls = Collections.synchronizedList(new ArrayList<>());
 
     final Map<String, Entry> copy = new ConcurrentSkipListMap<>();

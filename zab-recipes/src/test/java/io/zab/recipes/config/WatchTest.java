@@ -127,7 +127,7 @@ class WatchTest {
         assertThat(watcher.calls).containsExactly("a:2>3");
     }
 
-    /** Such a revision can come from another cluster, or from before a backup was restored. */
+    /** A revision that is too high can come from another cluster, or from before a backup was restored. */
     @Test
     void revisionThatTheClusterHasNotReachedGetsAReset() {
         long revision = put("a", "1");

@@ -106,7 +106,10 @@ class NodeDriverTest {
         driver.onClosed();
     }
 
-    /** Such a peer can neither renew its session nor replace it, so only the leader's suspicion frees its holds. */
+    /**
+     * A peer that does not follow can neither renew nor replace its session, so only the leader's suspicion frees its
+     * holds.
+     */
     @Test
     void peerThatIsConnectedButDoesNotFollowIsUnreachable() {
         driver.onStart(new FakeHost());

@@ -58,7 +58,7 @@ public final class ScriptedCluster {
         public boolean stalled;
         /** True: its callbacks wait. */
         public boolean callbacksBlocked;
-        /** So many of its next proposals are rejected as not applied. */
+        /** How many of this node's next proposals to reject as not applied. */
         public int rejections;
 
         private final int id;

@@ -29,6 +29,7 @@ public final class SimDisk implements Disk {
     /** The text that the message of every injected failure contains. */
     public static final String FAILURE = "simulated failure";
 
+    /** The free space that is reported while no limit is set. */
     private static final long ENOUGH = 1L << 40;
 
     /** A recent write and the bytes it overwrote. */
@@ -205,7 +206,7 @@ public final class SimDisk implements Disk {
         inode(name).rot(offset, bits);
     }
 
-    /** Chooses a random corruption without applying it. May return null. */
+    /** Chooses a random corruption without applying it. Returns null if there is nothing to corrupt. */
     public @Nullable Rot drawRot(RandomGenerator random) {
         return Rot.draw(this, random);
     }

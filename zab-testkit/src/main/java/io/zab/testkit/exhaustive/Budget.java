@@ -10,6 +10,7 @@ enum Budget {
     TIMEOUT,
     SUBMIT,
     READ,
+    /** A peer leads or follows regardless of the votes. */
     COUP,
     TRANSFER;
 

@@ -22,6 +22,7 @@ final class State {
         return id - 1;
     }
 
+    /** Returns the index of the state of the model and the invariant checkers. */
     int ghost() {
         return size;
     }

@@ -18,17 +18,20 @@ import java.util.function.IntConsumer;
 /** The transition system of a small cluster: the choices enabled in a state, and the state that each leads to. */
 final class World {
     /**
-     * The deadline of every request and read. It lies outside the timestamp range, so its fingerprint does not change
-     * with time.
+     * The deadline of every request and read. It is too large for {@link Fingerprint} to treat it as a timestamp, so it
+     * hashes to the same value as time passes.
      */
     static final long NEVER = Fingerprint.EPOCH + (1L << 51);
 
     static final long WALL_MILLIS = 1_700_000_000_000L;
     static final long TICK_NANOS = 50_000_000;
-    /** A little over twice the follower timeout, which is the longest wait in the protocol. */
+    /**
+     * The most clock ticks that one timeout choice runs. They cover the protocol's longest wait, which is two follower
+     * timeouts.
+     */
     static final int ROUNDS_OF_A_TIMEOUT = 44;
 
-    /** The cache size: about 30 MB of peers, and as much of models. */
+    /** How many peer states and model states to cache. Each of the two caches then takes about 30 MB. */
     private static final int KEPT = 1 << 12;
 
     static final PeerSettings.Timings TIMINGS = new PeerSettings.Timings(
@@ -47,7 +50,7 @@ final class World {
     private final Messages messages = new Messages();
     private final Members members;
     private final InvariantChecker checker;
-    /** Numbers the distinct recovered states of processes. */
+    /** Gives a number to each distinct {@link Opening}, so that a link-up input can be encoded in one long. */
     private final Map<Opening, Integer> openings = new HashMap<>();
 
     World(int size) {

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The parts of a seed's run to omit when shrinking. The remaining random choices are unchanged.
  *
- * @param only the ids of the fault decisions to keep, or null for all
+ * @param only the ids of the individual faults to keep, such as {@code t18}, or null for all
  * @param without the kinds of fault to omit
  * @param requestsMax the maximum number of requests across all peers
  * @param readsMax the maximum number of reads across all peers
@@ -21,7 +21,7 @@ public record Reduction(@Nullable Set<String> only, Set<Fault> without, int requ
         return only == null || only.contains(decision);
     }
 
-    /** Returns a copy that keeps only these decisions. */
+    /** Returns a copy that keeps only the faults with these ids. */
     public Reduction only(Set<String> decisions) {
         return new Reduction(decisions, without, requestsMax, readsMax, timing);
     }

@@ -35,7 +35,7 @@ public abstract class Claim {
     }
 
     /**
-     * Returns the record that creates the claim. It is asked again, with a new id, if the claim must be resubmitted.
+     * Returns the record that creates the claim. Called again, with a new id, if the claim must be resubmitted.
      */
     protected abstract byte[] command(ClaimId claim);
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * This process's claims. A claim waits here until the session is usable, and is then proposed without a deadline, so
- * its outcome is never unknown. Giving up sends a withdrawal behind it.
+ * its outcome is never unknown. To cancel a claim, the client proposes a withdrawal after it.
  */
 public final class Claims {
     private final Client client;
@@ -162,7 +162,8 @@ public final class Claims {
             return;
         }
         sweepScheduled = true;
-        // A little longer than the open command waits, so that its failure can explain ours.
+        // Wait a little longer than the command that opens the session, so that its failure can be reported as the
+        // cause.
         long timeout = Checks.nanos(client.settings().proposeTimeout()) + 4 * Outbox.RETRY_NANOS;
         client.scheduler().at(unsent.iterator().next().queuedAt + timeout, () -> {
             long now = client.scheduler().now();

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  * monitor.
  */
 public final class Client {
-    /** The most operations whose futures have not completed, so that a slow executor cannot pile up results. */
+    /**
+     * The maximum number of operations whose futures have not completed, so that a slow executor cannot pile up
+     * results.
+     */
     private static final int OPERATIONS_MAX = 2 * Limits.CLAIMS_PER_SESSION;
 
     private final ReplicatedState state;

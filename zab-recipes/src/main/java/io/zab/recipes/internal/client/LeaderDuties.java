@@ -24,8 +24,8 @@ final class LeaderDuties {
     private record Gone(Sessions.Command.ReleaseGone command, long until) {}
 
     /**
-     * One leadership. Late completions of an earlier one change only their own term. An epoch has several terms if its
-     * leader was not ready for a while.
+     * One uninterrupted period as a ready leader. A request that completes late changes only the term that sent it. An
+     * epoch has several terms if its leader was not ready for a while.
      */
     private static final class Term {
         final long epoch;
@@ -66,7 +66,7 @@ final class LeaderDuties {
                 client.state().timers().time() - lastTickAppliedAt,
                 client.scheduler().now());
         term = begun;
-        // This leader cannot know what its predecessor saw, so every session must prove itself again.
+        // This leader does not know which failures its predecessor saw, so it suspects every session.
         if (client.port().isActive()) {
             begun.toSuspect.add(Sessions.ALL_PEERS);
         }
@@ -137,7 +137,7 @@ final class LeaderDuties {
 
     /**
      * Suspects a follower that is being synchronised. It may be a new process. Or its state machine may be stalled, and
-     * then it cannot propose until it has caught up, not even to replace its lapsed session.
+     * then it cannot propose until it has caught up, not even to replace a session whose lease has run out.
      */
     void suspect(int peer) {
         if (term != null) {

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Outbox {
     static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** The other permits of the control lane stay free for session upkeep and ticks. */
+    /** The other permits of the control lane stay free for session commands and ticks. */
     private static final int IN_FLIGHT_MAX = MountHost.CONTROL_PERMITS / 2;
 
     /**
-     * Is called once: with null when the command is applied, or with an exception if the session or node ends first.
+     * A callback that is called once: with null when the command is applied, or with an exception if the session or
+     * node ends first.
      */
     public interface Waiter {
         Waiter NONE = failure -> {};
@@ -78,7 +79,7 @@ public final class Outbox {
         });
     }
 
-    /** Ends the waiting. The commands are still sent. */
+    /** Fails every waiter. The commands are still sent. */
     void failWaiters(RuntimeException failure) {
         List<Item> items = List.copyOf(awaited);
         awaited.clear();

@@ -69,7 +69,7 @@ public final class SessionHold implements Hold {
                 }));
             } else {
                 lose();
-                // This frees the resource before the old session expires.
+                // Release it anyway, so that the next holder need not wait for the old session to expire.
                 releaser.accept(Outbox.Waiter.NONE);
                 done.complete(null);
             }

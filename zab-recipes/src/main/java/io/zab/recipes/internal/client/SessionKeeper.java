@@ -10,14 +10,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens this process's session on first use, renews its lease, refutes suspicions, and replaces it when it lapses. It
- * never adopts a session of an earlier process. See {@link Sessions} for why this is safe.
+ * Opens this process's session on first use, renews its lease, refutes suspicions, and replaces the session when its
+ * lease runs out. It never adopts a session of an earlier process. See {@link Sessions} for why this is safe.
  */
 public final class SessionKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final int RENEWALS_PER_LEASE = 10;
 
-    /** One session, from its first open command until it lapses. Late completions of an older one are ignored. */
+    /**
+     * One session, from its first open command until its lease runs out. Late completions of an older one are ignored.
+     */
     private static final class Attempt {
         final long nonce;
         final long proposedAt;
@@ -134,7 +136,8 @@ public final class SessionKeeper {
             return false;
         }
         attempt.id = own.get(0).id();
-        // No suspicion can precede the open command, so proposing it counts as a renewal. A late one is of little use.
+        // No suspicion can precede the open command, so proposing it counts as a renewal. If half of that lease has
+        // already passed, renew at once instead.
         if (client.scheduler().now() - attempt.proposedAt < leaseNanos() / 2) {
             extend(attempt, attempt.proposedAt);
         } else {
@@ -235,7 +238,7 @@ public final class SessionKeeper {
     void end() {
         if (stoppedSession != 0) {
             byte[] close = client.state().sessions().encode(new Sessions.Command.Close(stoppedSession));
-            // If this fails, the session expires.
+            // If this proposal fails, the session expires later by itself.
             client.port()
                     .propose(close, MountHost.Lane.CONTROL, client.settings().lease(), (result, failure) -> {});
             stoppedSession = 0;

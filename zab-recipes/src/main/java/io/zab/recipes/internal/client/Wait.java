@@ -16,7 +16,9 @@ public abstract class Wait<T> extends Claim {
     /** The wait of a caller that never gives up. */
     public static final long FOREVER = Long.MAX_VALUE;
 
-    /** A shorter wait is extended up to this until the command is applied, or a short poll could never succeed. */
+    /**
+     * Even a shorter wait allows this long for its command to be applied. Otherwise a short poll could never succeed.
+     */
     public static final long FIRST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     protected final CompletableFuture<T> future = new CompletableFuture<>();
@@ -144,7 +146,7 @@ public abstract class Wait<T> extends Claim {
         client.port().dispatch(completion);
     }
 
-    /** Returns the failure of a grant whose session ran out before the caller could receive it. */
+    /** Returns the exception for a grant whose session was lost before the caller received the grant. */
     protected final RuntimeException lostBeforeDelivery() {
         synchronized (client) {
             return client.isClosed()

@@ -23,7 +23,7 @@ public sealed interface ConfigCommand {
     }
 
     /**
-     * Its result is false if a condition fails, else the new revision, or 0 if nothing changed.
+     * A transaction. Its result is false if a condition fails, else the new revision, or 0 if nothing changed.
      *
      * @param session owns the ephemeral keys that it writes; 0 if there are none
      */

@@ -183,7 +183,8 @@ public final class ConfigHandle implements ConfigStore {
         @Override
         public CompletableFuture<TxnResult> commit() {
             if (!holds.stream().allMatch(Hold::isValid)) {
-                // Its release may still be queued, so the replicated state could show it as held.
+                // Fail locally: the invalid hold's release may still be queued, so the replicated state could show it
+                // as held.
                 return client.operation(completion -> completion.complete(false, null), Builder::result);
             }
             return ConfigHandle.this.commit(List.copyOf(operations), Builder::result);

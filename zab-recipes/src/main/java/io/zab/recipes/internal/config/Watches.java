@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class Watches implements Observer {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    /** A watcher gets so many revisions before other callbacks have a turn. */
+    /** The most revisions that a watcher receives before other callbacks have a turn. */
     private static final int REVISIONS_PER_TURN = 256;
 
     private final Client client;
@@ -67,7 +67,8 @@ final class Watches implements Observer {
             if (!cursor.busy && changed.touches(cursor.prefix)) {
                 cursor.wake();
             } else if (!cursor.busy) {
-                // Keeps the cursor of a quiet prefix ahead of the trim point.
+                // Advance even though no key under the prefix changed. Otherwise trimming the change log would force a
+                // reset.
                 cursor.revision = Math.max(cursor.revision, client.state().zxid());
             }
         }

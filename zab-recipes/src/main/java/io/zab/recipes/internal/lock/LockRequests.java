@@ -135,7 +135,8 @@ public final class LockRequests implements FencedSemaphore {
         @Override
         protected void deliver(Runnable completion) {
             if (blocking) {
-                // The future has no stages of the application, and its thread may be the callback executor's only one.
+                // Complete directly: the blocked caller may occupy the callback executor's only thread. No application
+                // code is attached to this future.
                 completion.run();
             } else {
                 super.deliver(completion);

@@ -31,7 +31,10 @@ import org.slf4j.LoggerFactory;
 /** One queue with its codec and options. Any thread. */
 public final class QueueHandle<T> implements WorkQueue<T> {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
-    /** Gives consumers with a newer codec a chance before the attempts are used up. */
+    /**
+     * The redelivery delay of an undecodable message. It gives a consumer with a newer codec time to take the message
+     * before its attempts are used up.
+     */
     private static final Duration UNDECODABLE_DELAY = Duration.ofSeconds(1);
 
     private final Client client;

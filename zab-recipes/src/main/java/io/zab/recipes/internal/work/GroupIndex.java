@@ -13,7 +13,7 @@ final class GroupIndex {
         final TreeSet<Long> owned = new TreeSet<>();
         final TreeSet<Long> incoming = new TreeSet<>();
         final TreeSet<Planner.Piece> movable = new TreeSet<>();
-        /** The weight that it will have when the moves in flight are complete. */
+        /** The total item weight that the worker will have when the moves in flight are complete. */
         long weight;
     }
 

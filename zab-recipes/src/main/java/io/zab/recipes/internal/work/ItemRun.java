@@ -27,7 +27,7 @@ final class ItemRun {
     private Scheduler.@Nullable Alarm stopTimeout;
     /** Whether a call of the handler is queued or running. Neither a timeout nor a release ends it. */
     private boolean calling;
-    /** Whether the handler is owed a stop: start has not thrown, and the handler has not released the hold itself. */
+    /** Whether stop must still be called: start has not thrown, and the handler has not released the hold itself. */
     private boolean needsStop;
 
     private boolean stopWanted;
@@ -54,7 +54,7 @@ final class ItemRun {
         return granted.token() == hold.token() || granted.token() == declinedToken;
     }
 
-    /** Hands a later grant of the item back if the handler hangs, because that grant could not be started. */
+    /** Releases a new grant of the item if the handler still hangs in this run, because a new run cannot start. */
     void declineIfHanging(long id, Item granted) {
         if (timedOut) {
             declinedToken = granted.token();

@@ -19,14 +19,14 @@ final class LeaderPlanning implements Observer {
     private static final int MOVES_PER_PLAN = 512;
 
     private static final int PLAN_HEADER_BYTES = 16;
-    /** Leaves most of the control lane to releases and session upkeep. */
+    /** Leaves most of the control lane to releases and session commands. */
     private static final int PLANS_IN_FLIGHT_MAX = 64;
 
     private final Client client;
     private final WorkState work;
     private final Set<String> dirty = new LinkedHashSet<>();
     private final Set<String> inFlight = new HashSet<>();
-    /** By group: since when planning has waited for refutations. */
+    /** For each group, when planning began to wait for suspected workers to refute their suspicions. */
     private final Map<String, Long> deferredSince = new HashMap<>();
     /** The workers that are left out of balancing. */
     private final Set<ClaimId> excluded = new HashSet<>();

@@ -50,7 +50,7 @@ public final class WorkGroups implements Observer {
         }
     }
 
-    /** A worker that is waiting to join again is not among the claims, which learn of the close by themselves. */
+    /** Closing notifies every claim, but a worker that is waiting to join again is not a tracked claim. */
     @Override
     public void onClose(NodeClosedException closed) {
         List.copyOf(workers.values()).forEach(worker -> worker.onClose(closed));

@@ -88,7 +88,9 @@ public final class WorkState extends Part<WorkCommand> {
         return changedAt == state.zxid() ? ownerChanges : List.of();
     }
 
-    /** Returns the worker that, by the last record, failed to start an item that was moved to it for balance. */
+    /**
+     * If the last record reported a failed start of an item that balancing had moved, returns the worker that failed.
+     */
     ClaimId failedTarget() {
         return changedAt == state.zxid() ? failedTarget : ClaimId.NONE;
     }

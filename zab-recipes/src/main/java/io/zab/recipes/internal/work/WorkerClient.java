@@ -37,11 +37,13 @@ import org.slf4j.LoggerFactory;
 final class WorkerClient extends Claim implements Worker {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long REJOIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
-    /** After a lost session, the name may be in use with other options or by another recipe. That can last. */
+    /**
+     * After a lost session, the name may be in use with other options or by another recipe, possibly for a long time.
+     */
     private static final long REJOIN_AFTER_CONFLICT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long REPORT_GAP_NANOS = TimeUnit.SECONDS.toNanos(10);
-    /** A load is reported when it differs from the last report by a fifth. */
+    /** A load is reported when it differs from the last report by at least a fifth. */
     private static final int REPORT_CHANGE_DIVISOR = 5;
 
     final WorkHandler handler;
