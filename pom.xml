@@ -62,6 +62,9 @@
     <!-- The default tier ends before the optimizing JIT compiler pays off. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
 
+    <!-- Test classes run in two JVMs at once. -->
+    <test.forks>2</test.forks>
+
     <!-- The format check is skipped together with the tests, so that a first build does not download the formatter. -->
     <skipTests>false</skipTests>
   </properties>
@@ -272,6 +275,7 @@
             <!-- Tests use package-private members; ArchUnit and the examples need a plain class path. -->
             <useModulePath>false</useModulePath>
             <argLine>@{test.jvm.args} ${test.jit}</argLine>
+            <forkCount>${test.forks}</forkCount>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

@@ -124,4 +124,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The multi-process tests depend on real time, so they run one at a time. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <test.forks>1</test.forks>
+      </properties>
+    </profile>
+  </profiles>
 </project>

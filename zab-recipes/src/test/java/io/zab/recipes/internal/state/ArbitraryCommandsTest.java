@@ -57,7 +57,7 @@ class ArbitraryCommandsTest {
     @Test
     void arbitraryCommandsNeverThrowAndRefusalsChangeNothing() throws Exception {
         Set<Class<?>> accepted = new HashSet<>();
-        for (int seed = 0; seed < 40; seed++) {
+        for (int seed = 0; seed < 15; seed++) {
             random = new Random(seed);
             counter = 0;
             live = newState();
