@@ -115,8 +115,8 @@ public final class RecipeRoutes implements Routes, AutoCloseable {
             if (!active) {
                 throw new Rejection(
                         503,
-                        "The recipes are not active yet. They become active once all nodes are running at the same"
-                                + " time with a version that has them");
+                        "The recipes are not active yet. They become active once every node has run with a version"
+                                + " that has them");
             }
         });
     }

@@ -1,7 +1,9 @@
 package io.zab.testkit.exhaustive;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.zab.testkit.TestSize;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,6 +15,7 @@ class ExplorationTest {
 
     @Test
     void invariantsHoldInAllExploredStates() {
+        assumeTrue(TestSize.isFull(), "CI runs the whole search instead");
         List<Exploration> all = Exploration.starts().parallelStream()
                 .map(start -> Exploration.of(start, inABuild(Exploration.bounds(start))))
                 .toList();

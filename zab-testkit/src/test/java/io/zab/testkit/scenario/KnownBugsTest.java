@@ -2,6 +2,7 @@ package io.zab.testkit.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,6 +67,7 @@ class KnownBugsTest {
     Stream<DynamicTest> scenarioKillsItsMutant() throws IOException {
         return KnownBug.all().stream()
                 .filter(bug -> bug.impossible() == null)
+                .limit(TestSize.of(15, Integer.MAX_VALUE))
                 .flatMap(bug -> bug.failsWith().entrySet().stream()
                         .map(mutant -> DynamicTest.dynamicTest(bug.name() + " with " + mutant.getKey(), () -> {
                             Path work = Files.createDirectory(folder.resolve(bug.name() + mutant.getKey()));

@@ -3,6 +3,7 @@ package io.zab.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.testkit.Simulate;
+import io.zab.testkit.TestSize;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -25,7 +26,11 @@ class DeterminismTest {
     @Tag("long")
     void seedProducesSameTraceWithOtherJvmSettings() throws IOException, InterruptedException {
         assertThat(hashesElsewhere("-Xmx200m", "-XX:+UseSerialGC", "-XX:hashCode=2", "-Duser.language=tr"))
-                .isEqualTo(hashesElsewhere("-Xmx500m", "-XX:+UseParallelGC", "-XX:hashCode=4", "-Xint"))
+                .isEqualTo(hashesElsewhere(
+                        "-Xmx500m",
+                        "-XX:+UseParallelGC",
+                        "-XX:hashCode=4",
+                        TestSize.isFull() ? "-Xint" : "-XX:TieredStopAtLevel=1"))
                 .isEqualTo(hashesHere());
     }
 

@@ -3,6 +3,7 @@ package io.zab.testkit.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.testkit.Simulate;
+import io.zab.testkit.TestSize;
 import io.zab.testkit.run.Failure;
 import io.zab.testkit.run.Plan;
 import io.zab.testkit.run.Shrinker;
@@ -46,8 +47,12 @@ class SimulationTest {
     @Test
     @Tag("long")
     void invariantsHoldUnderAllFaults() throws IOException {
-        assertAllPass(
-                Stream.concat(seeds(1, SEEDS), onceBroken().stream()).distinct().toList());
+        assertAllPass(Stream.concat(seeds(1, TestSize.of(2 * SHORT_CAMPAIGN_SEEDS, SEEDS)), onceBroken().stream())
+                .distinct()
+                .toList());
+        if (!TestSize.isFull()) {
+            return; // The percentiles and the coverage below need the full campaign.
+        }
         // The limits of a single run allow for a one-second backoff, which almost no run should need.
         assertThat(within99Percent(HealTime::led))
                 .as("follower timeouts until there is a leader")

@@ -33,6 +33,7 @@ final class Libraries {
             // The newest method that the transport calls. Its presence is more reliable than the version files, which
             // a merged jar may take from an unrelated, shaded copy of Netty.
             var unused = Bootstrap.class.getMethod("disableResolver");
+            var unusedPool = Buffers.pool();
         } catch (LinkageError | NoSuchMethodException e) {
             throw unusableNetty(e);
         }

@@ -2,8 +2,6 @@ package io.zab.transport.netty;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
@@ -65,12 +63,6 @@ final class NettyEndpoint implements Endpoint {
 
     /** The limit for unsent bytes in the socket and in Netty's buffer. It bounds the delay of an urgent message. */
     private static final int SOCKET_BYTES = 128 << 10;
-
-    /**
-     * A pool of two direct arenas that grow in chunks of 512 KiB and have no thread caches. Netty's default allocator
-     * takes megabytes at a time, so that a leader of five nodes could exhaust 10 MiB of direct memory.
-     */
-    private static final ByteBufAllocator BUFFERS = new PooledByteBufAllocator(true, 0, 2, 8 << 10, 6, 0, 0, false);
 
     /** The base limit for a message's raw bytes, so that large batches fit even with a small payload limit. */
     private static final int RAW_BYTES_MAX = 16 << 20;
@@ -231,7 +223,7 @@ final class NettyEndpoint implements Endpoint {
     private Connection prepare(Channel channel, Phase phase) {
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-        channel.config().setAllocator(BUFFERS);
+        channel.config().setAllocator(Buffers.pool());
         channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(512, 8 << 10, 256 << 10));
         channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(SOCKET_BYTES / 2, SOCKET_BYTES));
         if (transport.loops().epoll()) {
