@@ -93,6 +93,16 @@ final class RestCheck {
                 held++;
             }
         }
+        // A later node may have taken the lock while one of the first two was down (seed 671401979042).
+        for (SimNode node : nodes.subList(Math.min(2, nodes.size()), nodes.size())) {
+            CompletableFuture<Hold> request = idleLock.get(node);
+            if (request != null
+                    && request.isDone()
+                    && !request.isCompletedExceptionally()
+                    && request.join().isValid()) {
+                held++;
+            }
+        }
         return held == 1 ? null : "the idle lock has " + held + " holders";
     }
 }
