@@ -26,13 +26,13 @@ public final class SimClients {
     private final ModelPeer model;
     private final @Nullable ClientHistory history;
     private final Map<Long, SimRequest> numbered = new LinkedHashMap<>();
-    private final List<Wish> wishes = new ArrayList<>();
+    private final List<TransferRequest> transfers = new ArrayList<>();
     private int outstanding;
     private int submitted;
     private int openReads;
     private int reads;
 
-    private record Wish(@Nullable PeerId target) implements Transfer {}
+    private record TransferRequest(@Nullable PeerId target) implements Transfer {}
 
     /** A trace detail that is formatted lazily. */
     private record Told(Object first, String between, Object second) {
@@ -85,9 +85,9 @@ public final class SimClients {
 
     /** Requests a leadership transfer. A null target selects the best one. */
     public void transfer(@Nullable PeerId target) {
-        Wish wish = new Wish(target);
-        wishes.add(wish);
-        process.input(core -> core.peer().transfer(wish));
+        TransferRequest transfer = new TransferRequest(target);
+        transfers.add(transfer);
+        process.input(core -> core.peer().transfer(transfer));
     }
 
     /** Returns the number of requests submitted. */
@@ -112,7 +112,7 @@ public final class SimClients {
 
     /** Returns the number of leadership transfers without an outcome. */
     public int unanswered() {
-        return wishes.size();
+        return transfers.size();
     }
 
     // ---- Completion
@@ -207,11 +207,11 @@ public final class SimClients {
         }
     }
 
-    void transferred(Transfer wish, @Nullable String why) {
-        if (!wishes.removeIf(each -> each == wish)) {
-            throw new Violation("L2", "core", model + " completed a leadership transfer twice: " + wish);
+    void transferred(Transfer transfer, @Nullable String why) {
+        if (!transfers.removeIf(each -> each == transfer)) {
+            throw new Violation("L2", "core", model + " completed a leadership transfer twice: " + transfer);
         }
-        String to = wish.target() == null ? "anybody" : "peer " + wish.target();
+        String to = transfer.target() == null ? "anybody" : "peer " + transfer.target();
         environment.note(
                 process.id(),
                 "transfer",

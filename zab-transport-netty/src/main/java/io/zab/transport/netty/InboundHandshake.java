@@ -47,7 +47,7 @@ final class InboundHandshake implements Phase {
         return theirs == null;
     }
 
-    /** Closes this silent connection to make way for a newer one. */
+    /** Closes this silent connection to free its slot for a newer one. */
     void evict() {
         fail("it has sent no hello, and too many handshakes are pending");
     }
