@@ -44,6 +44,8 @@
     <!-- Used only by the example program and the tests. -->
     <picocli.version>4.7.7</picocli.version>
     <logback.version>1.6.6</logback.version>
+    <jetty.version>12.1.15</jetty.version>
+    <jackson.version>2.23.0</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
