@@ -8,6 +8,7 @@
 @SuppressWarnings("module") // the testkit is a separate jar with an automatic module name
 module io.zab {
     requires org.slf4j;
+    requires static jdk.jfr;
     requires static org.jspecify;
 
     exports io.zab;

@@ -203,6 +203,23 @@ public interface ZabNode extends AutoCloseable {
     NodeStatus status();
 
     /**
+     * Returns whether this node is live, ready and safe to restart, each with a reason. Like {@link #status()}, the call
+     * is cheap, uses only local state and never blocks.
+     */
+    default NodeHealth health() {
+        return NodeHealth.of(status());
+    }
+
+    /**
+     * Starts reporting this node's measurements to {@code listener}. Adding a listener twice has no further effect.
+     * Proposals that are already in flight may go unreported.
+     */
+    default void addMetricsListener(MetricsListener listener) {}
+
+    /** Stops reporting to {@code listener}. A call that is in progress on another thread may still reach it. */
+    default void removeMetricsListener(MetricsListener listener) {}
+
+    /**
      * Transfers leadership from this node to {@code target} without an election. Proposals wait during the transfer
      * instead of failing. This method never blocks.
      *

@@ -16,6 +16,7 @@ import io.zab.message.Recovered;
 import io.zab.message.Sighting;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -391,6 +392,18 @@ public final class Peer {
         if (successor.role() != Role.LOOKING) {
             context.notifyAll(successor);
         }
+    }
+
+    /** Repeats this peer's notification, so that the other followers learn how far its log is durable. */
+    public void announce() {
+        if (role.role() == Role.FOLLOWING) {
+            context.notifyAll(role);
+        }
+    }
+
+    /** Returns the last zxid that each other voting member of this peer's epoch is known to have stored. */
+    public Map<PeerId, Zxid> storedByOthers() {
+        return Replicas.stored(context, role);
     }
 
     /** Returns an immutable view of the peer's current state. */

@@ -50,6 +50,10 @@ final class ApplyStallMonitor {
         return stalledNanos;
     }
 
+    boolean isStalled() {
+        return stalledNanos >= limitNanos;
+    }
+
     /** Returns the status to publish, marked as not ready if the state machine is stalled. */
     PeerStatus check(PeerStatus status) {
         return stalledNanos < limitNanos

@@ -29,6 +29,10 @@ final class DiskStallMonitor {
         this.heartbeatNanos = heartbeat.toNanos();
     }
 
+    boolean isStalled() {
+        return stalledNanos >= timeoutNanos;
+    }
+
     /** Returns the status to publish, marked as not ready if the disk is stalled. */
     PeerStatus check(PeerStatus status, long now) {
         stalledNanos += Math.max(0, Math.min(now - checkedNanos, heartbeatNanos));

@@ -132,9 +132,11 @@ final class LogThread implements Runnable {
             }
         }
         if (performed > 0) {
+            NodeEvents.Span fsync = log.events().beginFsync();
             store.sync();
             long durable = performed;
             protocol.put(peer -> peer.stored(durable));
+            fsync.end(null);
         }
     }
 

@@ -1,8 +1,10 @@
 package io.zab.runtime;
 
 import io.zab.Applied;
+import io.zab.MetricsListener;
 import io.zab.MountHost.Lane;
 import io.zab.MountListener;
+import io.zab.NodeHealth;
 import io.zab.NodeStatus;
 import io.zab.NotAppliedException;
 import io.zab.PeerId;
@@ -50,6 +52,8 @@ final class Node implements ZabNode, DriverControl {
     private final boolean hasStateMachine;
     private final MountGate mounts;
     private final MountEvents mountEvents;
+    private final NodeEvents events;
+    private final HealthChecks health;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch mountsClosing = new CountDownLatch(1);
 
@@ -65,7 +69,10 @@ final class Node implements ZabNode, DriverControl {
             NodeThreads threads,
             Store store,
             MountGate mounts,
-            MountEvents mountEvents) {
+            MountEvents mountEvents,
+            NodeEvents events) {
+        this.events = events;
+        this.health = new HealthChecks(config.timeouts());
         this.mounts = mounts;
         this.mountEvents = mountEvents;
         this.hasStateMachine = config.stateMachine() != null;
@@ -101,6 +108,19 @@ final class Node implements ZabNode, DriverControl {
     }
 
     CompletableFuture<Applied> submit(PendingProposal proposal) {
+        if (!events.hasListeners()) {
+            return admit(proposal);
+        }
+        proposal.reportTo(events);
+        CompletableFuture<Applied> future = admit(proposal);
+        if (future != proposal.future()) {
+            // It was rejected, so this stage runs at once.
+            var unused = future.whenComplete((none, rejection) -> proposal.beforeDelivery(rejection));
+        }
+        return future;
+    }
+
+    private CompletableFuture<Applied> admit(PendingProposal proposal) {
         if (proposal.size() > payloadBytesMax) {
             return CompletableFuture.failedFuture(exceptions.tooLarge(proposal.size()));
         }
@@ -189,6 +209,21 @@ final class Node implements ZabNode, DriverControl {
     @Override
     public NodeStatus status() {
         return board.status(store.syncs(), space.latest());
+    }
+
+    @Override
+    public NodeHealth health() {
+        return health.check(status(), board.age(), board.replicas().progress(), closing.get());
+    }
+
+    @Override
+    public void addMetricsListener(MetricsListener listener) {
+        events.add(Objects.requireNonNull(listener, "listener"));
+    }
+
+    @Override
+    public void removeMetricsListener(MetricsListener listener) {
+        events.remove(Objects.requireNonNull(listener, "listener"));
     }
 
     @Override

@@ -30,11 +30,18 @@ final class NodeLog {
 
     private final String cluster;
     private final PeerId self;
+    private final NodeEvents events;
     private final Map<String, LastWarning> lastWarnings = new HashMap<>();
 
     NodeLog(String cluster, PeerId self) {
         this.cluster = cluster;
         this.self = self;
+        this.events = new NodeEvents(cluster, self, this);
+    }
+
+    /** The node's other diagnostic output: metrics and Flight Recorder events. */
+    NodeEvents events() {
+        return events;
     }
 
     /** {@code zab-<cluster>-<id>-<role>}. */

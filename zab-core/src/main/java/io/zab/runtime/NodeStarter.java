@@ -189,7 +189,8 @@ public final class NodeStarter {
                 threads,
                 store,
                 mounts,
-                mountEvents);
+                mountEvents,
+                log.events());
         try {
             startMounts(node);
             mountEvents.start();

@@ -20,6 +20,7 @@ abstract class PendingOperation<T extends @Nullable Object> {
     private static final int DECIDED = 1;
     private static final int DELIVERED = 2;
     private static final int DONE = 4;
+    private static final int REPORTED = 8;
 
     private final CompletableFuture<T> future = new CompletableFuture<>();
     private final int size;
@@ -117,13 +118,21 @@ abstract class PendingOperation<T extends @Nullable Object> {
     /** Completes the future. The application's dependent stages run inside this call. */
     @SuppressWarnings("NullAway") // A result may be null if T says so.
     void deliver() {
-        if (failure != null) {
-            future.completeExceptionally(reason(failure));
-        } else if (thrown != null) {
-            future.completeExceptionally(thrown);
+        Throwable cause = failure != null ? reason(failure) : thrown;
+        beforeDelivery(cause);
+        if (cause != null) {
+            future.completeExceptionally(cause);
         } else {
             future.complete(result);
         }
+    }
+
+    /** Called before the future completes. An outcome can be delivered twice, by different threads. */
+    void beforeDelivery(@Nullable Throwable cause) {}
+
+    /** Returns true only for the first caller. */
+    boolean markReported() {
+        return mark(REPORTED);
     }
 
     private static Throwable reason(Supplier<? extends Throwable> failure) {

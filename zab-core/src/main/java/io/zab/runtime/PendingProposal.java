@@ -29,6 +29,7 @@ final class PendingProposal extends PendingOperation<Applied> implements Request
     private int mount;
     private int since;
     private boolean announcement;
+    private @Nullable NodeEvents events;
 
     /** The result of a typed state machine. The apply thread sets it before it decides the outcome. */
     @Nullable
@@ -48,6 +49,18 @@ final class PendingProposal extends PendingOperation<Applied> implements Request
     void target(int mountId, int version) {
         mount = mountId;
         since = version;
+    }
+
+    /** Makes it report its outcome to the metrics listeners. */
+    void reportTo(NodeEvents target) {
+        events = target;
+    }
+
+    @Override
+    void beforeDelivery(@Nullable Throwable cause) {
+        if (events != null && markReported()) {
+            events.onProposal(deadlineNanos() - Nanos.of(deadline()), cause);
+        }
     }
 
     void markAnnouncement() {

@@ -134,6 +134,8 @@ final class ProtocolThread implements Runnable {
         if (effects.hasEvents() || inputs.isEmpty() || now - statusNanos >= STATUS_NANOS) {
             statusNanos = now;
             publish(stalls.check(disk.check(peer.status(), now)), now);
+            board.replicas().update(peer, board.peer(), now);
+            log.events().checkStalls(disk.isStalled(), stalls.isStalled());
         }
     }
 
@@ -217,6 +219,7 @@ final class ProtocolThread implements Runnable {
     private void notifyListeners(Consumer<NodeListener> event) {
         mountEvents.publish(event);
         callbacks.notifyListener(event);
+        event.accept(log.events());
     }
 
     private void attempt(String what, Runnable action) {

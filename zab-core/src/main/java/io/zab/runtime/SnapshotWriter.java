@@ -141,12 +141,14 @@ final class SnapshotWriter {
         } catch (OutOfMemoryError e) {
             // No thread could be created. Treat it like any other failed snapshot.
             writing = null;
+            log.events().beginSnapshot(header.zxid()).end(e);
             onFailure(header.zxid(), e);
         }
     }
 
     private void write(SnapshotHeader header, int format, Snapshot view) {
         long began = System.nanoTime();
+        NodeEvents.Span span = log.events().beginSnapshot(header.zxid());
         try {
             if (!users.enter()) {
                 return;
@@ -163,7 +165,11 @@ final class SnapshotWriter {
             Zxid zxid = header.zxid();
             failures.set(0);
             protocol.put(peer -> peer.snapshotWritten(zxid));
+            span.end(null);
         } catch (Throwable t) {
+            if (!closed) {
+                span.end(t);
+            }
             onFailure(header.zxid(), t);
         } finally {
             writing = null;

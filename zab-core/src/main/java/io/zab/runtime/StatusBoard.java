@@ -31,6 +31,7 @@ final class StatusBoard {
     private final Permits permits;
     private final @Nullable String quarantine;
     private final PeerErrors peerErrors = new PeerErrors();
+    private final ReplicaTracker replicas = new ReplicaTracker();
 
     private record Published(PeerStatus peer, long atNanos) {}
 
@@ -125,6 +126,15 @@ final class StatusBoard {
 
     PeerErrors peerErrors() {
         return peerErrors;
+    }
+
+    ReplicaTracker replicas() {
+        return replicas;
+    }
+
+    /** Returns the time since the protocol thread last published the status. */
+    Duration age() {
+        return Duration.ofNanos(System.nanoTime() - published.atNanos);
     }
 
     /** Returns why this node is not ready, including errors of other peers, or null if it is ready. */

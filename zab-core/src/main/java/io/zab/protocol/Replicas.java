@@ -1,0 +1,43 @@
+package io.zab.protocol;
+
+import io.zab.PeerId;
+import io.zab.Zxid;
+import io.zab.message.Message;
+import io.zab.message.PeerState;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Works out how far the other voting members are, for health checks. No protocol decision depends on it. */
+final class Replicas {
+    private Replicas() {}
+
+    /** Returns the last zxid that each other voting member of this peer's epoch is known to have stored. */
+    static Map<PeerId, Zxid> stored(PeerContext context, PeerRole role) {
+        Map<PeerId, Zxid> stored = new TreeMap<>();
+        for (Links.Link link : context.links.all()) {
+            Zxid zxid = stored(link, context, role);
+            if (zxid != null
+                    && context.links.isConnectedBothWays(link, context.now)
+                    && context.membership().counts(link.peer, link.storage)
+                    && !context.rollbackTracker.isRolledBack(link.peer, link.storage)) {
+                stored.put(link.peer, zxid);
+            }
+        }
+        return stored;
+    }
+
+    private static @Nullable Zxid stored(Links.Link link, PeerContext context, PeerRole role) {
+        if (role instanceof Leading leading) {
+            FollowerProgress session = leading.session(link.peer);
+            return session != null && session.upToDate ? session.match : null;
+        }
+        if (link.peer.equals(role.leader())) {
+            return context.history.committed();
+        }
+        Message.Notify latest = link.latest;
+        return latest != null && latest.state() == PeerState.FOLLOWING && latest.epoch() == role.epoch()
+                ? latest.own().last()
+                : null;
+    }
+}

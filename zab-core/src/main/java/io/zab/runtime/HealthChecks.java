@@ -1,0 +1,87 @@
+package io.zab.runtime;
+
+import io.zab.NodeHealth;
+import io.zab.NodeHealth.Check;
+import io.zab.NodeStatus;
+import io.zab.Timeouts;
+import io.zab.Zxid;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Computes a node's health from its published state. Thread-safe. */
+final class HealthChecks {
+    /** For how many follower timeouts the protocol thread may publish nothing before the node is not ready. */
+    private static final int UNREADY_TIMEOUTS = 5;
+
+    /** The same for liveness. It is long, because a process that resumes after a pause must not be restarted. */
+    private static final int DEAD_TIMEOUTS = 60;
+
+    private final Duration timeout;
+
+    HealthChecks(Timeouts timeouts) {
+        this.timeout = timeouts.followerTimeout();
+    }
+
+    /** @param statusAge the time since the protocol thread published the status */
+    NodeHealth check(NodeStatus status, Duration statusAge, ReplicaTracker.Progress progress, boolean closing) {
+        NodeHealth basic = NodeHealth.of(status);
+        if (!basic.live().ok()) {
+            return basic;
+        }
+        if (statusAge.compareTo(timeout.multipliedBy(UNREADY_TIMEOUTS)) > 0) {
+            Check blocked = Check.failed("the protocol thread has not run for " + statusAge.toMillis()
+                    + " ms. Take a thread dump, and check for a blocking log appender or metrics listener");
+            boolean dead = statusAge.compareTo(timeout.multipliedBy(DEAD_TIMEOUTS)) > 0;
+            return new NodeHealth(dead ? blocked : basic.live(), blocked, blocked);
+        }
+        Check ready = closing ? Check.failed("the node is closing") : basic.ready();
+        return new NodeHealth(basic.live(), ready, safeToRestart(status, progress));
+    }
+
+    private Check safeToRestart(NodeStatus status, ReplicaTracker.Progress progress) {
+        int voters = status.peers().size() + 1;
+        int quorum = voters / 2 + 1;
+        if (quorum == voters) {
+            return Check.failed("a cluster of " + voters + " needs every node for its quorum");
+        }
+        if (!status.formed() || progress.epoch() == 0 || progress.epoch() != status.epoch()) {
+            return Check.failed("the node cannot tell whether the others form a quorum, because it has no established"
+                    + " leader" + (status.missing() == null ? "" : ": " + status.missing()));
+        }
+        List<String> problems = new ArrayList<>();
+        for (NodeStatus.Peer peer : status.peers()) {
+            String problem = problem(peer, progress);
+            if (problem != null) {
+                problems.add("peer " + peer.id() + " " + problem);
+            }
+        }
+        int remaining = status.peers().size() - problems.size();
+        String reason = "a restart leaves " + remaining + " of " + voters + " nodes up to date, and a quorum needs "
+                + quorum + (problems.isEmpty() ? "" : ": " + String.join("; ", problems));
+        return remaining >= quorum ? Check.passed(reason) : Check.failed(reason);
+    }
+
+    /** Returns why a quorum cannot rely on this peer, or null if it can. */
+    private @Nullable String problem(NodeStatus.Peer peer, ReplicaTracker.Progress progress) {
+        Duration silence = peer.lastContact();
+        if (silence == null) {
+            return "is not connected";
+        }
+        if (silence.compareTo(timeout.dividedBy(2)) > 0) {
+            return "has been silent for " + silence.toMillis() + " ms";
+        }
+        Duration diskWait = peer.diskWait();
+        if (diskWait != null && diskWait.compareTo(timeout) > 0) {
+            return "has been waiting for its disk for " + diskWait.toMillis() + " ms";
+        }
+        Zxid stored = progress.stored().get(peer.id());
+        if (stored == null || !peer.counts()) {
+            return "is not known to be a voting member in epoch " + progress.epoch();
+        }
+        return stored.isBefore(progress.required())
+                ? "has reported zxid " + stored + ", but " + progress.required() + " is committed"
+                : null;
+    }
+}
