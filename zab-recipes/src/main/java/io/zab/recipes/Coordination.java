@@ -19,6 +19,7 @@ import io.zab.recipes.queue.WorkQueue;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkOptions;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * The entry point to the recipes of one node.
@@ -128,5 +129,19 @@ public final class Coordination {
     /** Returns the barrier with this name, which trips each time that {@code parties} callers have arrived. */
     public Barrier barrier(String name, int parties) {
         return engine.barrier(name, parties);
+    }
+
+    /**
+     * Returns the locks, queues and work groups as this node has applied them. The call uses only local state, so it
+     * also works without a quorum, before the node has started and after it has stopped. Its cost grows with the number
+     * of lock requests, queues and workers, but not with the number of messages.
+     */
+    public Overview overview() {
+        return engine.overview(name -> true);
+    }
+
+    /** Like {@link #overview()}, but lists only the recipes with these names. The totals still cover all recipes. */
+    public Overview overview(Set<String> names) {
+        return engine.overview(Set.copyOf(names)::contains);
     }
 }

@@ -1,6 +1,7 @@
 package io.zab.recipes.internal;
 
 import io.zab.Codec;
+import io.zab.recipes.Overview;
 import io.zab.recipes.barrier.Barrier;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.counter.Counter;
@@ -36,6 +37,7 @@ import io.zab.recipes.queue.WorkQueue;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkOptions;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** All recipes of one process, on any {@link Port}. Only {@link Election#run} starts a thread. */
 public final class Engine {
@@ -79,6 +81,10 @@ public final class Engine {
 
     public WorkState workState() {
         return work;
+    }
+
+    public Overview overview(Predicate<String> listed) {
+        return OverviewReader.read(this, listed);
     }
 
     List<Thread> electionThreads() {

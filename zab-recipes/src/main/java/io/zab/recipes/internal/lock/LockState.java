@@ -6,6 +6,7 @@ import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Part;
+import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -61,6 +62,11 @@ public final class LockState extends Part<LockState.Acquire> {
 
     public @Nullable Request request(ClaimId claim) {
         return requests.get(claim);
+    }
+
+    /** Returns all requests. Later changes do not affect the result. */
+    public PersistentMap<ClaimId, Request> requests() {
+        return requests.rows();
     }
 
     /** Returns the holder of an exclusive resource. */

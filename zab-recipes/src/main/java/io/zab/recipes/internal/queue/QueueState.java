@@ -19,6 +19,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,10 @@ public final class QueueState extends Part<QueueCommand> {
 
     QueueStats stats(String queue) {
         return indexes.getOrDefault(queue, new QueueIndex()).stats();
+    }
+
+    public void forEachQueue(BiConsumer<String, QueueStats> action) {
+        indexes.forEach((name, index) -> action.accept(name, index.stats()));
     }
 
     Map<Long, Message> deadLetters(String queue, long afterId, int max) {

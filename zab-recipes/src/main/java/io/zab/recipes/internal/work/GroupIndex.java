@@ -1,13 +1,17 @@
 package io.zab.recipes.internal.work;
 
+import io.zab.PeerId;
 import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Sessions;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The index of one work group. It is kept up to date per item, so that planning does not scan the items. */
-final class GroupIndex {
+public final class GroupIndex {
     /** The items of one worker. */
     static final class Share {
         final TreeSet<Long> owned = new TreeSet<>();
@@ -24,6 +28,17 @@ final class GroupIndex {
 
     Share worker(ClaimId claim) {
         return Objects.requireNonNull(workers.get(claim));
+    }
+
+    public int itemCount() {
+        return items.size();
+    }
+
+    /** Returns the number of items owned by each node that has a worker. */
+    public Map<PeerId, Integer> ownedByPeer(Sessions sessions) {
+        Map<PeerId, Integer> owned = new HashMap<>();
+        workers.forEach((claim, share) -> owned.merge(sessions.peerOf(claim), share.owned.size(), Integer::sum));
+        return owned;
     }
 
     void add(long id, Item item) {

@@ -66,7 +66,7 @@ public final class WorkState extends Part<WorkCommand> {
         return items.rows();
     }
 
-    Map<String, GroupIndex> indexes() {
+    public Map<String, GroupIndex> indexes() {
         return indexes;
     }
 
@@ -101,9 +101,15 @@ public final class WorkState extends Part<WorkCommand> {
     }
 
     List<Assignment> assignment(String group) {
+        return assignment(group, Integer.MAX_VALUE);
+    }
+
+    /** Returns the first {@code max} items by name. */
+    public List<Assignment> assignment(String group, int max) {
         return indexes.getOrDefault(group, new GroupIndex()).items.values().stream()
                 .map(items::require)
                 .filter(item -> !item.removed())
+                .limit(max)
                 .map(item -> new Assignment(
                         item.name(),
                         item.weight(),

@@ -1,0 +1,134 @@
+package io.zab.recipes.internal;
+
+import io.zab.PeerId;
+import io.zab.recipes.Overview;
+import io.zab.recipes.internal.lock.LockState;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.state.PersistentMap;
+import io.zab.recipes.internal.state.Sessions;
+import io.zab.recipes.internal.work.WorkState;
+import io.zab.recipes.queue.QueueStats;
+import io.zab.recipes.work.Assignment;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Builds one {@link Overview}. It holds the client's monitor, and so delays the apply thread, for one pass over the
+ * queues and workers. Lock requests are far more numerous, so it counts them afterwards in an immutable view.
+ */
+final class OverviewReader {
+    private record LockCounts(Kind kind, Map<PeerId, Integer> holders, Map<PeerId, Integer> waiters) {}
+
+    private final Predicate<String> listed;
+    private final TreeMap<String, LockCounts> locks = new TreeMap<>();
+    private final TreeMap<String, Overview.Queue> queues = new TreeMap<>();
+    private final List<Overview.Group> groups = new ArrayList<>();
+    private final Map<PeerId, Integer> holders = new HashMap<>();
+    private final Map<PeerId, Integer> waiters = new HashMap<>();
+    private final Map<PeerId, Integer> owned = new HashMap<>();
+    private QueueStats messages = new QueueStats(0, 0, 0, 0, 0);
+    private int unowned;
+    private boolean truncated;
+
+    private OverviewReader(Predicate<String> listed) {
+        this.listed = listed;
+    }
+
+    /** @param listed selects the names to list; the totals include the others too */
+    static Overview read(Engine engine, Predicate<String> listed) {
+        OverviewReader reader = new OverviewReader(listed);
+        PersistentMap<ClaimId, LockState.Request> requests;
+        Map<Long, PeerId> peers = new HashMap<>();
+        synchronized (engine.client()) {
+            requests = engine.lockState().requests();
+            Sessions sessions = engine.client().state().sessions();
+            sessions.matching(any -> true).forEach(session -> peers.put(session.id(), PeerId.of(session.peer())));
+            engine.queueState().forEachQueue(reader::addQueue);
+            WorkState work = engine.workState();
+            work.indexes()
+                    .forEach((name, index) ->
+                            reader.addGroup(name, index.ownedByPeer(sessions), index.itemCount(), work));
+        }
+        for (PersistentMap.Node<ClaimId, LockState.Request> row : requests) {
+            reader.addRequest(Objects.requireNonNull(peers.get(row.key().session())), row.value());
+        }
+        return reader.build();
+    }
+
+    private void addRequest(PeerId peer, LockState.Request request) {
+        boolean held = request.token() != 0;
+        if (request.kind() != Kind.ELECTION) {
+            (held ? holders : waiters).merge(peer, 1, Integer::sum);
+        }
+        if (makeRoom(locks, request.name())) {
+            LockCounts counts = locks.computeIfAbsent(
+                    request.name(), name -> new LockCounts(request.kind(), new HashMap<>(), new HashMap<>()));
+            (held ? counts.holders : counts.waiters).merge(peer, 1, Integer::sum);
+        }
+    }
+
+    private void addQueue(String name, QueueStats stats) {
+        messages = new QueueStats(
+                messages.delayed() + stats.delayed(),
+                messages.ready() + stats.ready(),
+                messages.leased() + stats.leased(),
+                messages.dead() + stats.dead(),
+                messages.bytes() + stats.bytes());
+        if (makeRoom(queues, name)) {
+            queues.put(name, new Overview.Queue(name, stats));
+        }
+    }
+
+    /** Groups arrive in the order of their names. */
+    private void addGroup(String name, Map<PeerId, Integer> shares, int itemCount, WorkState work) {
+        int withoutOwner =
+                itemCount - shares.values().stream().mapToInt(Integer::intValue).sum();
+        shares.forEach((peer, count) -> owned.merge(peer, count, Integer::sum));
+        unowned += withoutOwner;
+        if (!listed.test(name)) {
+            return;
+        }
+        if (groups.size() == Overview.ENTRIES_MAX) {
+            truncated = true;
+            return;
+        }
+        List<Assignment> items = work.assignment(name, Overview.ENTRIES_MAX + 1);
+        truncated |= items.size() > Overview.ENTRIES_MAX;
+        groups.add(new Overview.Group(
+                name, shares, withoutOwner, items.subList(0, Math.min(items.size(), Overview.ENTRIES_MAX))));
+    }
+
+    /** Returns whether the name is listed and among the first so far. If so, a full map loses its last entry. */
+    private boolean makeRoom(TreeMap<String, ?> first, String name) {
+        if (!listed.test(name)) {
+            return false;
+        }
+        if (first.size() < Overview.ENTRIES_MAX || first.containsKey(name)) {
+            return true;
+        }
+        truncated = true;
+        if (name.compareTo(first.lastKey()) > 0) {
+            return false;
+        }
+        first.pollLastEntry();
+        return true;
+    }
+
+    private Overview build() {
+        List<Overview.Lock> entries = new ArrayList<>();
+        locks.forEach((name, counts) -> entries.add(new Overview.Lock(
+                name, Overview.LockKind.valueOf(counts.kind.name()), counts.holders, counts.waiters)));
+        return new Overview(
+                entries,
+                List.copyOf(queues.values()),
+                groups,
+                new Overview.Totals(holders, waiters, messages, owned, unowned),
+                truncated);
+    }
+}
