@@ -23,6 +23,7 @@
     <module>zab-transport-netty</module>
     <module>zab-testkit</module>
     <module>zab-recipes</module>
+    <module>zab-micrometer</module>
     <module>zab-examples</module>
   </modules>
 
@@ -40,6 +41,8 @@
     <!-- The oldest versions that an application may use. The wire classes are generated and compiled for this protobuf. -->
     <netty.oldest.version>4.1.100.Final</netty.oldest.version>
     <protobuf.oldest.version>3.25.8</protobuf.oldest.version>
+    <!-- The Micrometer of Spring Boot 3.5, which is the oldest that zab-micrometer supports. -->
+    <micrometer.version>1.15.12</micrometer.version>
 
     <!-- Used only by the example program and the tests. -->
     <picocli.version>4.7.7</picocli.version>
@@ -86,6 +89,11 @@
       <dependency>
         <groupId>io.zab</groupId>
         <artifactId>zab-recipes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.zab</groupId>
+        <artifactId>zab-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -191,7 +191,13 @@ class DocumentsTest {
     private static Map<String, String> sources(String folder) {
         Map<String, String> sources = new TreeMap<>();
         for (String module : List.of(
-                "zab-core", "zab-transport-netty", "zab-testkit", "zab-recipes", "zab-examples", "zab-benchmarks")) {
+                "zab-core",
+                "zab-transport-netty",
+                "zab-testkit",
+                "zab-recipes",
+                "zab-micrometer",
+                "zab-examples",
+                "zab-benchmarks")) {
             if (!Files.isDirectory(ROOT.resolve(module).resolve(folder))) {
                 continue;
             }

@@ -1,0 +1,171 @@
+package io.zab.micrometer;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.zab.PeerId;
+import io.zab.ZabNode;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Overview;
+import io.zab.recipes.queue.QueueStats;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes held locks, waiters, queue depth and owned work. It needs zab-recipes. Thread-safe.
+ *
+ * <p>An application may use any number of names, so a recipe gets its own time series only if its name is passed to the
+ * constructor. All others are summed under the tag {@code name="(other)"}.
+ */
+public final class RecipeMetrics implements MeterBinder, AutoCloseable {
+    /** The value of the tag {@code name} for all recipes that have no time series of their own. */
+    public static final String OTHER = "(other)";
+
+    /** One overview serves all gauges of a scrape. */
+    private static final long REUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    /** The values of one name's gauges. */
+    private record Counts(int held, int waiters, int delayed, int ready, int leased, int dead, int owned, int unowned) {
+        static final Counts ZERO = new Counts(0, 0, 0, 0, 0, 0, 0, 0);
+
+        static Counts of(int held, int waiters, QueueStats queue, int owned, int unowned) {
+            return new Counts(
+                    held, waiters, queue.delayed(), queue.ready(), queue.leased(), queue.dead(), owned, unowned);
+        }
+
+        Counts minus(Counts other) {
+            return new Counts(
+                    held - other.held,
+                    waiters - other.waiters,
+                    delayed - other.delayed,
+                    ready - other.ready,
+                    leased - other.leased,
+                    dead - other.dead,
+                    owned - other.owned,
+                    unowned - other.unowned);
+        }
+    }
+
+    private record Reading(long atNanos, Map<String, Counts> byName) {}
+
+    private static final QueueStats NO_MESSAGES = new QueueStats(0, 0, 0, 0, 0);
+
+    private final ZabNode node;
+    private final Coordination recipes;
+    private final Set<String> names;
+    private final List<Meters> bindings = new ArrayList<>();
+    private volatile @Nullable Reading latest;
+
+    /** Creates a binder that publishes only the sums over all names. */
+    public RecipeMetrics(ZabNode node, Coordination recipes) {
+        this(node, recipes, Set.of());
+    }
+
+    /**
+     * Creates a binder with separate time series for some names.
+     *
+     * @param recipes the recipes that are mounted on {@code node}
+     * @param names names of locks, semaphores, queues and work groups, which need not be in use yet
+     * @throws IllegalArgumentException if there are more than {@link Overview#ENTRIES_MAX} names, or one is
+     *     {@link #OTHER}
+     */
+    public RecipeMetrics(ZabNode node, Coordination recipes, Collection<String> names) {
+        this.node = Objects.requireNonNull(node, "node");
+        this.recipes = Objects.requireNonNull(recipes, "recipes");
+        this.names = Set.copyOf(names);
+        if (this.names.size() > Overview.ENTRIES_MAX) {
+            throw new IllegalArgumentException(this.names.size() + " recipe names were given, but at most "
+                    + Overview.ENTRIES_MAX + " can have their own metrics. Name only the most important ones");
+        }
+        if (this.names.contains(OTHER)) {
+            throw new IllegalArgumentException(
+                    "The name " + OTHER + " stands for all recipes without their own metrics. Leave it out");
+        }
+    }
+
+    @Override
+    public synchronized void bindTo(MeterRegistry registry) {
+        Meters meters = new Meters(registry, node.status());
+        bindName(meters, OTHER);
+        names.forEach(name -> bindName(meters, name));
+        bindings.add(meters);
+    }
+
+    private void bindName(Meters meters, String name) {
+        bind(meters, "zab.locks.held", "Holds of this node on locks and semaphores", name, Counts::held);
+        bind(meters, "zab.locks.waiters", "Lock requests of this node that are waiting", name, Counts::waiters);
+        bindDepth(meters, name, "delayed", Counts::delayed);
+        bindDepth(meters, name, "ready", Counts::ready);
+        bindDepth(meters, name, "leased", Counts::leased);
+        bindDepth(meters, name, "dead", Counts::dead);
+        bind(meters, "zab.work.owned", "Work items that this node owns", name, Counts::owned);
+        bind(meters, "zab.work.unowned", "Work items in the cluster without an owner", name, Counts::unowned);
+    }
+
+    private void bind(Meters meters, String meter, String description, String name, ToIntFunction<Counts> value) {
+        meters.gauge(meter, description, () -> value.applyAsInt(counts(name)), "name", name);
+    }
+
+    private void bindDepth(Meters meters, String name, String state, ToIntFunction<Counts> value) {
+        meters.gauge(
+                "zab.queue.depth",
+                "Messages in the cluster's queues, by state",
+                () -> value.applyAsInt(counts(name)),
+                "name",
+                name,
+                "state",
+                state);
+    }
+
+    private Counts counts(String name) {
+        Reading reading = latest;
+        if (reading == null || System.nanoTime() - reading.atNanos >= REUSE_NANOS) {
+            Map<String, Counts> byName = read();
+            reading = new Reading(System.nanoTime(), byName);
+            latest = reading;
+        }
+        return reading.byName.getOrDefault(name, Counts.ZERO);
+    }
+
+    private Map<String, Counts> read() {
+        PeerId self = node.status().id();
+        Overview overview = recipes.overview(names);
+        Map<String, Counts> byName = new HashMap<>();
+        for (Overview.Lock lock : overview.locks()) {
+            if (lock.kind() != Overview.LockKind.ELECTION) {
+                int held = lock.holders().getOrDefault(self, 0);
+                byName.put(lock.name(), Counts.of(held, lock.waiters().getOrDefault(self, 0), NO_MESSAGES, 0, 0));
+            }
+        }
+        for (Overview.Queue queue : overview.queues()) {
+            byName.put(queue.name(), Counts.of(0, 0, queue.stats(), 0, 0));
+        }
+        for (Overview.Group group : overview.workGroups()) {
+            byName.put(
+                    group.name(), Counts.of(0, 0, NO_MESSAGES, group.owned().getOrDefault(self, 0), group.unowned()));
+        }
+        Overview.Totals totals = overview.totals();
+        Counts all = Counts.of(
+                totals.holders().getOrDefault(self, 0),
+                totals.waiters().getOrDefault(self, 0),
+                totals.messages(),
+                totals.owned().getOrDefault(self, 0),
+                totals.unowned());
+        byName.put(OTHER, byName.values().stream().reduce(all, Counts::minus));
+        return byName;
+    }
+
+    /** Removes the meters from every registry. */
+    @Override
+    public synchronized void close() {
+        bindings.forEach(Meters::remove);
+        bindings.clear();
+    }
+}

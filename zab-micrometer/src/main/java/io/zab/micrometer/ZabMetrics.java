@@ -1,0 +1,156 @@
+package io.zab.micrometer;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.BaseUnits;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.zab.NodeHealth;
+import io.zab.NodeStatus;
+import io.zab.PeerId;
+import io.zab.Role;
+import io.zab.ZabNode;
+import io.zab.Zxid;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.function.Function;
+
+/**
+ * Publishes a node's role, health, elections, proposals, latencies, lag, disk space and snapshots. Thread-safe.
+ *
+ * <pre>{@code
+ * ZabMetrics metrics = new ZabMetrics(node);
+ * metrics.bindTo(registry);
+ * }</pre>
+ *
+ * <p>Every meter has the tags {@code zab.cluster} and {@code zab.node}, so several nodes can share a registry. Counters
+ * and timers start at the time of binding. Close this binder before binding another one for the same node id.
+ */
+public final class ZabMetrics implements MeterBinder, AutoCloseable {
+    private record Binding(MeterRegistry registry, Meters meters, EventMeters events) {}
+
+    private final ZabNode node;
+    private final List<Binding> bindings = new ArrayList<>();
+
+    /** Creates a binder for a node that has been started. */
+    public ZabMetrics(ZabNode node) {
+        this.node = Objects.requireNonNull(node, "node");
+    }
+
+    /** Registers the meters. Binding to the same registry again has no effect. */
+    @Override
+    public synchronized void bindTo(MeterRegistry registry) {
+        if (bindings.stream().anyMatch(binding -> binding.registry.equals(registry))) {
+            return;
+        }
+        NodeStatus status = node.status();
+        Meters meters = new Meters(registry, status);
+        bindState(meters);
+        bindResources(meters);
+        status.peers().forEach(peer -> bindPeer(meters, peer.id()));
+        EventMeters events = new EventMeters(meters);
+        node.addMetricsListener(events);
+        bindings.add(new Binding(registry, meters, events));
+    }
+
+    private void bindState(Meters meters) {
+        for (Role role : Role.values()) {
+            meters.gauge(
+                    "zab.role",
+                    "1 for the node's current role, otherwise 0",
+                    () -> bit(node.status().role() == role),
+                    "role",
+                    role.name().toLowerCase(Locale.ROOT));
+        }
+        meters.gauge(
+                "zab.epoch",
+                "The epoch in which the node leads or follows, or 0",
+                () -> node.status().epoch());
+        bindCheck(meters, "live", NodeHealth::live);
+        bindCheck(meters, "ready", NodeHealth::ready);
+        bindCheck(meters, "safe_to_restart", NodeHealth::safeToRestart);
+        meters.gauge("zab.apply.lag", "Committed records that the node has not applied", () -> {
+            NodeStatus status = node.status();
+            return recordsBetween(status.appliedZxid(), status.committedZxid());
+        });
+    }
+
+    private void bindCheck(Meters meters, String name, Function<NodeHealth, NodeHealth.Check> check) {
+        meters.gauge(
+                "zab.health",
+                "1 if the health check passes, otherwise 0",
+                () -> bit(check.apply(node.health()).ok()),
+                "check",
+                name);
+    }
+
+    private void bindResources(Meters meters) {
+        meters.gauge(
+                "zab.requests.inflight",
+                "Proposals and reads in flight",
+                () -> node.status().outstandingRequests());
+        meters.gauge(
+                "zab.requests.payload",
+                BaseUnits.BYTES,
+                "Payload size of the proposals in flight",
+                () -> node.status().outstandingBytes());
+        meters.gauge("zab.disk.usable", BaseUnits.BYTES, "Free space for the data directory", () -> {
+            long bytes = node.status().diskUsableBytes();
+            return bytes == Long.MAX_VALUE ? Double.NaN : bytes;
+        });
+        meters.gauge(
+                "zab.disk.low",
+                "1 while the node rejects proposals for lack of disk space",
+                () -> bit(node.status().diskLow()));
+    }
+
+    private void bindPeer(Meters meters, PeerId id) {
+        meters.gauge(
+                "zab.peer.connected",
+                "1 if the node is connected to the peer, otherwise 0",
+                () -> bit(peer(node.status(), id).connected()),
+                "peer",
+                id.toString());
+        meters.gauge(
+                "zab.follower.lag",
+                "On the leader, committed records that the follower has not stored",
+                () -> followerLag(id),
+                "peer",
+                id.toString());
+    }
+
+    private double followerLag(PeerId id) {
+        NodeStatus status = node.status();
+        Zxid acknowledged = peer(status, id).acknowledged();
+        return acknowledged == null ? Double.NaN : recordsBetween(acknowledged, status.committedZxid());
+    }
+
+    private static NodeStatus.Peer peer(NodeStatus status, PeerId id) {
+        return status.peers().stream()
+                .filter(peer -> peer.id().equals(id))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Across epochs this is a lower bound, because zxids do not show where the earlier epochs ended. */
+    static long recordsBetween(Zxid from, Zxid to) {
+        if (!from.isBefore(to)) {
+            return 0;
+        }
+        return from.epoch() == to.epoch() ? to.counter() - from.counter() : to.counter() + 1;
+    }
+
+    private static int bit(boolean value) {
+        return value ? 1 : 0;
+    }
+
+    /** Detaches from the node and removes the meters from every registry. It does not close the node. */
+    @Override
+    public synchronized void close() {
+        for (Binding binding : bindings) {
+            node.removeMetricsListener(binding.events);
+            binding.meters.remove();
+        }
+        bindings.clear();
+    }
+}
