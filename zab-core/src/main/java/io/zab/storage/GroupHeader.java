@@ -75,6 +75,9 @@ record GroupHeader(
         if (stored != (int) crc.getValue()) {
             return null;
         }
+        if (!isPossible(in.slice(offset, BYTES))) {
+            return null;
+        }
         return new GroupHeader(
                 in.getLong(),
                 in.getLong(),
@@ -84,5 +87,11 @@ record GroupHeader(
                 new Zxid(in.getLong()),
                 in.getInt(),
                 in.getInt());
+    }
+
+    /** Whether the zxids are valid and the group holds a record. Readers rely on each group to advance them. */
+    private static boolean isPossible(ByteBuffer header) {
+        long previous = header.getLong(40);
+        return header.getLong(32) >= 0 && previous >= 0 && header.getLong(48) > previous && header.getInt(56) > 0;
     }
 }

@@ -258,6 +258,9 @@ final class LogScan {
             throw new Corruption(
                     newest.path(), newest.end(), "no batch in the log ends at the snapshot's zxid " + meta.base());
         }
+        if (!bound.equals(unproven.isEmpty() ? at : unproven.get(0).previous())) {
+            throw new Corruption(newest.path(), newest.end(), "no batch ends at the durable bound " + bound);
+        }
     }
 
     /** The segments that hold data, oldest first. The caller owns them. */

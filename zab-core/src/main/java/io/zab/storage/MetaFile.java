@@ -32,6 +32,8 @@ final class MetaFile {
     private static final int COPY_BYTES = 256;
     private static final int SLOT_BYTES = 2 * COPY_BYTES;
     private static final int MAGIC = 0x5A4D4501;
+    /** No directory reaches this slot number or generation. Higher ones could overflow a long or a segment's name. */
+    private static final long COUNTER_MAX = 1L << 59;
 
     private MetaFile() {}
 
@@ -130,6 +132,22 @@ final class MetaFile {
         return true;
     }
 
+    /** Whether every field is in its range. A valid checksum does not prove that zab wrote the copy. */
+    private static boolean isPossible(ByteBuffer copy) {
+        boolean possible = isWithin(copy.getLong(8), COUNTER_MAX)
+                && isWithin(copy.getLong(16), Zxid.MAX_EPOCH)
+                && isWithin(copy.getInt(24), PeerId.MAX)
+                && isWithin(copy.getLong(32), COUNTER_MAX);
+        for (int zxid = 40; zxid <= 72; zxid += Long.BYTES) {
+            possible &= copy.getLong(zxid) >= 0;
+        }
+        return possible;
+    }
+
+    private static boolean isWithin(long value, long max) {
+        return value >= 0 && value <= max;
+    }
+
     private static @Nullable Meta decode(ByteBuffer slot, int at, int parity) throws NewerFormat {
         NewerFormat.check(NAME, slot, at, COPY_BYTES, MAGIC);
         if (slot.getInt(at) != MAGIC || slot.getInt(at + 4) != checksum(slot, at)) {
@@ -138,6 +156,9 @@ final class MetaFile {
         long number = slot.getLong(at + 8);
         if (number % 2 != parity) {
             return null; // a valid slot at the wrong offset comes from a misdirected write
+        }
+        if (!isPossible(slot.slice(at, COPY_BYTES))) {
+            return null;
         }
         int leader = slot.getInt(at + 24);
         return new Meta(
