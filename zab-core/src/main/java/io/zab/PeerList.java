@@ -20,8 +20,8 @@ final class PeerList {
 
     private static final Pattern ENTRY = Pattern.compile("([^=@]*)[=@](.*)");
     private static final Pattern VARIABLE =
-            Pattern.compile("\\$\\{[^}]*}?|\\$\\([^)]*\\)?|\\$\\w+|%\\w+%|\\{\\{[^}]*}*|<[^>]*>");
-    private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]*://");
+            Pattern.compile("\\$\\{[^}]*}?|\\$\\([^)]*\\)?|\\$\\w+|%\\w+%|\\{\\{[^}]*}*|<[^<>]*>");
+    private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+.-]{0,31}://");
     private static final Pattern TWO_PORTS = Pattern.compile("(\\[[^]]*]|[^:]+):\\d+:\\d+(:participant|:observer)?");
     private static final Pattern IPV6 = Pattern.compile("([0-9A-Fa-f:.]+)(%[^%]+)?");
 
