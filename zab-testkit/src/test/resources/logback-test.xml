@@ -5,6 +5,8 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} %msg%n</pattern>
     </encoder>
   </appender>
+  <!-- The fuzz tests open thousands of corrupt directories. -->
+  <logger name="io.zab.storage.Recovery" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

@@ -1,0 +1,64 @@
+#!/usr/bin/env bash
+# Fuzzes zab's parsers with Jazzer, one target at a time. See docs/internals/testing.md.
+#
+#   fuzz.sh [SECONDS [TARGET ...]]    # default: 600 seconds for each of hello frames log snapshot meta peers
+#
+# Each target keeps its corpus, log, coverage report and failing inputs in target/fuzz/TARGET.
+# An input fails if it takes more than 10 seconds. On a busy machine, set FUZZ_TIMEOUT to a higher number.
+# Exit status: 0 if Jazzer found nothing, 1 if it found a failure, 2 on a usage error.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+jazzer_version=0.30.0
+out=$PWD/target/fuzz
+
+class_of() {
+  case $1 in
+    hello) echo io.zab.transport.netty.HelloFuzzTest ;;
+    frames) echo io.zab.transport.netty.FramesFuzzTest ;;
+    log) echo io.zab.testkit.fuzz.LogFuzzTest ;;
+    snapshot) echo io.zab.testkit.fuzz.SnapshotFuzzTest ;;
+    meta) echo io.zab.testkit.fuzz.MetaFuzzTest ;;
+    peers) echo io.zab.PeerListFuzzTest ;;
+    *) echo "Unknown target \"$1\". Use hello, frames, log, snapshot, meta or peers." >&2 && exit 2 ;;
+  esac
+}
+
+seconds=${1:-600}
+if [[ ! $seconds =~ ^[1-9][0-9]*$ ]]; then
+  echo "\"$seconds\" is not a number of seconds. Usage: fuzz.sh [SECONDS [TARGET ...]]" >&2
+  exit 2
+fi
+targets=("${@:2}")
+((${#targets[@]})) || targets=(hello frames log snapshot meta peers)
+for target in "${targets[@]}"; do class_of "$target" >/dev/null; done
+
+# FUZZ_CLASSPATH skips the build. It must list Jazzer, the test classes and their dependencies.
+if [[ -z ${FUZZ_CLASSPATH:-} ]]; then
+  mvn -q -Dquick -pl zab-transport-netty -am test-compile dependency:build-classpath \
+    -Dmdep.outputFile=target/test-classpath.txt
+  FUZZ_CLASSPATH=$PWD/zab-testkit/target/test-classes
+  for jar in jazzer jazzer-api; do
+    mvn -q -Dquick -N dependency:copy -Dartifact="com.code-intelligence:$jar:$jazzer_version" -DoutputDirectory="$out"
+    FUZZ_CLASSPATH+=:$out/$jar-$jazzer_version.jar
+  done
+  FUZZ_CLASSPATH+=:$PWD/zab-transport-netty/target/test-classes:$PWD/zab-transport-netty/target/classes
+  FUZZ_CLASSPATH+=:$(cat zab-transport-netty/target/test-classpath.txt)
+fi
+
+status=0
+for target in "${targets[@]}"; do
+  mkdir -p "$out/$target/corpus"
+  cd "$out/$target"
+  echo "== $target, for $seconds s"
+  TIMEFORMAT='CPU time: %U s user, %S s system'
+  time java -Xmx512m -XX:+UseSerialGC -cp "$FUZZ_CLASSPATH" com.code_intelligence.jazzer.Jazzer \
+    --target_class=io.zab.testkit.fuzz.JazzerEntry --target_args="$(class_of "$target") corpus" \
+    --instrumentation_includes='io.zab.**' --custom_hook_includes='io.zab.**' \
+    --coverage_report=coverage.txt --keep_going=10 \
+    -max_total_time="$seconds" -timeout="${FUZZ_TIMEOUT:-10}" -max_len=4096 -use_value_profile=1 \
+    corpus >log.txt 2>&1 || status=1
+  # With --keep_going, Jazzer's exit status does not show the failures that it continued after.
+  if grep -E '^== Java Exception|ERROR: libFuzzer' log.txt; then status=1; fi
+  grep -E 'DONE +cov' log.txt || echo "The run ended early; see $PWD/log.txt"
+done
+exit $status

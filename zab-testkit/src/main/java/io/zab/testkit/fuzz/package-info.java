@@ -1,0 +1,11 @@
+/**
+ * Internal: fuzzes zab's own parsers. Not intended for applications.
+ *
+ * <p>A {@link io.zab.testkit.fuzz.FuzzTarget} wraps a parser. {@code Fuzzing} runs it on seeded mutations in the
+ * default build, and {@code JazzerEntry} connects it to Jazzer. The targets are test classes of this module and of the
+ * transport.
+ */
+@NullMarked
+package io.zab.testkit.fuzz;
+
+import org.jspecify.annotations.NullMarked;
