@@ -33,6 +33,15 @@
     </dependency>
     <dependency>
       <groupId>io.zab</groupId>
+      <artifactId>zab-micrometer</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <version>${micrometer.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.zab</groupId>
       <artifactId>zab-testkit</artifactId>
     </dependency>
     <dependency>

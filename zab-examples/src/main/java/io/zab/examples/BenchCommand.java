@@ -3,6 +3,7 @@ package io.zab.examples;
 import io.zab.examples.bench.Bench;
 import io.zab.examples.bench.BenchResult;
 import io.zab.examples.bench.InMemoryStart;
+import io.zab.examples.bench.MetricsBench;
 import io.zab.examples.json.Json;
 import io.zab.examples.machine.Folders;
 import java.nio.file.Files;
@@ -66,12 +67,21 @@ final class BenchCommand extends Command {
                             + " warm, for three nodes with in-memory network and storage.")
     private boolean inMemoryStart;
 
+    @CommandLine.Option(
+            names = "--metrics",
+            description = "Measure the cost of metrics instead: alternate between running with and without a Prometheus"
+                    + " registry, and report both throughputs and their ratio.")
+    private boolean metrics;
+
     BenchCommand(Terminal terminal) {
         super(terminal);
     }
 
     @Override
     int run() throws Exception {
+        if (inMemoryStart && metrics) {
+            throw misused("--in-memory-start and --metrics are separate benchmarks; choose one");
+        }
         if (inMemoryStart) {
             return inMemoryStart();
         }
@@ -96,6 +106,11 @@ final class BenchCommand extends Command {
         Thread hook = new Thread(() -> endAndAwait(self, cleanedUp), "interrupted");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
+            if (metrics) {
+                MetricsBench.Result cost = MetricsBench.run(directory, outstanding, payload, warmup, seconds);
+                terminal.out().println(json ? cost.json() : cost.text());
+                return cost.errors() == 0 ? ExitStatus.DONE : ExitStatus.FAILED;
+            }
             BenchResult result = Bench.run(directory, outstanding, payload, warmup, seconds);
             terminal.out().println(json ? result.json() : result.text());
             return result.errors() == 0 ? ExitStatus.DONE : ExitStatus.FAILED;

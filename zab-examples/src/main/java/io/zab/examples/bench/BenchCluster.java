@@ -81,6 +81,10 @@ final class BenchCluster implements AutoCloseable {
         return nodes.get(leader - 1).propose(payload);
     }
 
+    List<ZabNode> nodes() {
+        return List.copyOf(nodes);
+    }
+
     /** Returns the total number of fsyncs on all three nodes. */
     long syncs() {
         return nodes.stream().mapToLong(node -> node.status().syncs()).sum();
