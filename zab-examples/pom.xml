@@ -75,17 +75,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <!-- The values KvServer sets. The JDK reads them once, when the first HTTP server starts, which may be a test's own. -->
-            <sun.net.httpserver.maxReqTime>10</sun.net.httpserver.maxReqTime>
-            <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <!-- Otherwise a second build would shade the previous shaded jar, including stale classes of other modules. -->

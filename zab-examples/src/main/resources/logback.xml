@@ -7,6 +7,8 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{20} %msg%n</pattern>
     </encoder>
   </appender>
+  <!-- Warns about each invalid Host header and quotes the client's text. The client gets a 400 response anyway. -->
+  <logger name="org.eclipse.jetty.util.HostPort" level="ERROR"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

@@ -1,5 +1,8 @@
 package io.zab.examples.json;
 
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -25,66 +28,27 @@ public final class Json {
     }
 
     /**
-     * Formats a value as one line of JSON.
+     * Formats a value as one line of JSON, in ASCII.
      *
-     * @param value null, a boolean, a number, a map or an iterable; any other object is written as its
-     *     {@code toString()}
+     * @param value null, a boolean, a number, a map, an iterable, or a byte array, which is written in Base64; any other
+     *     object is written as its {@code toString()}
      */
     public static String write(@Nullable Object value) {
-        StringBuilder out = new StringBuilder();
-        append(out, value);
-        return out.toString();
-    }
-
-    private static void append(StringBuilder out, @Nullable Object value) {
-        if (value == null || value instanceof Boolean) {
-            out.append(value);
-        } else if (value instanceof Number number) {
-            double d = number.doubleValue();
-            // JSON cannot represent NaN or infinity.
-            out.append(Double.isNaN(d) || Double.isInfinite(d) ? "null" : number.toString());
-        } else if (value instanceof Map<?, ?> map) {
-            char before = '{';
-            for (Map.Entry<?, ?> member : map.entrySet()) {
-                out.append(before);
-                quote(out, String.valueOf(member.getKey()));
-                out.append(':');
-                append(out, member.getValue());
-                before = ',';
-            }
-            out.append(before == '{' ? "{}" : "}");
-        } else if (value instanceof Iterable<?> list) {
-            char before = '[';
-            for (Object element : list) {
-                out.append(before);
-                append(out, element);
-                before = ',';
-            }
-            out.append(before == '[' ? "[]" : "]");
-        } else {
-            quote(out, value.toString());
+        try {
+            return Jackson.MAPPER.asString(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
-    private static void quote(StringBuilder out, String text) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                default -> {
-                    if (c < ' ' || c > '~') { // Escape non-ASCII too: the terminal may not support it.
-                        out.append(String.format("\\u%04x", (int) c));
-                    } else {
-                        out.append(c);
-                    }
-                }
-            }
+    /** Like {@link #write}, but returns bytes and appends a line feed. */
+    public static byte[] line(@Nullable Object value) {
+        try (ByteArrayBuilder out = new ByteArrayBuilder()) {
+            Jackson.MAPPER.write(value, out);
+            out.write('\n');
+            return out.toByteArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        out.append('"');
     }
 }

@@ -1,7 +1,7 @@
 /**
- * A minimal JSON writer and parser for maps, lists, strings, numbers, booleans and null.
+ * JSON as maps, lists, strings, numbers, booleans and null, written and parsed by Jackson jr.
  *
- * <p>It saves the example jar a dependency. The static methods are thread-safe.
+ * <p>The static methods are thread-safe.
  */
 @NullMarked
 package io.zab.examples.json;

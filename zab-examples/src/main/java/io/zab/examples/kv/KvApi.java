@@ -1,6 +1,5 @@
 package io.zab.examples.kv;
 
-import io.zab.Applied;
 import io.zab.ZabNode;
 import io.zab.examples.json.Json;
 import java.time.Duration;
@@ -13,48 +12,36 @@ import java.util.concurrent.Executor;
  *
  * <p>Thread-safe and non-blocking, so {@code /status} responds while writes wait for a quorum.
  */
-final class KvApi {
+final class KvApi implements Routes {
     private static final String KV = "/kv/";
 
     private final ZabNode node;
     private final KvStore store;
-    private final Routes further;
-    private final Executor threads;
 
-    /**
-     * Creates the API of one node.
-     *
-     * @param threads runs slow work, which must not block the node's thread that completes futures
-     */
-    KvApi(ZabNode node, KvStore store, Routes further, Executor threads) {
+    KvApi(ZabNode node, KvStore store) {
         this.node = node;
         this.store = store;
-        this.further = further;
-        this.threads = threads;
     }
 
-    /** Handles a request. The future never completes exceptionally. */
-    CompletableFuture<KvReply> handle(KvRequest request) {
-        CompletableFuture<KvReply> elsewhere = further.handle(request, threads);
-        if (elsewhere != null) {
-            return elsewhere;
-        }
+    /** Handles any request; an unknown path gets 404. */
+    @Override
+    public CompletableFuture<KvReply> handle(KvRequest request, Executor threads) {
         boolean write = request.method().equals("PUT") || request.method().equals("DELETE");
         try {
-            return route(request).exceptionally(thrown -> KvReply.failure(thrown, write));
+            return route(request, threads).exceptionally(thrown -> KvReply.failure(thrown, write));
         } catch (IllegalArgumentException e) {
             String error = String.valueOf(e.getMessage());
             return now(write ? KvReply.refusedWrite(400, error) : KvReply.error(400, error));
         }
     }
 
-    private CompletableFuture<KvReply> route(KvRequest request) {
+    private CompletableFuture<KvReply> route(KvRequest request, Executor threads) {
         if (request.path().startsWith(KV)) {
             String key = Keys.decode(request.path().substring(KV.length()));
             return switch (request.method()) {
                 case "GET" -> get(key, request);
-                case "PUT" -> put(key, request);
-                case "DELETE" -> delete(key, request);
+                case "PUT" -> new KvWrite(node, store, key, request, threads).put(request.body());
+                case "DELETE" -> new KvWrite(node, store, key, request, threads).delete();
                 default -> now(KvReply.wrongMethod(request.method(), "GET, PUT, DELETE"));
             };
         }
@@ -79,37 +66,8 @@ final class KvApi {
     private CompletableFuture<KvReply> get(String key, KvRequest request) {
         return state(request).thenApply(state -> {
             KvEntry entry = state.get(key);
-            return entry == null ? KvReply.error(404, "There is no key " + key) : KvReply.value(entry);
+            return entry == null ? KvReply.error(404, "There is no key " + key) : Preconditions.read(request, entry);
         });
-    }
-
-    private CompletableFuture<KvReply> put(String key, KvRequest request) {
-        Condition condition = Preconditions.of(request);
-        Duration timeout = request.timeout();
-        if (request.body().length > KvCommand.VALUE_BYTES_MAX) {
-            return now(KvReply.refusedWrite(413, "A value may have at most " + KvCommand.VALUE_BYTES_MAX + " bytes"));
-        }
-        return propose(new KvCommand.Put(key, request.body(), condition), timeout)
-                .thenApply(applied -> {
-                    KvResult result = KvResult.decode(applied.result());
-                    return result.done()
-                            ? KvReply.json(200, Json.object("zxid", applied.zxid()))
-                            : KvReply.conditionFailed(result.before());
-                });
-    }
-
-    private CompletableFuture<KvReply> delete(String key, KvRequest request) {
-        KvCommand command = new KvCommand.Delete(key, Preconditions.of(request));
-        return propose(command, request.timeout()).thenApply(applied -> {
-            KvResult result = KvResult.decode(applied.result());
-            return result.done()
-                    ? KvReply.json(200, Json.object("zxid", applied.zxid(), "existed", result.before() != null))
-                    : KvReply.conditionFailed(result.before());
-        });
-    }
-
-    private CompletableFuture<Applied> propose(KvCommand command, Duration timeout) {
-        return node.propose(command.encode(), timeout);
     }
 
     /**

@@ -7,13 +7,15 @@ import io.zab.PayloadTooLargeException;
 import io.zab.ResultLostException;
 import io.zab.Zxid;
 import io.zab.examples.json.Json;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,20 +29,20 @@ import org.jspecify.annotations.Nullable;
 public record KvReply(int status, String contentType, Map<String, String> headers, Body body) {
     /** A response body. */
     public interface Body {
-        /** Returns the length in bytes, in the JDK server's convention: -1 if empty, 0 if unknown. */
+        /** Returns the length in bytes: -1 if empty, 0 if unknown. */
         long length();
 
         void writeTo(OutputStream out) throws IOException;
+
+        /** Returns the body in parts. The server asks for the next part when the client has taken the previous one. */
+        default Iterator<byte[]> parts() throws IOException {
+            ByteArrayOutputStream out = new ByteArrayOutputStream();
+            writeTo(out);
+            return List.of(out.toByteArray()).iterator();
+        }
     }
 
-    /**
-     * A body written in slices, because the JDK keeps a per-thread off-heap buffer as large as the largest write.
-     *
-     * @param bytes the body; must not be modified
-     */
     private record Bytes(byte[] bytes) implements Body {
-        private static final int SLICE = 16 * 1024;
-
         @Override
         public long length() {
             return bytes.length == 0 ? -1 : bytes.length;
@@ -48,50 +50,58 @@ public record KvReply(int status, String contentType, Map<String, String> header
 
         @Override
         public void writeTo(OutputStream out) throws IOException {
-            for (int at = 0; at < bytes.length; at += SLICE) {
-                out.write(bytes, at, Math.min(SLICE, bytes.length - at));
-            }
+            out.write(bytes);
+        }
+
+        @Override
+        public Iterator<byte[]> parts() {
+            return List.of(bytes).iterator();
         }
     }
 
-    /** Streams one JSON line per entry in key order, without holding the whole body in memory. */
-    private record Lines(KvState state) implements Body {
-        @Override
-        public long length() {
-            return 0;
-        }
-
-        @Override
-        public void writeTo(OutputStream out) throws IOException {
-            Base64.Encoder base64 = Base64.getEncoder();
-            state.forEach(entry -> {
-                Object line = Json.object(
-                        "key", entry.key(), "zxid", entry.zxid(), "base64", base64.encodeToString(entry.value()));
-                try {
-                    new Bytes((Json.write(line) + "\n").getBytes(StandardCharsets.UTF_8)).writeTo(out);
-                } catch (IOException e) {
-                    throw new UncheckedIOException(e);
-                }
-            });
-        }
+    /** Returns a response with any body. The array must not be modified afterwards. */
+    public static KvReply bytes(int status, String contentType, byte[] body) {
+        return new KvReply(status, contentType, Map.of(), new Bytes(body));
     }
 
     /** Returns a response with a JSON body. */
     public static KvReply json(int status, @Nullable Object value) {
-        byte[] body = (Json.write(value) + "\n").getBytes(StandardCharsets.UTF_8);
-        return new KvReply(status, "application/json", Map.of(), new Bytes(body));
+        return bytes(status, "application/json", Json.line(value));
+    }
+
+    /** Returns a 200 response whose JSON, of up to 2 MiB, is built only when the server has reserved memory for it. */
+    public static KvReply deferredJson(Supplier<?> value) {
+        return new KvReply(200, "application/json", Map.of(), new Body() {
+            @Override
+            public long length() {
+                return 0;
+            }
+
+            @Override
+            public void writeTo(OutputStream out) throws IOException {
+                out.write(Json.line(value.get()));
+            }
+        });
+    }
+
+    /** Returns a copy with one more header. */
+    public KvReply withHeader(String name, String value) {
+        Map<String, String> more = new LinkedHashMap<>(headers);
+        more.put(name, value);
+        return new KvReply(status, contentType, more, body);
     }
 
     static KvReply entries(KvState state) {
-        return new KvReply(200, "application/x-ndjson", Map.of(), new Lines(state));
+        return new KvReply(200, "application/x-ndjson", Map.of(), new EntryLines(state));
     }
 
-    static KvReply value(KvEntry entry) {
-        return new KvReply(
-                200, "application/octet-stream", Map.of("ETag", "\"" + entry.zxid() + "\""), new Bytes(entry.value()));
+    /** Returns a value with status 200, or 304, for which the server omits the body. */
+    static KvReply value(int status, KvEntry entry) {
+        return bytes(status, "application/octet-stream", entry.value()).withHeader("ETag", "\"" + entry.zxid() + "\"");
     }
 
-    static KvReply error(int status, String error) {
+    /** Returns a response with the body <code>{"error": …}</code>. */
+    public static KvReply error(int status, String error) {
         return json(status, Json.object("error", error));
     }
 
@@ -100,10 +110,11 @@ public record KvReply(int status, String contentType, Map<String, String> header
         return json(status, Json.object("error", error, "outcome", "not_applied"));
     }
 
-    /** Returns 405 Method Not Allowed. */
+    /** Returns 405 Method Not Allowed. {@code HEAD} is added to the allowed methods if they include {@code GET}. */
     public static KvReply wrongMethod(String method, String allowed) {
-        KvReply reply = error(405, "Method " + method + " is not allowed here; allowed: " + allowed);
-        return new KvReply(reply.status, reply.contentType, Map.of("Allow", allowed), reply.body);
+        String all = allowed.contains("GET") && !allowed.contains("HEAD") ? allowed + ", HEAD" : allowed;
+        return error(405, "Method " + method + " is not allowed here; allowed: " + all)
+                .withHeader("Allow", all);
     }
 
     /**

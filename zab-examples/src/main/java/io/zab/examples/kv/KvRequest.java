@@ -3,27 +3,92 @@ package io.zab.examples.kv;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An HTTP request, independent of the server implementation.
- *
- * @param method the method, in upper case
- * @param path the raw, percent-encoded path
- * @param query the query parameters; the last of a repeated name wins
- * @param ifMatch the {@code If-Match} header, or null
- * @param ifNoneMatch the {@code If-None-Match} header, or null
- * @param body the body, truncated to one byte more than the maximum value length
- */
-public record KvRequest(
-        String method,
-        String path,
-        Map<String, String> query,
-        @Nullable String ifMatch,
-        @Nullable String ifNoneMatch,
-        byte[] body) {
-    private static final long TIMEOUT_DEFAULT_MILLIS = 5_000;
+/** An HTTP request, independent of the server implementation. Immutable. */
+public final class KvRequest {
+    static final long TIMEOUT_DEFAULT_MILLIS = 5_000;
     private static final long TIMEOUT_MAX_MILLIS = 3_600_000;
+
+    private final String method;
+    private final String path;
+    private final Map<String, String> query;
+    private final Function<String, @Nullable String> headers;
+    private final byte[] body;
+    private final Duration waited;
+
+    /** Creates a request whose only headers are its conditions. */
+    public KvRequest(
+            String method,
+            String path,
+            Map<String, String> query,
+            @Nullable String ifMatch,
+            @Nullable String ifNoneMatch,
+            byte[] body) {
+        this(
+                method,
+                path,
+                query,
+                name -> name.equalsIgnoreCase("If-Match")
+                        ? ifMatch
+                        : name.equalsIgnoreCase("If-None-Match") ? ifNoneMatch : null,
+                body,
+                Duration.ZERO);
+    }
+
+    KvRequest(
+            String method,
+            String path,
+            Map<String, String> query,
+            Function<String, @Nullable String> headers,
+            byte[] body,
+            Duration waited) {
+        this.method = method;
+        this.path = path;
+        this.query = query;
+        this.headers = headers;
+        this.body = body;
+        this.waited = waited;
+    }
+
+    /** Returns a copy with a body, for a request that has waited for memory. */
+    KvRequest with(byte[] newBody, Duration newWaited) {
+        return new KvRequest(method, path, query, headers, newBody, newWaited);
+    }
+
+    /** Returns the method. A {@code HEAD} request appears as {@code GET}; the server omits the response's body. */
+    public String method() {
+        return method;
+    }
+
+    /** Returns the raw, percent-encoded path. */
+    public String path() {
+        return path;
+    }
+
+    /** Returns the raw query parameters. The last of a repeated name wins. */
+    public Map<String, String> query() {
+        return query;
+    }
+
+    /** Returns a header, or null. The name is case-insensitive, and repeated headers are joined with commas. */
+    public @Nullable String header(String name) {
+        return headers.apply(name);
+    }
+
+    public @Nullable String ifMatch() {
+        return header("If-Match");
+    }
+
+    public @Nullable String ifNoneMatch() {
+        return header("If-None-Match");
+    }
+
+    /** Returns the body, which must not be modified. */
+    public byte[] body() {
+        return body;
+    }
 
     static Map<String, String> parseQuery(@Nullable String query) {
         Map<String, String> parameters = new LinkedHashMap<>();
@@ -46,19 +111,23 @@ public record KvRequest(
     }
 
     /**
-     * Returns the request's deadline.
+     * Returns the request's timeout, less the time that it has waited for memory, but at least a millisecond.
      *
      * @throws IllegalArgumentException if the parameter is out of range
      */
     public Duration timeout() {
+        return Duration.ofMillis(Math.max(1, timeoutMillis() - waited.toMillis()));
+    }
+
+    private long timeoutMillis() {
         String timeout = query.get("timeout");
         if (timeout == null) {
-            return Duration.ofMillis(TIMEOUT_DEFAULT_MILLIS);
+            return TIMEOUT_DEFAULT_MILLIS;
         }
         try {
             long millis = Long.parseLong(timeout);
             if (millis >= 1 && millis <= TIMEOUT_MAX_MILLIS) {
-                return Duration.ofMillis(millis);
+                return millis;
             }
         } catch (NumberFormatException e) {
             // Reported below, like a number out of range.

@@ -34,6 +34,12 @@ public final class KvState {
         return tree.get(key);
     }
 
+    /** Returns the first entry after a key, or null. The empty string precedes all keys. */
+    @Nullable
+    KvEntry after(String key) {
+        return tree.after(key);
+    }
+
     /** Visits the entries in key order. */
     public void forEach(Consumer<KvEntry> action) {
         tree.forEach(action);

@@ -1,34 +1,112 @@
 package io.zab.examples.kv;
 
 import io.zab.Zxid;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Parses a write's condition from its headers: {@code If-Match: 3:12}, {@code If-None-Match: *} or neither. */
+/** Evaluates {@code If-Match} and {@code If-None-Match}. An entity tag is a zxid, with or without quotes. */
 final class Preconditions {
+    private static final String WEAK = "W/";
+
     private Preconditions() {}
 
     /**
-     * Returns the request's condition.
+     * The versions of a key that a write's {@code If-Match} header accepts.
      *
-     * @throws IllegalArgumentException if the headers specify an unsupported condition
+     * @param any whether the header is {@code *}
+     * @param zxids otherwise the listed zxids
      */
-    static Condition of(KvRequest request) {
-        String ifMatch = request.ifMatch();
-        String ifNoneMatch = request.ifNoneMatch();
-        if (ifMatch != null && ifNoneMatch != null) {
-            throw new IllegalArgumentException("If-Match and If-None-Match cannot be combined; send one of them");
+    record Accepted(boolean any, Set<Zxid> zxids) {
+        /** Returns whether the header accepts a version, which is null if the key does not exist. */
+        boolean includes(@Nullable Zxid version) {
+            return version != null && (any || zxids.contains(version));
         }
-        if (ifNoneMatch != null) {
-            if (!ifNoneMatch.trim().equals("*")) {
-                throw new IllegalArgumentException("If-None-Match is \"" + ifNoneMatch + "\"; only * is supported");
-            }
-            return new Condition.Absent();
-        }
-        return ifMatch == null ? new Condition.Always() : new Condition.ChangedAt(zxid(ifMatch.trim()));
     }
 
-    private static Zxid zxid(String text) {
-        boolean quoted = text.length() >= 2 && text.startsWith("\"") && text.endsWith("\"");
-        Zxid zxid = Zxid.parse(quoted ? text.substring(1, text.length() - 1) : text);
+    /** Answers a read of an existing key with 200, 304 or 412. A tag that is not a zxid matches nothing. */
+    static KvReply read(KvRequest request, KvEntry entry) {
+        String ifMatch = request.ifMatch();
+        if (ifMatch != null && !lists(ifMatch, entry.zxid(), false)) {
+            return KvReply.conditionFailed(entry.zxid());
+        }
+        String ifNoneMatch = request.ifNoneMatch();
+        return KvReply.value(ifNoneMatch != null && lists(ifNoneMatch, entry.zxid(), true) ? 304 : 200, entry);
+    }
+
+    private static boolean lists(String header, Zxid zxid, boolean acceptWeak) {
+        return isAny(header)
+                || tags(header).stream()
+                        .map(tag -> acceptWeak && tag.startsWith(WEAK) ? tag.substring(WEAK.length()) : tag)
+                        .anyMatch(tag -> unquoted(tag).equals(zxid.toString()));
+    }
+
+    /**
+     * Returns whether a write requires that the key does not exist.
+     *
+     * @throws IllegalArgumentException if {@code If-None-Match} is not {@code *} or is combined with {@code If-Match}
+     */
+    static boolean requiresAbsent(KvRequest request) {
+        String ifNoneMatch = request.ifNoneMatch();
+        if (ifNoneMatch == null) {
+            return false;
+        }
+        if (request.ifMatch() != null) {
+            throw new IllegalArgumentException("If-Match and If-None-Match cannot be combined; send one of them");
+        }
+        if (!isAny(ifNoneMatch)) {
+            throw new IllegalArgumentException(
+                    "If-None-Match is \"" + ifNoneMatch + "\"; only * is supported for a write");
+        }
+        return true;
+    }
+
+    /**
+     * Parses a write's {@code If-Match} header, and returns null if there is none. A weak tag matches nothing.
+     *
+     * @throws IllegalArgumentException if the header is neither {@code *} nor a list of zxids
+     */
+    static @Nullable Accepted accepted(KvRequest request) {
+        String ifMatch = request.ifMatch();
+        if (ifMatch == null) {
+            return null;
+        }
+        if (isAny(ifMatch)) {
+            return new Accepted(true, Set.of());
+        }
+        List<String> tags = tags(ifMatch);
+        if (tags.isEmpty()) {
+            throw new IllegalArgumentException("If-Match is empty; send * or zxids such as \"3:17\"");
+        }
+        Set<Zxid> zxids = new HashSet<>();
+        for (String tag : tags) {
+            if (!tag.startsWith(WEAK)) {
+                zxids.add(zxid(tag));
+            }
+        }
+        return new Accepted(false, zxids);
+    }
+
+    private static boolean isAny(String header) {
+        return header.trim().equals("*");
+    }
+
+    private static List<String> tags(String header) {
+        return Arrays.stream(header.split(",", -1))
+                .map(String::trim)
+                .filter(tag -> !tag.isEmpty())
+                .toList();
+    }
+
+    private static String unquoted(String tag) {
+        boolean quoted = tag.length() >= 2 && tag.startsWith("\"") && tag.endsWith("\"");
+        return quoted ? tag.substring(1, tag.length() - 1) : tag;
+    }
+
+    private static Zxid zxid(String tag) {
+        Zxid zxid = Zxid.parse(unquoted(tag));
         if (zxid.counter() == 0) {
             throw new IllegalArgumentException(
                     "If-Match is " + zxid + ", but the counter of a write's zxid is never 0");

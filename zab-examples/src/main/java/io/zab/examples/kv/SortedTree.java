@@ -55,6 +55,22 @@ final class SortedTree {
         return null;
     }
 
+    /** Returns the entry with the smallest key greater than {@code key}, or null. */
+    @Nullable
+    KvEntry after(String key) {
+        KvEntry found = null;
+        Node node = root;
+        while (node != null) {
+            if (node.entry.key().compareTo(key) > 0) {
+                found = node.entry;
+                node = node.left;
+            } else {
+                node = node.right;
+            }
+        }
+        return found;
+    }
+
     SortedTree with(KvEntry entry) {
         return new SortedTree(insert(root, entry));
     }

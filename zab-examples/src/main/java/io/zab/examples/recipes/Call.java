@@ -81,10 +81,8 @@ final class Call {
         }
     }
 
-    byte[] value(int bytesMax) {
-        if (request.body().length > bytesMax) {
-            throw new Rejection(413, "A value may have at most " + bytesMax + " bytes");
-        }
+    /** Returns the body. The server has checked its length against {@link RecipeRoutes#bodyBytesMax}. */
+    byte[] body() {
         return request.body();
     }
 

@@ -2,7 +2,6 @@ package io.zab.examples.recipes;
 
 import io.zab.examples.json.Json;
 import io.zab.examples.kv.KvReply;
-import io.zab.recipes.Limits;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.config.Entry;
@@ -63,7 +62,7 @@ final class ConfigRoutes {
 
     private Route.Action put(Call call) {
         String key = writableKey(call);
-        Txn txn = conditional(call, key).put(key, call.value(Limits.VALUE_BYTES));
+        Txn txn = conditional(call, key).put(key, call.body());
         return () -> commit(call, txn).thenApply(result -> Call.ok("revision", result.revision()));
     }
 

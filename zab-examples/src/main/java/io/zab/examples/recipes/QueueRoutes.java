@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The routes under {@code /queues}. */
@@ -23,7 +24,10 @@ final class QueueRoutes {
     private static final int RECEIPTS_MAX = 256;
 
     /** The codec puts a length before the bytes. */
-    private static final int MESSAGE_BYTES_MAX = Limits.VALUE_BYTES - Integer.BYTES;
+    static final int MESSAGE_BYTES_MAX = Limits.VALUE_BYTES - Integer.BYTES;
+
+    /** The JSON of a longer message, which can be seven times as large, is built when there is memory for it. */
+    private static final int EAGER_BYTES_MAX = 4 * 1024;
 
     private static final long LEASE_DEFAULT_MILLIS = 30_000;
     private static final long LEASE_MAX_MILLIS = 3_600_000;
@@ -91,7 +95,7 @@ final class QueueRoutes {
 
     private Route.Action offer(Call call) {
         WorkQueue<byte[]> queue = queue(call);
-        byte[] value = call.value(MESSAGE_BYTES_MAX);
+        byte[] value = call.body();
         int priority = (int) call.number("priority", 0, Integer.MIN_VALUE, Integer.MAX_VALUE);
         Duration delay = delay(call);
         return () -> call.inTime(queue.offer(value, priority, delay)).thenApply(id -> Call.ok("id", id));
@@ -135,15 +139,15 @@ final class QueueRoutes {
             return Call.ok("id", null);
         }
         Delivery<byte[]> delivery = taken.get();
-        return KvReply.json(
-                200,
-                Values.with(
-                        Json.object(
-                                "id", delivery.id(),
-                                "attempt", delivery.attempt(),
-                                "token", delivery.token(),
-                                "receipt", receipt),
-                        delivery.value()));
+        byte[] value = delivery.value();
+        Supplier<?> json = () -> Values.with(
+                Json.object(
+                        "id", delivery.id(),
+                        "attempt", delivery.attempt(),
+                        "token", delivery.token(),
+                        "receipt", receipt),
+                value);
+        return value.length <= EAGER_BYTES_MAX ? KvReply.json(200, json.get()) : KvReply.deferredJson(json);
     }
 
     private Route.Action nack(Call call) {

@@ -7,6 +7,7 @@ import io.zab.examples.kv.KvRequest;
 import io.zab.examples.kv.Routes;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
 import java.util.ArrayList;
@@ -82,6 +83,14 @@ public final class RecipeRoutes implements Routes, AutoCloseable {
         } catch (RuntimeException e) {
             return CompletableFuture.completedFuture(failure(e, write));
         }
+    }
+
+    @Override
+    public int bodyBytesMax(String path) {
+        if (path.startsWith("/queues/")) {
+            return QueueRoutes.MESSAGE_BYTES_MAX;
+        }
+        return path.startsWith("/config/") ? Limits.VALUE_BYTES : Routes.super.bodyBytesMax(path);
     }
 
     private CompletableFuture<KvReply> dispatch(List<Route> candidates, KvRequest request, Executor threads) {

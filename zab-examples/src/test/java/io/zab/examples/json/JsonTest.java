@@ -3,6 +3,9 @@ package io.zab.examples.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.Role;
+import io.zab.Zxid;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +18,15 @@ class JsonTest {
     void writesOneLineWithMembersInTheirOrder() {
         assertThat(Json.write(Json.object("b", 1, "a", Arrays.asList("x", null, true, 1.5), "c", Map.of())))
                 .isEqualTo("{\"b\":1,\"a\":[\"x\",null,true,1.5],\"c\":{}}");
+    }
+
+    @Test
+    void writesOtherObjectsAsText() {
+        Object value = Json.object("zxid", Zxid.parse("3:17"), "at", Instant.EPOCH, "role", Role.LEADING, "none", null);
+
+        assertThat(Json.write(value))
+                .isEqualTo("{\"zxid\":\"3:17\",\"at\":\"1970-01-01T00:00:00Z\",\"role\":\"LEADING\",\"none\":null}");
+        assertThat(Json.line(value)).asString().isEqualTo(Json.write(value) + "\n");
     }
 
     @Test
@@ -32,6 +44,7 @@ class JsonTest {
     @Test
     void writesOnlyAscii() {
         assertThat(Json.write("grün 😀")).matches("\\p{ASCII}+");
+        assertThat(Json.line("grün 😀")).asString().isEqualTo("\"gr\\u00fcn \\ud83d\\ude00\"\n");
     }
 
     @Test
@@ -50,6 +63,6 @@ class JsonTest {
 
     @Test
     void deepNestingDoesNotOverflowTheStack() {
-        assertThatThrownBy(() -> JsonReader.parse("[".repeat(100_000))).hasMessageContaining("nested too deeply");
+        assertThatThrownBy(() -> JsonReader.parse("[".repeat(100_000))).hasMessageContaining("nesting depth");
     }
 }

@@ -177,7 +177,7 @@ class RecipeRoutesTest {
                             new Socket(cluster.url(3).getHost(), cluster.url(3).getPort());
                     clients.add(socket);
                     socket.getOutputStream()
-                            .write((watch + "&wait=60000&timeout=50000 HTTP/1.1\r\n\r\n")
+                            .write((watch + "&wait=60000&timeout=50000 HTTP/1.1\r\nHost: node\r\n\r\n")
                                     .getBytes(StandardCharsets.UTF_8));
                 }
                 return cluster.send(3, "POST /queues/polled/take").status() == 503;

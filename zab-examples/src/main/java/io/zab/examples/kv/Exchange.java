@@ -1,0 +1,286 @@
+package io.zab.examples.kv;
+
+import io.zab.examples.json.Json;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One request and its response: reads the body, calls the routes, reserves memory for the response and writes it. The
+ * steps run one after another, on different threads, and none blocks.
+ */
+final class Exchange {
+    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+    private static final byte[] NO_BODY = {};
+    private static final String NO_MEMORY = "This node has too many bytes in flight. Retry, or use another node";
+    private static final Duration MEMORY_WAIT_MAX = Duration.ofSeconds(10);
+
+    /** What a body of unknown length holds at a time: a line of {@code /entries}, or a queue message as JSON. */
+    private static final long STREAM_BYTES = 2 << 20;
+
+    private static final Duration DISCARD_TIME_MAX = Duration.ofSeconds(2);
+    private static final long DISCARD_BYTES_MAX = 16 << 20;
+
+    /** No memory became free in time. */
+    private static final class NoMemoryException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private final Exchanges exchanges;
+    private final Request request;
+    private final Response response;
+    private final Callback callback;
+    private final EndPoint endPoint;
+    private final Executor threads;
+    private final boolean headersOnly;
+    private final KvRequest head;
+    private final Transfer transfer = new Transfer();
+    private final AtomicBoolean ended = new AtomicBoolean();
+    private Duration waited = Duration.ZERO;
+    private boolean bodyUnread;
+    private long discarded;
+
+    Exchange(Exchanges exchanges, Request request, Response response, Callback callback) {
+        this.exchanges = exchanges;
+        this.request = request;
+        this.response = response;
+        this.callback = callback;
+        this.endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
+        this.threads = request.getComponents().getExecutor();
+        this.headersOnly = request.getMethod().equals("HEAD");
+        HttpFields headers = request.getHeaders();
+        String query = request.getHttpURI().getQuery();
+        this.head = new KvRequest(
+                headersOnly ? "GET" : request.getMethod(),
+                OpaquePaths.reveal(request.getHttpURI().getPath()),
+                KvRequest.parseQuery(query == null ? null : OpaquePaths.reveal(query)),
+                name -> joined(headers.getValuesList(name)),
+                NO_BODY,
+                Duration.ZERO);
+    }
+
+    private static @Nullable String joined(List<String> values) {
+        return values.isEmpty() ? null : String.join(", ", values);
+    }
+
+    void start() {
+        // A request may wait for the cluster for longer than the idle timeout. Reads and writes still time out.
+        request.addIdleTimeoutListener(timeout -> false);
+        var unused = CompletableFuture.completedFuture(head)
+                .thenCompose(this::answer)
+                .thenAcceptAsync(this::send, threads)
+                .exceptionally(thrown -> {
+                    end(cause(thrown));
+                    return null;
+                });
+    }
+
+    private CompletableFuture<KvReply> answer(KvRequest headers) {
+        bodyUnread = request.getLength() > 0 || headers.header("Transfer-Encoding") != null;
+        if (headers.method().equals("PUT") && headers.header("Content-Range") != null) {
+            return refuse(400, "PUT does not support Content-Range; send the whole value without that header");
+        }
+        if (exchanges.isOverloadedFor(headers.path())) {
+            return refuse(503, "Too many requests are waiting at this node. Retry, or use another node");
+        }
+        int max = exchanges.bodyBytesMax(headers.path());
+        return new BodyReader(
+                        request,
+                        transfer,
+                        exchanges.bounds.upload(),
+                        max,
+                        bytes -> reserve(exchanges.requestBudget, bytes))
+                .read()
+                .thenCompose(body -> {
+                    bodyUnread = false;
+                    return exchanges.route(headers.with(body, waited));
+                })
+                .thenCompose(reply -> {
+                    transfer.hold(null);
+                    return admit(reply);
+                })
+                .exceptionallyCompose(thrown -> {
+                    transfer.hold(null);
+                    if (cause(thrown) instanceof BodyReader.TooLargeException) {
+                        return refuse(413, "A value may have at most " + max + " bytes");
+                    }
+                    return cause(thrown) instanceof NoMemoryException
+                            ? refuse(503, NO_MEMORY)
+                            : CompletableFuture.failedFuture(thrown);
+                });
+    }
+
+    private boolean isRead() {
+        return head.method().equals("GET");
+    }
+
+    private CompletableFuture<KvReply> refuse(int status, String error) {
+        return CompletableFuture.completedFuture(
+                isRead() ? KvReply.error(status, error) : KvReply.refusedWrite(status, error));
+    }
+
+    /**
+     * Reserves memory for a response. A response that waited would already occupy the memory, so the server drops it,
+     * waits, and then repeats the request. A write cannot be repeated, so its route must use {@link KvReply#deferredJson}
+     * for a large response.
+     */
+    private CompletableFuture<KvReply> admit(KvReply reply) {
+        long bytes = omitsBody(reply)
+                ? 0
+                : reply.body().length() == 0 ? STREAM_BYTES : reply.body().length();
+        if (bytes <= Bounds.UNCOUNTED_BYTES || transfer.holds(bytes)) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        ByteBudget budget = exchanges.responseBudget(bytes);
+        transfer.hold(null);
+        transfer.hold(budget.tryReserve(bytes));
+        if (transfer.holds(bytes)) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        // The margin lets the repeated response be a little longer.
+        CompletableFuture<Void> reserved = reserve(budget, bytes + Bounds.UNCOUNTED_BYTES);
+        if (isRead()) {
+            return reserved.thenCompose(granted -> exchanges.route(head.with(NO_BODY, waited)))
+                    .thenCompose(this::admit);
+        }
+        return reserved.handle((granted, timeout) ->
+                timeout == null ? reply : KvReply.json(503, Json.object("error", NO_MEMORY, "outcome", "unknown")));
+    }
+
+    /** Waits for memory, and continues on one of Jetty's threads. */
+    private CompletableFuture<Void> reserve(ByteBudget budget, long bytes) {
+        Duration wait = memoryWaitMax().minus(waited);
+        if (wait.isNegative()) {
+            return CompletableFuture.failedFuture(new NoMemoryException());
+        }
+        long start = System.nanoTime();
+        return budget.reserve(bytes, wait)
+                .handleAsync(
+                        (reservation, timeout) -> {
+                            waited = waited.plusNanos(System.nanoTime() - start);
+                            if (timeout != null) {
+                                throw new NoMemoryException();
+                            }
+                            transfer.hold(reservation);
+                            return null;
+                        },
+                        threads);
+    }
+
+    private Duration memoryWaitMax() {
+        try {
+            return Collections.min(List.of(head.timeout(), MEMORY_WAIT_MAX));
+        } catch (IllegalArgumentException e) {
+            // The route reports the invalid timeout.
+            return Duration.ofMillis(KvRequest.TIMEOUT_DEFAULT_MILLIS);
+        }
+    }
+
+    private boolean omitsBody(KvReply reply) {
+        return headersOnly || reply.status() == 304;
+    }
+
+    private void send(KvReply reply) {
+        response.setStatus(reply.status());
+        HttpFields.Mutable headers = response.getHeaders();
+        headers.put(HttpHeader.CONTENT_TYPE, reply.contentType());
+        reply.headers().forEach(headers::put);
+        long length = reply.body().length();
+        if (length != 0) {
+            headers.put(HttpHeader.CONTENT_LENGTH, Math.max(0, length));
+        }
+        if (bodyUnread || exchanges.isClosing()) {
+            headers.put(HttpHeader.CONNECTION, "close");
+        }
+        try {
+            // With two parts, Jetty does not announce a length of 0 for a body whose length is unknown.
+            Iterator<byte[]> parts = omitsBody(reply)
+                    ? List.of(NO_BODY, NO_BODY).iterator()
+                    : reply.body().parts();
+            transfer.start(null);
+            new BodyWriter(response, parts, transfer, Callback.from(this::sent, this::end)).iterate();
+        } catch (IOException e) {
+            end(e);
+        }
+    }
+
+    private void sent() {
+        if (bodyUnread) {
+            transfer.start(DISCARD_TIME_MAX);
+            discardAvailable();
+        } else {
+            end(null);
+        }
+    }
+
+    /**
+     * Discards a bounded part of a rejected body. Closing at once would reset the connection, and a client that reads
+     * only after it has sent everything would never see the response.
+     */
+    private void discardAvailable() {
+        while (discarded < DISCARD_BYTES_MAX) {
+            Content.Chunk chunk = request.read();
+            if (chunk == null) {
+                request.demand(this::discardAvailable);
+                return;
+            }
+            discarded += chunk.remaining();
+            boolean last = chunk.isLast() || Content.Chunk.isFailure(chunk);
+            chunk.release();
+            if (last) {
+                break;
+            }
+        }
+        endPoint.close();
+        end(null);
+    }
+
+    /** Closes the connection if the client is too slow. That fails the pending read or write. */
+    void abortIfOverdue() {
+        if (transfer.isOverdue(exchanges.bounds.stall())) {
+            endPoint.close(new TimeoutException("the client is too slow"));
+        }
+    }
+
+    private void end(@Nullable Throwable failure) {
+        if (ended.getAndSet(true)) {
+            return;
+        }
+        transfer.stop();
+        transfer.hold(null);
+        exchanges.end(this);
+        if (failure == null) {
+            callback.succeeded();
+            return;
+        }
+        if (failure instanceof OutOfMemoryError error) {
+            Exchanges.reportFatal(error);
+        }
+        LOG.debug("could not finish a request from {}", endPoint.getRemoteSocketAddress(), failure);
+        endPoint.close(failure);
+        // Jetty logs any other exception as a warning.
+        callback.failed(new EofException(failure));
+    }
+
+    private static Throwable cause(Throwable thrown) {
+        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+    }
+}
