@@ -11,11 +11,13 @@
 
   <artifactId>zab-benchmarks</artifactId>
   <name>zab-benchmarks</name>
-  <description>Measures the recipes beside Curator on ZooKeeper. Not published.</description>
+  <description>Measures zab beside ZooKeeper, Curator and JGroups-raft. Not published.</description>
 
   <properties>
     <curator.version>5.9.0</curator.version>
     <zookeeper.version>3.9.5</zookeeper.version>
+    <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
+    <gson.version>2.13.2</gson.version>
     <metrics.version>4.1.12.1</metrics.version>
     <snappy.version>1.1.10.5</snappy.version>
 
@@ -47,7 +49,17 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <version>${gson.version}</version>
+    </dependency>
 
+    <dependency>
+      <groupId>org.jgroups</groupId>
+      <artifactId>jgroups-raft</artifactId>
+      <version>${jgroups-raft.version}</version>
+    </dependency>
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>

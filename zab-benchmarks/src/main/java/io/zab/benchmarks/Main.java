@@ -1,33 +1,28 @@
 package io.zab.benchmarks;
 
 import io.zab.benchmarks.load.Timing;
-import java.io.IOException;
+import io.zab.benchmarks.replication.ReplicationCommand;
+import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.Options;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 
 /** The command line. Tables go to standard output and progress to standard error. */
 @Command(
         name = "zab-benchmarks",
         description = "Measures zab's recipes beside Curator on ZooKeeper, and prints Markdown tables.",
+        subcommands = ReplicationCommand.class,
         showDefaultValues = true,
         sortOptions = false,
         footer =
                 "%nThe exit status is 1 if a measurement or one of its checks fails. A missed target is not a failure.")
 public final class Main implements Callable<Integer> {
-    private static final Set<String> MEMORY_FILE_SYSTEMS = Set.of("tmpfs", "ramfs");
-    private static final double SECONDS_MIN = 0.1;
-    private static final double SECONDS_MAX = 3_600;
-
     @Option(
             names = "--rows",
             split = ",",
@@ -67,13 +62,12 @@ public final class Main implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Timing timing = new Timing(duration("--warmup", warmup), duration("--seconds", seconds));
-        if (repetitions < 1) {
-            throw new ParameterException(commandLine, "--repetitions is " + repetitions + ". Use at least 1");
-        }
-        String fileSystem = prepareDirectory();
+        Timing timing = new Timing(
+                Options.duration(commandLine, "--warmup", warmup), Options.duration(commandLine, "--seconds", seconds));
+        Options.positive(commandLine, "--repetitions", repetitions);
+        DataDirectory data = new DataDirectory(commandLine, directory);
         PrintWriter errors = commandLine.getErr();
-        Runner runner = new Runner(directory, timing, repetitions, errors);
+        Runner runner = new Runner(data, timing, repetitions, errors);
         Report report = new Report();
         int status = 0;
         for (Row row : rows.isEmpty() ? List.of(Row.values()) : rows) {
@@ -90,39 +84,8 @@ public final class Main implements Callable<Integer> {
         commandLine
                 .getOut()
                 .printf(
-                        "%d cores, JDK %s, %s; --seconds %s --warmup %s --repetitions %d%n%s",
-                        Runtime.getRuntime().availableProcessors(),
-                        Runtime.version().feature(),
-                        fileSystem,
-                        seconds,
-                        warmup,
-                        repetitions,
-                        report.markdown());
+                        "%s; --seconds %s --warmup %s --repetitions %d%n%s",
+                        data.describeMachine(), seconds, warmup, repetitions, report.markdown());
         return status;
-    }
-
-    private Duration duration(String option, double value) {
-        if (!(value >= SECONDS_MIN && value <= SECONDS_MAX)) {
-            throw new ParameterException(
-                    commandLine, option + " is " + value + ". Use " + SECONDS_MIN + " to " + (int) SECONDS_MAX);
-        }
-        return Duration.ofMillis(Math.round(value * 1_000));
-    }
-
-    /** Creates the data directory and returns the type of its file system. */
-    private String prepareDirectory() {
-        String type;
-        try {
-            type = Files.getFileStore(Files.createDirectories(directory)).type();
-        } catch (IOException e) {
-            throw new ParameterException(
-                    commandLine, "--dir " + directory + " cannot be used (" + e + "). Name a writable directory");
-        }
-        if (MEMORY_FILE_SYSTEMS.contains(type)) {
-            throw new ParameterException(
-                    commandLine,
-                    "--dir " + directory + " is on " + type + ", where fsync does nothing. Name a directory on a disk");
-        }
-        return type;
     }
 }

@@ -1,12 +1,12 @@
 package io.zab.benchmarks;
 
+import static io.zab.benchmarks.support.Figures.median;
+import static io.zab.benchmarks.support.Figures.number;
+
 import io.zab.benchmarks.load.Sample;
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 
 /** Formats results as Markdown tables. Each figure is the median of the repetitions. */
@@ -56,17 +56,6 @@ final class Report {
         }
         return number(median(samples, Sample::rate)) + " | " + p50 + " | "
                 + number(median(samples, Sample::p99Nanos) / 1e6);
-    }
-
-    private static double median(List<Sample> samples, ToDoubleFunction<Sample> figure) {
-        double[] sorted = samples.stream().mapToDouble(figure).sorted().toArray();
-        return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
-    }
-
-    /** Rounds to three significant digits. */
-    static String number(double value) {
-        BigDecimal rounded = BigDecimal.valueOf(value).round(new MathContext(3)).stripTrailingZeros();
-        return String.format(Locale.ROOT, "%,." + Math.max(0, rounded.scale()) + "f", rounded);
     }
 
     String markdown() {

@@ -2,34 +2,30 @@ package io.zab.benchmarks;
 
 import io.zab.benchmarks.load.Sample;
 import io.zab.benchmarks.load.Timing;
-import java.io.IOException;
+import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.Figures;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** Repeats the measurements of a row in alternating order, each in a new directory. */
 final class Runner {
     /** The first repetition also has to wait for the JIT compiler. */
     private static final int FIRST_WARM_UP_FACTOR = 3;
 
-    private final Path directory;
+    private final DataDirectory directory;
     private final Timing timing;
     private final int repetitions;
     private final PrintWriter progress;
     private final long startNanos = System.nanoTime();
 
-    Runner(Path directory, Timing timing, int repetitions, PrintWriter progress) {
+    Runner(DataDirectory directory, Timing timing, int repetitions, PrintWriter progress) {
         this.directory = directory;
         this.timing = timing;
         this.repetitions = repetitions;
@@ -55,8 +51,8 @@ final class Runner {
                         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
                         labels.get(variant),
                         variant.name(),
-                        Report.number(sample.rate()),
-                        Report.number(sample.p50Nanos() / 1e6));
+                        Figures.number(sample.rate()),
+                        Figures.number(sample.p50Nanos() / 1e6));
             }
             Collections.reverse(order);
         }
@@ -70,21 +66,6 @@ final class Runner {
 
     private Sample measure(Variant variant, Timing length) throws Exception {
         System.gc(); // The previous measurement's garbage must not count against this one.
-        Path data = Files.createTempDirectory(directory, "cluster-");
-        try {
-            return variant.measurement().run(data, length);
-        } finally {
-            delete(data);
-        }
-    }
-
-    private void delete(Path data) {
-        try (Stream<Path> files = Files.walk(data)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        } catch (IOException | UncheckedIOException e) {
-            progress.println("Could not delete " + data + ": " + e);
-        }
+        return directory.inSubdirectory(data -> variant.measurement().run(data, length));
     }
 }

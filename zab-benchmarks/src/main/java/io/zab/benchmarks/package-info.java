@@ -1,4 +1,4 @@
-/** Measures the recipes beside Curator, and prints the results as Markdown. */
+/** The command line, and the comparison of the recipes with Curator. */
 @NullMarked
 package io.zab.benchmarks;
 

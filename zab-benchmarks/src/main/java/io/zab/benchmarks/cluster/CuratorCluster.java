@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Three ZooKeeper servers, and one Curator client connected to each. */
 public final class CuratorCluster implements Cluster {
+    /** ZooKeeper rounds a session's expiry up to a tick. The usual 2 s would add up to half to a 4 s session. */
+    private static final int TICK_MILLIS = 500;
+
     private final List<EnsembleServer> servers = new ArrayList<>();
     private final List<CuratorFramework> clients = new ArrayList<>();
     private @Nullable CuratorQueue queue;
@@ -31,7 +34,7 @@ public final class CuratorCluster implements Cluster {
         try {
             List<Integer> ports = Loopback.freePorts(3 * NODES);
             for (int index = 0; index < NODES; index++) {
-                cluster.servers.add(new EnsembleServer(index, ports, directory));
+                cluster.servers.add(new EnsembleServer(index, ports, directory, TICK_MILLIS));
             }
             for (EnsembleServer server : cluster.servers) {
                 Waits.until("ZooKeeper serves at " + server.address(), server::isServing);

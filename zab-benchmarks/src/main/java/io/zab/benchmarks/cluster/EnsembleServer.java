@@ -1,6 +1,7 @@
 package io.zab.benchmarks.cluster;
 
 import io.zab.benchmarks.load.Waits;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,16 +11,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import javax.security.sasl.SaslException;
+import org.apache.zookeeper.server.ZooKeeperServer;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 import org.jspecify.annotations.Nullable;
 
 /** One server of a ZooKeeper ensemble, on a thread of this process. */
-final class EnsembleServer extends QuorumPeerMain {
-    /** ZooKeeper rounds a session's expiry up to a tick. The usual 2 s would add up to half to a 4 s session. */
-    private static final int TICK_MILLIS = 500;
-
+public final class EnsembleServer extends QuorumPeerMain {
     private static final int INIT_LIMIT_MILLIS = 20_000;
     private static final int SYNC_LIMIT_MILLIS = 10_000;
 
@@ -32,8 +31,9 @@ final class EnsembleServer extends QuorumPeerMain {
      *
      * @param index the server's position in the ensemble, from 0
      * @param ports the client, quorum and election port of each server in turn
+     * @param tickMillis the length of a tick; the time limits for followers do not depend on it
      */
-    EnsembleServer(int index, List<Integer> ports, Path directory) throws Exception {
+    public EnsembleServer(int index, List<Integer> ports, Path directory, int tickMillis) throws Exception {
         System.setProperty("zookeeper.admin.enableServer", "false");
         System.setProperty("zookeeper.jmx.log4j.disable", "true");
         System.setProperty("zookeeper.forceSync", "yes");
@@ -49,14 +49,14 @@ final class EnsembleServer extends QuorumPeerMain {
                 "clientPort",
                 ports.get(3 * index),
                 "tickTime",
-                TICK_MILLIS,
+                tickMillis,
                 "initLimit",
-                INIT_LIMIT_MILLIS / TICK_MILLIS,
+                INIT_LIMIT_MILLIS / tickMillis,
                 "syncLimit",
-                SYNC_LIMIT_MILLIS / TICK_MILLIS,
+                SYNC_LIMIT_MILLIS / tickMillis,
                 "maxSessionTimeout",
                 Waits.LIMIT.toMillis()));
-        for (int i = 0; i < Cluster.NODES; i++) {
+        for (int i = 0; i < ports.size() / 3; i++) {
             settings.put("server." + (i + 1), Loopback.HOST + ":" + ports.get(3 * i + 1) + ":" + ports.get(3 * i + 2));
         }
         QuorumPeerConfig config = new QuorumPeerConfig();
@@ -76,12 +76,12 @@ final class EnsembleServer extends QuorumPeerMain {
         return created;
     }
 
-    String address() {
+    public String address() {
         return address;
     }
 
     /** Returns whether the server accepts clients. Throws the cause if it could not start. */
-    boolean isServing() throws Exception {
+    public boolean isServing() throws Exception {
         if (running.isDone()) {
             Waits.get(running);
             throw new IllegalStateException("The ZooKeeper server at " + address + " has stopped");
@@ -90,9 +90,22 @@ final class EnsembleServer extends QuorumPeerMain {
         return current != null && current.getZabState() == QuorumPeer.ZabState.BROADCAST;
     }
 
-    boolean isLeader() {
+    public boolean isLeader() {
         QuorumPeer current = peer;
         return current != null && current.getPeerState() == QuorumPeer.ServerState.LEADING;
+    }
+
+    /** Returns the epoch that this server has last joined. */
+    public long epoch() throws IOException {
+        QuorumPeer current = peer;
+        return current == null ? 0 : current.getCurrentEpoch();
+    }
+
+    /** Returns the zxid of the last applied transaction, or 0 during an election. */
+    public long lastApplied() {
+        QuorumPeer current = peer;
+        ZooKeeperServer server = current == null ? null : current.getActiveServer();
+        return server == null ? 0 : server.getLastProcessedZxid();
     }
 
     /** Stops the server and waits for its main thread. */

@@ -43,8 +43,12 @@ public final class ZabMember implements AutoCloseable {
 
     /** Returns a list of three peers on free loopback ports. */
     public static String freePeers() throws IOException {
-        List<Integer> ports = Loopback.freePorts(Cluster.NODES);
-        return IntStream.range(0, Cluster.NODES)
+        return peers(Loopback.freePorts(Cluster.NODES));
+    }
+
+    /** Returns a list of peers on these loopback ports, with ids from 1. */
+    public static String peers(List<Integer> ports) {
+        return IntStream.range(0, ports.size())
                 .mapToObj(i -> (i + 1) + "=" + Loopback.HOST + ":" + ports.get(i))
                 .collect(Collectors.joining(","));
     }

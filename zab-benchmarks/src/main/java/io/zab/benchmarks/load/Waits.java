@@ -1,6 +1,7 @@
 package io.zab.benchmarks.load;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -23,13 +24,21 @@ public final class Waits {
 
     /** Polls until a condition holds. It is too coarse for measured code. */
     public static void until(String what, Callable<Boolean> condition) throws Exception {
+        untilPresent(what, () -> condition.call() ? Optional.of(true) : Optional.empty());
+    }
+
+    /** Polls until a value is present, and returns it. It is too coarse for measured code. */
+    public static <T> T untilPresent(String what, Callable<Optional<T>> source) throws Exception {
         long deadline = System.nanoTime() + LIMIT.toNanos();
-        while (!condition.call()) {
+        Optional<T> value = source.call();
+        while (value.isEmpty()) {
             if (System.nanoTime() - deadline > 0) {
                 throw new TimeoutException("Waited " + LIMIT.toSeconds() + " s until " + what);
             }
             Thread.sleep(10);
+            value = source.call();
         }
+        return value.get();
     }
 
     /** Starts a task on a daemon thread of its own. Cancelling the result interrupts the task. */

@@ -1,0 +1,134 @@
+package io.zab.benchmarks.replication;
+
+import io.zab.benchmarks.load.Waits;
+import io.zab.benchmarks.support.ChildJvm;
+import io.zab.benchmarks.voter.VoterJvm;
+import io.zab.benchmarks.voter.VoterJvm.Recovery;
+import io.zab.benchmarks.voter.VoterJvm.Step;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
+
+/**
+ * Measures the time from {@code kill -9} of the leader's JVM until a survivor's client has an acknowledged write of a
+ * later epoch. Every JVM writes at its own voter throughout.
+ */
+final class LeaderKills {
+    /** The parent stays idle this long after a kill, so that it takes no CPU from the election. */
+    private static final int QUIET_MILLIS = 1_000;
+
+    /** Keeps the kills out of step with the systems' periodic tasks. */
+    private static final int JITTER_MILLIS = 500;
+
+    /**
+     * One kill.
+     *
+     * @param errors the survivors' writes that failed or got no answer
+     * @param timeline what happened when, one line per event
+     */
+    record Kill(double millis, long errors, List<String> timeline) {}
+
+    private final JvmCluster cluster;
+    private final Duration warmUp;
+
+    /** The last voter that was killed, or -1. */
+    private int killed = -1;
+
+    LeaderKills(JvmCluster cluster, Duration warmUp) {
+        this.cluster = cluster;
+        this.warmUp = warmUp;
+    }
+
+    /** Restarts the previous victim, waits until it has caught up, warms up and kills the leader. */
+    Kill next() throws Exception {
+        if (killed < 0) {
+            cluster.awaitLeader();
+            for (int voter = 0; voter < cluster.voters(); voter++) {
+                startWriter(voter);
+            }
+        } else {
+            cluster.restart(killed);
+            cluster.awaitLeader();
+            startWriter(killed);
+        }
+        awaitCatchUp();
+        Thread.sleep(warmUp.toMillis() + ThreadLocalRandom.current().nextInt(JITTER_MILLIS));
+        return kill(cluster.awaitLeader());
+    }
+
+    private void startWriter(int voter) throws Exception {
+        cluster.jvm(voter).keepWriting(voter, Workload.FAILOVER.payloadBytes());
+    }
+
+    private void awaitCatchUp() throws Exception {
+        for (int voter = 0; voter < cluster.voters(); voter++) {
+            awaitAcknowledgement(voter, 0);
+        }
+        int leader = cluster.awaitLeader().voter();
+        long position = cluster.jvm(leader).status(leader).position();
+        for (int voter = 0; voter < cluster.voters(); voter++) {
+            int index = voter;
+            Waits.until(
+                    "voter " + (voter + 1) + " has caught up",
+                    () -> cluster.jvm(index).status(index).position() >= position);
+        }
+    }
+
+    private Recovery awaitAcknowledgement(int voter, long afterEpoch) throws Exception {
+        return Waits.untilPresent(
+                "a write at voter " + (voter + 1) + " is acknowledged",
+                () -> Optional.of(cluster.jvm(voter).recoveryAfter(voter, afterEpoch))
+                        .filter(recovery -> recovery.acknowledgedMicros() != null));
+    }
+
+    private Kill kill(JvmCluster.Leader leader) throws Exception {
+        killed = leader.voter();
+        List<Integer> survivors = IntStream.range(0, cluster.voters())
+                .filter(voter -> voter != killed)
+                .boxed()
+                .toList();
+        long errors = 0;
+        for (int voter : survivors) {
+            errors -= cluster.jvm(voter).recoveryAfter(voter, leader.epoch()).errors();
+        }
+        ChildJvm victim = cluster.jvm(killed).process();
+        Future<Instant> ended = victim.endTime();
+        long killedAt = VoterJvm.micros(Instant.now());
+        victim.kill();
+        Thread.sleep(QUIET_MILLIS);
+
+        List<Step> events = new ArrayList<>();
+        events.add(new Step(VoterJvm.micros(Waits.get(ended)), "voter " + (killed + 1) + ": process ended"));
+        long first = Long.MAX_VALUE;
+        for (int voter : survivors) {
+            Recovery recovery = awaitAcknowledgement(voter, leader.epoch());
+            long acknowledged = Objects.requireNonNull(recovery.acknowledgedMicros());
+            first = Math.min(first, acknowledged);
+            errors += recovery.errors();
+            String name = "voter " + (voter + 1) + ": ";
+            recovery.steps().forEach(step -> events.add(new Step(step.micros(), name + step.text())));
+            events.add(new Step(acknowledged, name + "write acknowledged"));
+        }
+        if (first <= killedAt) {
+            throw new IllegalStateException("The leader changed just before it was killed");
+        }
+        return new Kill((first - killedAt) / 1e3, Math.max(0, errors), timeline(events, killedAt));
+    }
+
+    private static List<String> timeline(List<Step> events, long killedAt) {
+        return events.stream()
+                .filter(event -> event.micros() >= killedAt)
+                .sorted(Comparator.comparingLong(Step::micros))
+                .map(event ->
+                        String.format(Locale.ROOT, "%9.1f ms  %s", (event.micros() - killedAt) / 1e3, event.text()))
+                .toList();
+    }
+}

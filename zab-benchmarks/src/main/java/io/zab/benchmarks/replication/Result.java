@@ -1,0 +1,24 @@
+package io.zab.benchmarks.replication;
+
+import io.zab.benchmarks.voter.Product;
+import io.zab.benchmarks.voter.Throughput;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One raw result, which is one line of a result file. It has exactly one of the last three components.
+ *
+ * @param setup the machine and the options
+ * @param leaderChanged whether the leader changed during a measurement under load
+ * @param failure why the measurement has no result
+ */
+record Result(
+        Workload row,
+        Product system,
+        String setup,
+        boolean leaderChanged,
+        @Nullable Throughput throughput,
+        @Nullable Failover failover,
+        @Nullable String failure) {
+    /** The time from one kill to the next acknowledged write, and the writes that failed or got no answer. */
+    record Failover(double millis, long errors) {}
+}

@@ -1,0 +1,63 @@
+package io.zab.benchmarks.replication;
+
+import static io.zab.benchmarks.support.Figures.number;
+
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Locale;
+import java.util.OptionalDouble;
+
+/** Formats results as one Markdown table. */
+final class Table {
+    private static final String HEADER = """
+            | Requests in flight | System | Per second (range) | p50, ms | p99.9, ms | CPU per request, us | Runs | Errors | Ratio to the best peer |
+            |---|---|--:|--:|--:|--:|--:|--:|--:|
+            """;
+
+    private Table() {}
+
+    static String markdown(List<Result> results) {
+        StringBuilder table = new StringBuilder(HEADER);
+        for (List<Summary> row : Summary.byRow(results)) {
+            for (Summary summary : row) {
+                OptionalDouble ratio = summary.ratioToBestPeer(row);
+                List<String> cells = List.of(
+                        summary.equals(row.get(0)) ? label(summary) : "",
+                        summary.system().label(),
+                        figures(summary),
+                        String.valueOf(summary.count()),
+                        errors(summary),
+                        ratio.isPresent() ? String.format(Locale.ROOT, "**%.2f**", ratio.getAsDouble()) : "");
+                table.append("| ").append(String.join(" | ", cells)).append(" |\n");
+            }
+        }
+        return table.toString();
+    }
+
+    private static String label(Summary summary) {
+        return summary.row().label() + (summary.isFailover() ? " (median and maximum)" : "");
+    }
+
+    private static String figures(Summary summary) {
+        if (summary.count() == 0) {
+            return "- | - | - | -";
+        }
+        String times = number(summary.medianMillis()) + " | " + number(summary.tailMillis());
+        if (summary.isFailover()) {
+            return "- | " + times + " | -";
+        }
+        DoubleSummaryStatistics range = summary.perSecondRange();
+        return number(summary.perSecond())
+                + (summary.count() == 1 ? "" : " (" + number(range.getMin()) + " to " + number(range.getMax()) + ")")
+                + " | " + times + " | " + number(summary.cpuMicros());
+    }
+
+    private static String errors(Summary summary) {
+        long failed = summary.results().size() - summary.count();
+        long leaderChanges =
+                summary.results().stream().filter(Result::leaderChanged).count();
+        return String.format(Locale.ROOT, "%,d", summary.errors())
+                + (failed == 0 ? "" : "; failed runs: " + failed)
+                + (leaderChanges == 0 ? "" : "; runs with a new leader: " + leaderChanges);
+    }
+}

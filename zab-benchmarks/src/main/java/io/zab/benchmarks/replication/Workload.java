@@ -1,0 +1,54 @@
+package io.zab.benchmarks.replication;
+
+import java.util.Locale;
+
+/** The rows of the comparison. Unless its label says otherwise, a row has three voters in one JVM and uses the leader. */
+enum Workload {
+    W1("1 x 1 KiB", 1, 1024),
+    W16("16 x 1 KiB", 16, 1024),
+    W256("256 x 1 KiB", 256, 1024),
+    W2048("2,048 x 1 KiB", 2048, 1024),
+    LARGE("16 x 64 KiB", 16, 64 * 1024),
+    THREE_JVMS("256 x 1 KiB, three JVMs", 256, 1024),
+    FIVE_VOTERS("256 x 1 KiB, five voters", 256, 1024),
+    FOLLOWER("256 x 1 KiB, at a follower", 256, 1024),
+    READS("256 linearizable reads", 256, 0),
+    FAILOVER("Failover after kill -9", 1, 1024);
+
+    private final String label;
+    private final int inFlight;
+    private final int payloadBytes;
+
+    Workload(String label, int inFlight, int payloadBytes) {
+        this.label = label;
+        this.inFlight = inFlight;
+        this.payloadBytes = payloadBytes;
+    }
+
+    String label() {
+        return label;
+    }
+
+    int inFlight() {
+        return inFlight;
+    }
+
+    /** Returns the size of a write, or 0 for reads. */
+    int payloadBytes() {
+        return payloadBytes;
+    }
+
+    int voters() {
+        return this == FIVE_VOTERS ? 5 : 3;
+    }
+
+    boolean hasJvmPerVoter() {
+        return this == THREE_JVMS || this == FAILOVER;
+    }
+
+    /** Returns the name on the command line. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,111 @@
+package io.zab.benchmarks.voter;
+
+import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.load.Waits;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.HdrHistogram.AtomicHistogram;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The load generator for all systems. One thread keeps a fixed number of requests in flight. A request counts if it
+ * succeeds in the measured time. Failures are counted and do not end the measurement.
+ */
+final class ClosedLoop {
+    private static final long LATENCY_MICROS_MAX = Waits.LIMIT.toNanos() / 1_000;
+    private static final int SIGNIFICANT_DIGITS = 3;
+
+    /** Starts one request. */
+    interface Operation {
+        void start(Voter.Reply reply) throws Exception;
+    }
+
+    private final int inFlight;
+    private final Operation operation;
+    private final Semaphore permits;
+    private final Histogram micros = new AtomicHistogram(LATENCY_MICROS_MAX, SIGNIFICANT_DIGITS);
+    private final AtomicLong errors = new AtomicLong();
+    private volatile @Nullable Throwable lastFailure;
+    private volatile boolean measuring;
+    private volatile boolean stopped;
+
+    ClosedLoop(int inFlight, Operation operation) {
+        this.inFlight = inFlight;
+        this.operation = operation;
+        permits = new Semaphore(inFlight);
+    }
+
+    /**
+     * Runs the load once.
+     *
+     * @param drain how long to wait for the last requests; those still unanswered then count as errors
+     * @param cpuTime returns the CPU time that the system and this load have used so far
+     */
+    Throughput measure(Timing timing, Duration drain, Supplier<Duration> cpuTime) throws Exception {
+        Future<Boolean> submitter = Waits.inThread("load", this::submit);
+        Thread.sleep(timing.warmUp().toMillis());
+        Duration cpuBefore = cpuTime.get();
+        long start = System.nanoTime();
+        measuring = true;
+        Thread.sleep(timing.measured().toMillis());
+        measuring = false;
+        long elapsed = System.nanoTime() - start;
+        Duration cpu = cpuTime.get().minus(cpuBefore);
+        stopped = true;
+        Waits.get(submitter);
+        boolean drained = permits.tryAcquire(inFlight, drain.toNanos(), TimeUnit.NANOSECONDS);
+        long unanswered = drained ? 0 : inFlight - permits.availablePermits();
+        long count = micros.getTotalCount();
+        if (count == 0) {
+            throw new IllegalStateException("No request succeeded in the measured time. Raise --seconds", lastFailure);
+        }
+        Throwable failure = lastFailure;
+        return new Throughput(
+                count * 1e9 / elapsed,
+                micros.getValueAtPercentile(50) / 1e3,
+                micros.getValueAtPercentile(99.9) / 1e3,
+                cpu.toNanos() / 1e3 / count,
+                errors.get() + unanswered,
+                failure == null ? null : failure.toString());
+    }
+
+    private boolean submit() throws InterruptedException {
+        while (!stopped) {
+            if (permits.tryAcquire(100, TimeUnit.MILLISECONDS)) {
+                Request request = new Request();
+                try {
+                    operation.start(request);
+                } catch (Exception e) {
+                    request.failed(e);
+                    // A system without a leader rejects at once, and needs the CPU to elect one.
+                    Thread.sleep(1);
+                }
+            }
+        }
+        return true;
+    }
+
+    private final class Request implements Voter.Reply {
+        private final long start = System.nanoTime();
+
+        @Override
+        public void succeeded(long epoch) {
+            if (measuring) {
+                micros.recordValue(Math.min(LATENCY_MICROS_MAX, (System.nanoTime() - start) / 1_000));
+            }
+            permits.release();
+        }
+
+        @Override
+        public void failed(Throwable failure) {
+            lastFailure = failure;
+            errors.incrementAndGet();
+            permits.release();
+        }
+    }
+}

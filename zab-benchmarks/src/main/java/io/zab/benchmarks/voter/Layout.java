@@ -1,0 +1,30 @@
+package io.zab.benchmarks.voter;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * What all voters of a cluster must agree on.
+ *
+ * @param ports {@link #PORTS_PER_VOTER} consecutive loopback ports for each voter in turn
+ * @param directory the parent of the voters' data directories
+ */
+public record Layout(Product product, List<Integer> ports, String directory) {
+    public static final int PORTS_PER_VOTER = 3;
+
+    public int voters() {
+        return ports.size() / PORTS_PER_VOTER;
+    }
+
+    /** Returns the first port of each voter. */
+    List<Integer> firstPorts() {
+        return IntStream.range(0, voters())
+                .mapToObj(voter -> ports.get(voter * PORTS_PER_VOTER))
+                .toList();
+    }
+
+    Path path() {
+        return Path.of(directory);
+    }
+}

@@ -1,0 +1,53 @@
+package io.zab.benchmarks.voter;
+
+import io.zab.FailoverStep;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** One running voter of a system, with a client that uses only this voter. It runs until its JVM is killed. */
+interface Voter {
+    /** Receives the outcome of one request, on any thread. */
+    interface Reply {
+        /**
+         * Reports that a write is durable on a quorum, or that a read has its value.
+         *
+         * @param epoch for a write, the epoch or term in which it was proposed; for a read, 0
+         */
+        void succeeded(long epoch);
+
+        void failed(Throwable failure);
+
+        /** Reports the outcome of a future. */
+        default void completeWith(CompletableFuture<?> outcome, long epoch) {
+            var unused = outcome.whenComplete((result, failure) -> {
+                if (failure == null) {
+                    succeeded(epoch);
+                } else {
+                    failed(failure);
+                }
+            });
+        }
+    }
+
+    /** Returns the epoch or term in which this voter accepts requests, or 0 if it does not accept any now. */
+    long epoch() throws Exception;
+
+    boolean isLeader();
+
+    /** Returns a number that grows as this voter applies writes. It is comparable between the voters of a cluster. */
+    long position();
+
+    /** Prepares the client for requests in the current epoch. */
+    default void connect() throws Exception {}
+
+    /** Starts a write. */
+    void write(byte[] payload, Reply reply) throws Exception;
+
+    /** Starts the most consistent read that the system offers without a write. The value has eight bytes. */
+    void read(Reply reply) throws Exception;
+
+    /** Returns the recent steps of failovers, if the system reports them. */
+    default List<FailoverStep> failoverSteps() {
+        return List.of();
+    }
+}

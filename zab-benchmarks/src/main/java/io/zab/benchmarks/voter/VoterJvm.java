@@ -1,0 +1,105 @@
+package io.zab.benchmarks.voter;
+
+import com.google.gson.Gson;
+import io.zab.benchmarks.load.Waits;
+import io.zab.benchmarks.support.ChildJvm;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The parent's handle of a JVM that hosts voters. {@link VoterHost} is the other side. */
+public final class VoterJvm implements AutoCloseable {
+    static final Gson JSON = new Gson();
+
+    /** A request is one line: the command, the voter's index and an argument in JSON. The reply is JSON. */
+    enum Command {
+        START,
+        STATUS,
+        MEASURE,
+        KEEP_WRITING,
+        RECOVERY
+    }
+
+    /**
+     * The state of a voter.
+     *
+     * @param epoch the epoch or term in which it accepts requests, or 0
+     * @param position a number that grows as it applies writes
+     */
+    public record Status(long epoch, boolean leader, long position) {}
+
+    /**
+     * A load to measure.
+     *
+     * @param payloadBytes the size of a write, or 0 for reads
+     * @param pids the processes whose CPU time counts
+     */
+    public record Load(int inFlight, int payloadBytes, long warmUpMillis, long measuredMillis, List<Long> pids) {}
+
+    /**
+     * What a voter's writer has seen since an epoch ended.
+     *
+     * @param acknowledgedMicros when the first write of a later epoch was acknowledged, or null if none has been
+     * @param errors all writes of this writer that failed or got no answer
+     * @param steps the recent steps of failovers
+     */
+    public record Recovery(@Nullable Long acknowledgedMicros, long errors, List<Step> steps) {}
+
+    /** One step of a failover, at a time given by {@link #micros}. */
+    public record Step(long micros, String text) {}
+
+    private final ChildJvm process;
+
+    /** Starts a JVM without voters. */
+    public VoterJvm(List<String> jvmOptions) throws IOException {
+        process = new ChildJvm(jvmOptions, VoterHost.class, List.of());
+    }
+
+    /** Converts a time to microseconds since 1970. All processes read the same wall clock. */
+    public static long micros(Instant time) {
+        return ChronoUnit.MICROS.between(Instant.EPOCH, time);
+    }
+
+    /** Starts a voter, but does not wait until it serves. */
+    public void start(int voter, Layout layout) throws Exception {
+        call(Command.START, voter, layout, Boolean.class, Duration.ZERO);
+    }
+
+    public Status status(int voter) throws Exception {
+        return call(Command.STATUS, voter, true, Status.class, Duration.ZERO);
+    }
+
+    /** Runs a load at a voter. */
+    public Throughput measure(int voter, Load load) throws Exception {
+        Duration length = Duration.ofMillis(load.warmUpMillis() + load.measuredMillis());
+        return call(Command.MEASURE, voter, load, Throughput.class, length);
+    }
+
+    /** Starts a writer at a voter, which runs until the JVM ends. */
+    public void keepWriting(int voter, int payloadBytes) throws Exception {
+        call(Command.KEEP_WRITING, voter, payloadBytes, Boolean.class, Duration.ZERO);
+    }
+
+    /** Returns what a voter's writer has seen after an epoch. */
+    public Recovery recoveryAfter(int voter, long epoch) throws Exception {
+        return call(Command.RECOVERY, voter, epoch, Recovery.class, Duration.ZERO);
+    }
+
+    private <T> T call(Command command, int voter, Object argument, Class<T> replyType, Duration length)
+            throws Exception {
+        process.send(command + " " + voter + " " + JSON.toJson(argument));
+        return JSON.fromJson(process.receive(Waits.LIMIT.plus(length)), replyType);
+    }
+
+    public ChildJvm process() {
+        return process;
+    }
+
+    @Override
+    public void close() {
+        process.close();
+    }
+}

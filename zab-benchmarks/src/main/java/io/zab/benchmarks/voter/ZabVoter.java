@@ -1,0 +1,95 @@
+package io.zab.benchmarks.voter;
+
+import io.zab.FailoverStep;
+import io.zab.NodeStatus;
+import io.zab.Role;
+import io.zab.Snapshot;
+import io.zab.StateMachine;
+import io.zab.Transaction;
+import io.zab.ZabNode;
+import io.zab.benchmarks.cluster.ZabMember;
+import io.zab.transport.Transport;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.List;
+
+/** A zab node with the default settings and its own transport. */
+final class ZabVoter implements Voter {
+    private final Counter counter = new Counter();
+    private final ZabNode node;
+
+    ZabVoter(int index, Layout layout, Transport transport) {
+        node = ZabNode.builder()
+                .cluster("benchmark")
+                .id(index + 1)
+                .peers(ZabMember.peers(layout.firstPorts()))
+                .dataDir(layout.path().resolve("zab-" + (index + 1)))
+                .transport(transport)
+                .stateMachine(counter)
+                .start();
+    }
+
+    @Override
+    public long epoch() {
+        NodeStatus status = node.status();
+        if (status.failure() != null) {
+            throw new IllegalStateException("The zab node has stopped", status.failure());
+        }
+        return status.ready() ? status.epoch() : 0;
+    }
+
+    @Override
+    public boolean isLeader() {
+        return node.status().role() == Role.LEADING;
+    }
+
+    @Override
+    public long position() {
+        return node.status().appliedZxid().value();
+    }
+
+    @Override
+    public void write(byte[] payload, Reply reply) {
+        var unused = node.propose(payload).whenComplete((applied, failure) -> {
+            if (failure == null) {
+                reply.succeeded(applied.zxid().epoch());
+            } else {
+                reply.failed(failure);
+            }
+        });
+    }
+
+    @Override
+    public void read(Reply reply) {
+        reply.completeWith(node.read(() -> counter.writes), 0);
+    }
+
+    @Override
+    public List<FailoverStep> failoverSteps() {
+        return node.status().failoverSteps();
+    }
+
+    /** Only counts writes, so that the benchmark measures replication alone. */
+    private static final class Counter implements StateMachine {
+        private static final byte[] NO_RESULT = {};
+
+        private long writes;
+
+        @Override
+        public byte[] apply(Transaction transaction) {
+            writes++;
+            return NO_RESULT;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            long captured = writes;
+            return out -> out.writeLong(captured);
+        }
+
+        @Override
+        public void restore(DataInputStream in) throws IOException {
+            writes = in.readLong();
+        }
+    }
+}

@@ -1,0 +1,105 @@
+package io.zab.benchmarks.voter;
+
+import io.zab.benchmarks.cluster.EnsembleServer;
+import io.zab.benchmarks.load.Waits;
+import java.io.IOException;
+import java.util.Objects;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.KeeperException.Code;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.server.util.ZxidUtils;
+import org.jspecify.annotations.Nullable;
+
+/** A ZooKeeper server, and a client session that reaches it over a loopback socket. */
+final class ZooKeeperVoter implements Voter {
+    private static final String PATH = "/value";
+    private static final int TICK_MILLIS = 2_000;
+    private static final int SESSION_MILLIS = 30_000;
+
+    private final EnsembleServer server;
+    private volatile @Nullable ZooKeeper session;
+
+    ZooKeeperVoter(int index, Layout layout) throws Exception {
+        // The default of 1,000 would throttle a client that has more requests in flight.
+        System.setProperty("zookeeper.globalOutstandingLimit", "100000");
+        server = new EnsembleServer(index, layout.ports(), layout.path(), TICK_MILLIS);
+    }
+
+    @Override
+    public long epoch() throws Exception {
+        return server.isServing() ? server.epoch() : 0;
+    }
+
+    @Override
+    public boolean isLeader() {
+        return server.isLeader();
+    }
+
+    @Override
+    public long position() {
+        return server.lastApplied();
+    }
+
+    /** Opens a new session. The old one would add a random pause of up to a second before it reconnects. */
+    @Override
+    public void connect() throws IOException, InterruptedException, KeeperException {
+        ZooKeeper previous = session;
+        ZooKeeper opened = new ZooKeeper(server.address(), SESSION_MILLIS, event -> {});
+        if (previous == null) {
+            try {
+                opened.create(PATH, new byte[Long.BYTES], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
+            } catch (KeeperException.NodeExistsException e) {
+                // The client of another voter has created it.
+            } catch (KeeperException e) {
+                opened.close();
+                throw e;
+            }
+        } else {
+            var unused = Waits.inThread("close-session", () -> previous.close(SESSION_MILLIS));
+        }
+        session = opened;
+    }
+
+    @Override
+    public void write(byte[] payload, Reply reply) {
+        Objects.requireNonNull(session)
+                .setData(
+                        PATH,
+                        payload,
+                        -1,
+                        (code, path, context, stat) -> {
+                            if (code == Code.OK.intValue()) {
+                                reply.succeeded(ZxidUtils.getEpochFromZxid(stat.getMzxid()));
+                            } else {
+                                reply.failed(KeeperException.create(Code.get(code), path));
+                            }
+                        },
+                        null);
+    }
+
+    /**
+     * Sends {@code sync} and {@code getData} together; a session's requests run in order. This is not strictly
+     * linearizable, because {@code sync} does not confirm the leader with a quorum.
+     */
+    @Override
+    public void read(Reply reply) {
+        ZooKeeper client = Objects.requireNonNull(session);
+        // Both callbacks run on the session's event thread, in this order.
+        int[] syncCode = new int[1];
+        client.sync(PATH, (code, path, context) -> syncCode[0] = code, null);
+        client.getData(
+                PATH,
+                false,
+                (readCode, path, context, data, stat) -> {
+                    Code code = Code.get(syncCode[0] == Code.OK.intValue() ? readCode : syncCode[0]);
+                    if (code == Code.OK) {
+                        reply.succeeded(0);
+                    } else {
+                        reply.failed(KeeperException.create(code, path));
+                    }
+                },
+                null);
+    }
+}
