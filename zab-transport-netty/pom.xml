@@ -11,7 +11,7 @@
 
   <artifactId>zab-transport-netty</artifactId>
   <name>zab-transport-netty</name>
-  <description>TCP transport on Netty: framing, handshake and flow control.</description>
+  <description>TCP transport on Netty: framing, handshake, flow control and mutual TLS.</description>
 
   <dependencies>
     <dependency>
@@ -154,6 +154,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Declared without exclusions, because on Netty 4.1 the TLS handler needs netty-codec. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler</artifactId>
+    </dependency>
     <!-- An exclusion removes every classifier of an artifact, so the two native libraries are added back. -->
     <dependency>
       <groupId>io.netty</groupId>
@@ -171,6 +176,13 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Issues the certificates of the TLS tests. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>1.87</version>
       <scope>test</scope>
     </dependency>
     <!-- Runs the conformance suite in a second JVM, on other versions of the libraries. -->
@@ -296,6 +308,16 @@
                     <artifactItem>
                       <groupId>io.netty</groupId>
                       <artifactId>netty-resolver</artifactId>
+                      <version>${netty.oldest.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>io.netty</groupId>
+                      <artifactId>netty-codec</artifactId>
+                      <version>${netty.oldest.version}</version>
+                    </artifactItem>
+                    <artifactItem>
+                      <groupId>io.netty</groupId>
+                      <artifactId>netty-handler</artifactId>
                       <version>${netty.oldest.version}</version>
                     </artifactItem>
                     <artifactItem>

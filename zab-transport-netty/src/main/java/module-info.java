@@ -4,7 +4,9 @@ module io.zab.transport.netty {
     requires transitive io.zab;
     requires com.google.protobuf;
     requires io.netty.buffer;
+    requires io.netty.codec;
     requires io.netty.common;
+    requires io.netty.handler;
     requires io.netty.transport;
     requires io.netty.transport.classes.epoll;
     // protobuf-java and Netty 4.1 use these two, but cannot declare them because they are automatic modules.

@@ -31,6 +31,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private final byte[] preface = new byte[HelloCodec.PREFACE_BYTES];
     private int prefaceFilled;
     private long lastReadNanos = System.nanoTime();
+    private @Nullable TlsConnection tls;
     private boolean closed;
 
     Connection(Channel channel, Phase phase) {
@@ -46,6 +47,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
 
     Channel channel() {
         return channel;
+    }
+
+    /** Returns the TLS state, or null if this connection is plaintext. */
+    @Nullable
+    TlsConnection tls() {
+        return tls;
+    }
+
+    void setTls(@Nullable TlsConnection state) {
+        tls = state;
     }
 
     /** Returns the remote address, for logs. */
@@ -90,6 +101,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         }
     }
 
+    /** Ends the connection because of a TLS error. */
+    void failTls(String reason) {
+        if (!closed) {
+            phase.tlsFailed(reason);
+        }
+    }
+
     // ---- Reading
 
     @Override
@@ -116,6 +134,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         prefaceFilled += length;
         ByteBuffer read = ByteBuffer.wrap(preface);
         if (prefaceFilled >= Integer.BYTES && read.getInt(0) != HelloCodec.MAGIC) {
+            String mismatch = TlsFailures.inPlaintextStream(read.getInt(0));
+            if (mismatch != null) {
+                failTls(mismatch);
+                return;
+            }
             throw new MalformedFrameException(
                     String.format("The stream begins with %08x instead of zab's magic number", read.getInt(0)));
         }

@@ -42,7 +42,7 @@ final class InboundHandshake implements Phase {
         return theirs;
     }
 
-    /** Returns whether no hello has arrived yet. */
+    /** Returns whether no hello has arrived yet. With TLS, only a hello that matches the certificate counts. */
     boolean isSilent() {
         return theirs == null;
     }
@@ -90,6 +90,14 @@ final class InboundHandshake implements Phase {
 
     private void onHello(Wire.Hello in) throws MalformedFrameException {
         Hello received = HelloCodec.decode(in);
+        // Check the certificate first: the later steps reveal the configuration and can break a live link.
+        TlsConnection tls = open().tls();
+        String impostor = tls == null ? null : tls.identify(received);
+        if (impostor != null) {
+            open().send(NettyEndpoint.refusal(Wire.Refusal.Kind.MISMATCH, TlsFailures.IDENTITY_REFUSAL));
+            fail(impostor);
+            return;
+        }
         Hello own = endpoint.hello();
         theirs = received;
         mine = own;
@@ -165,6 +173,11 @@ final class InboundHandshake implements Phase {
     @Override
     public void malformed(MalformedFrameException cause) {
         fail("it violated the protocol. " + cause.getMessage());
+    }
+
+    @Override
+    public void tlsFailed(String reason) {
+        fail(reason);
     }
 
     private void fail(String reason) {

@@ -51,6 +51,18 @@ final class Libraries {
         }
     }
 
+    /** Fails if Netty's TLS classes are missing, as they may be in an application that excludes jars. */
+    static void requireTls() {
+        try {
+            Class.forName("io.netty.handler.ssl.SslHandler", true, Libraries.class.getClassLoader());
+        } catch (LinkageError | ClassNotFoundException e) {
+            throw new StartException(
+                    "TLS needs io.netty:netty-handler and its dependencies, at the version of the other Netty jars, but"
+                            + " loading it failed: " + e + ". Check the exclusions with mvn dependency:tree",
+                    e);
+        }
+    }
+
     /** Returns the exception for a Netty class or method that is missing. */
     static StartException unusableNetty(Throwable cause) {
         Map<String, String> versions = LibraryVersions.netty();

@@ -295,6 +295,11 @@ final class Link implements Phase {
         breakHere("received a malformed frame. " + cause.getMessage());
     }
 
+    @Override
+    public void tlsFailed(String reason) {
+        breakHere(reason);
+    }
+
     /** Breaks the link as {@link LinkLoss#BROKEN_HERE} and sends the reason to the other side. */
     void breakHere(String reason) {
         breakAs(LinkLoss.BROKEN_HERE, reason);

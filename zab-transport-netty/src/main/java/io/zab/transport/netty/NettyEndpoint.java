@@ -26,7 +26,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -55,12 +54,6 @@ final class NettyEndpoint implements Endpoint {
     /** How long {@link #close()} waits for a listener. */
     static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /**
-     * The limit for pending inbound handshakes. At the limit, the oldest connection without a hello is closed, since a
-     * real peer sends its hello at once.
-     */
-    private static final int INBOUND_HANDSHAKES_MAX = 64;
-
     /** The limit for unsent bytes in the socket and in Netty's buffer. It bounds the delay of an urgent message. */
     private static final int SOCKET_BYTES = 128 << 10;
 
@@ -75,7 +68,10 @@ final class NettyEndpoint implements Endpoint {
     private final LinkErrorReporter linkErrors;
     private final SortedMap<PeerId, PeerConnector> connectors = new TreeMap<>();
 
-    // Written by the event loop, read by sending threads.
+    private final @Nullable EndpointTls tls;
+
+    // Written by the event loop, read by other threads.
+    private final Set<PeerId> plaintextLinks = ConcurrentHashMap.newKeySet();
     private final Map<PeerId, Link> links = new ConcurrentHashMap<>();
 
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -85,7 +81,7 @@ final class NettyEndpoint implements Endpoint {
     private final Set<Channel> channels = new HashSet<>();
     private @Nullable Channel server;
     private boolean warnedOfLoopback;
-    private final Set<InboundHandshake> inboundHandshakes = new LinkedHashSet<>();
+    private final PendingHandshakes inboundHandshakes;
     private long linkNumbers;
     private long helloNumbers;
     private boolean closed;
@@ -103,6 +99,8 @@ final class NettyEndpoint implements Endpoint {
         this.hello = hello;
         this.listener = listener;
         this.linkErrors = new LinkErrorReporter(self, listener);
+        this.tls = transport.newTls(hello, this::execute);
+        this.inboundHandshakes = new PendingHandshakes(tls != null);
         // RandomGenerator.getDefault() would need the module jdk.random, which a trimmed runtime may lack.
         RandomGenerator random = new SplittableRandom();
         addresses.forEach((peer, address) -> {
@@ -116,6 +114,9 @@ final class NettyEndpoint implements Endpoint {
 
     /** Starts listening, then connects to all other peers. */
     void start(InetSocketAddress bind) {
+        if (tls != null) {
+            tls.start();
+        }
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loop)
                 .channel(transport.loops().serverChannel())
@@ -198,13 +199,7 @@ final class NettyEndpoint implements Endpoint {
     }
 
     private void accept(Channel channel) {
-        if (inboundHandshakes.size() >= INBOUND_HANDSHAKES_MAX) {
-            inboundHandshakes.stream()
-                    .filter(InboundHandshake::isSilent)
-                    .findFirst()
-                    .ifPresent(InboundHandshake::evict);
-        }
-        if (closed || inboundHandshakes.size() >= INBOUND_HANDSHAKES_MAX) {
+        if (closed || !inboundHandshakes.makeRoom(channel.remoteAddress())) {
             reportError(
                     LinkErrorReporter.Kind.REFUSED,
                     null,
@@ -216,7 +211,10 @@ final class NettyEndpoint implements Endpoint {
         InboundHandshake phase = new InboundHandshake(this);
         // prepare() throws if the client has disconnected. Call it first, or the handshake would stay in the set.
         Connection connection = prepare(channel, phase);
-        inboundHandshakes.add(phase);
+        if (tls != null) {
+            tls.accept(connection);
+        }
+        inboundHandshakes.add(phase, channel.remoteAddress());
         phase.start(connection);
     }
 
@@ -247,6 +245,17 @@ final class NettyEndpoint implements Endpoint {
         return hello.get();
     }
 
+    /** Returns the TLS state, or null for a plaintext transport. */
+    @Nullable
+    EndpointTls tls() {
+        return tls;
+    }
+
+    /** Returns the peers whose link is not encrypted. Any thread may call this. */
+    Set<PeerId> plaintextLinks() {
+        return plaintextLinks;
+    }
+
     long nextHelloNumber() {
         return ++helloNumbers;
     }
@@ -262,7 +271,8 @@ final class NettyEndpoint implements Endpoint {
      */
     long handshakeMillis() {
         Duration follower = hello().followerTimeout();
-        return Math.max(connectMillis(), 2 * Math.min(TimeUnit.MILLISECONDS.convert(follower), Integer.MAX_VALUE));
+        long least = Math.max(connectMillis(), tls == null ? 0 : EndpointTls.HANDSHAKE_MILLIS_MIN);
+        return Math.max(least, 2 * Math.min(TimeUnit.MILLISECONDS.convert(follower), Integer.MAX_VALUE));
     }
 
     boolean isClosed() {
@@ -367,7 +377,15 @@ final class NettyEndpoint implements Endpoint {
         links.put(connector.peer, link);
         linkErrors.forget(connector.peer);
         warnOfTimeouts(mine, theirs);
-        LOG.info("Peer {}: link to peer {} at {} is up", self, connector.peer, connection.remote());
+        boolean encrypted = connection.tls() != null;
+        if (!encrypted) {
+            plaintextLinks.add(connector.peer);
+        }
+        if (tls != null && !encrypted) {
+            LOG.warn("Peer {}: link to peer {} at {} is up without TLS", self, connector.peer, connection.remote());
+        } else {
+            LOG.info("Peer {}: link to peer {} at {} is up", self, connector.peer, connection.remote());
+        }
         listener.linkUp(link.number, theirs);
         link.start();
     }
@@ -388,7 +406,9 @@ final class NettyEndpoint implements Endpoint {
     }
 
     void linkDown(Link link, LinkLoss loss, String reason) {
-        links.remove(link.connector.peer, link);
+        if (links.remove(link.connector.peer, link)) {
+            plaintextLinks.remove(link.connector.peer);
+        }
         LOG.info("Peer {}: link to peer {} is down, {}: {}", self, link.connector.peer, loss, reason);
         listener.linkDown(link.connector.peer, link.number, loss, reason);
     }
@@ -431,6 +451,9 @@ final class NettyEndpoint implements Endpoint {
             }
         }
         if (first) {
+            if (tls != null) {
+                tls.close(until);
+            }
             transport.onEndpointClosed(this, until);
         }
     }

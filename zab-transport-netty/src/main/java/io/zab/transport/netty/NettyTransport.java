@@ -12,10 +12,15 @@ import io.zab.transport.LinkListener;
 import io.zab.transport.Transport;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -25,14 +30,15 @@ import org.jspecify.annotations.Nullable;
  * A TCP transport on Netty, with one connection to each other peer. Thread-safe.
  *
  * <pre>{@code
- * ZabNode.builder().transport(NettyTransport.plaintext()) ...
+ * ZabNode.builder().transport(NettyTransport.builder().tls(Tls.sharedKey(file)).build()) ...
  * }</pre>
  *
- * <p>Links are neither encrypted nor authenticated. Any client that reaches the port can read all data and impersonate
- * a peer, so restrict the port to the peers.
+ * <p>With {@link Builder#tls}, links use mutual TLS 1.3. Without it they are neither encrypted nor authenticated: any
+ * client that reaches the port can read all data and impersonate a peer. In both cases, restrict the port to the peers.
  *
  * <p>Several nodes in one JVM may share a transport and its daemon threads ({@code zab-network-1} and so on). The
- * threads run while any of these nodes is open. The transport uses epoll on Linux and NIO elsewhere.
+ * threads run while any of these nodes is open. The transport uses epoll on Linux and NIO elsewhere. With TLS,
+ * each node has two more threads, for handshakes and for reloading its keys.
  *
  * <p>It runs on Netty 4.1.100 or newer, including 4.2, and on protobuf-java 3.25, or 4.28 or newer. On JDK 24 and
  * later, pass {@code --enable-native-access=ALL-UNNAMED} to the JVM to allow the epoll library without a warning.
@@ -44,6 +50,9 @@ public final class NettyTransport implements Transport {
     private final long handshakeMillis;
     private final long ownNameMillis;
     private final long bindMillis;
+    private final @Nullable Tls tls;
+    private final boolean allowPlaintext;
+    private final long reloadMillis;
     private final EventLoops loops;
     private final @Nullable ChannelFactory<SocketChannel> sockets;
     private final NameLookup names;
@@ -56,6 +65,9 @@ public final class NettyTransport implements Transport {
         this.handshakeMillis = builder.handshakeMillis;
         this.ownNameMillis = builder.ownNameMillis;
         this.bindMillis = builder.bindMillis;
+        this.tls = builder.tls;
+        this.allowPlaintext = builder.allowPlaintext;
+        this.reloadMillis = builder.reloadMillis;
         this.loops = new EventLoops(builder.threads, builder.epoll);
         this.sockets = builder.sockets;
         this.names = new NameLookup(builder.names);
@@ -86,7 +98,14 @@ public final class NettyTransport implements Transport {
             throw new StartException("Peer " + self + " has no address of its own among " + addresses.values());
         }
         InetSocketAddress bind = bindAddress(own);
-        NettyEndpoint endpoint = new NettyEndpoint(this, loop(self), self, hello, addresses, listener);
+        EventLoop loop = loop(self);
+        NettyEndpoint endpoint;
+        try {
+            endpoint = new NettyEndpoint(this, loop, self, hello, addresses, listener);
+        } catch (RuntimeException | Error e) {
+            release(System.nanoTime() + NettyEndpoint.CLOSE_NANOS);
+            throw e;
+        }
         endpoints.add(endpoint);
         try {
             endpoint.start(bind);
@@ -138,6 +157,26 @@ public final class NettyTransport implements Transport {
         }
     }
 
+    /**
+     * Returns the current TLS state. If several nodes share this transport, it has the earliest expiry, the first
+     * reload error and the plaintext links of all. It does not block.
+     */
+    public SecurityStatus security() {
+        Instant expiry = null;
+        String reloadError = null;
+        SortedSet<PeerId> plaintextLinks = new TreeSet<>();
+        for (NettyEndpoint endpoint : endpoints) {
+            plaintextLinks.addAll(endpoint.plaintextLinks());
+            EndpointTls secured = endpoint.tls();
+            if (secured != null) {
+                Instant own = secured.reloader().expiry();
+                expiry = expiry == null || own.isBefore(expiry) ? own : expiry;
+                reloadError = reloadError == null ? secured.reloader().error() : reloadError;
+            }
+        }
+        return new SecurityStatus(tls != null, tls == null || allowPlaintext, expiry, reloadError, plaintextLinks);
+    }
+
     /** Closes all endpoints that are still open and waits for the transport's threads to exit. */
     @Override
     public void close() {
@@ -155,6 +194,16 @@ public final class NettyTransport implements Transport {
     /** Returns the socket factory for outgoing connections. */
     ChannelFactory<SocketChannel> sockets() {
         return sockets == null ? loops.sockets() : sockets;
+    }
+
+    /** Loads the keys for a new endpoint. Returns null for a plaintext transport. */
+    @Nullable
+    EndpointTls newTls(Supplier<Hello> hello, Executor loop) {
+        if (tls == null) {
+            return null;
+        }
+        Libraries.requireTls();
+        return new EndpointTls(tls, allowPlaintext, reloadMillis, hello, loop);
     }
 
     NameLookup names() {
@@ -175,6 +224,10 @@ public final class NettyTransport implements Transport {
 
     void onEndpointClosed(NettyEndpoint endpoint, long untilNanos) {
         endpoints.remove(endpoint);
+        release(untilNanos);
+    }
+
+    private void release(long untilNanos) {
         if (endpoints.isEmpty()) {
             names.close();
         }
@@ -189,12 +242,43 @@ public final class NettyTransport implements Transport {
         private long handshakeMillis = 2_000;
         private long ownNameMillis = 30_000;
         private long bindMillis = 60_000;
+        private @Nullable Tls tls;
+        private boolean allowPlaintext;
+        private long reloadMillis = 10_000;
         private int threads = Math.min(2, Runtime.getRuntime().availableProcessors());
         private boolean epoll = true;
         private @Nullable ChannelFactory<SocketChannel> sockets;
         private NameLookup.Names names = InetAddress::getAllByName;
 
         private Builder() {}
+
+        /**
+         * Encrypts and authenticates all links with mutual TLS 1.3. The default is plaintext.
+         *
+         * @param settings the keys and certificates; a certificate names one peer, so nodes that share this transport
+         *     need a {@linkplain Tls#sharedKey shared key}
+         * @return this builder
+         */
+        public Builder tls(Tls settings) {
+            tls = Objects.requireNonNull(settings, "settings");
+            return this;
+        }
+
+        /**
+         * Sets whether a transport with {@link #tls} also accepts plaintext connections, so that a running cluster can
+         * migrate. The default is false. Without TLS this has no effect.
+         *
+         * <p>First restart the nodes one by one with TLS and this option. Such a node connects only with TLS, so the
+         * remaining plaintext nodes must be able to connect to it. When {@link SecurityStatus#plaintextLinks()} is empty
+         * on every node, restart each without this option. The cluster is not protected until then.
+         *
+         * @param allow whether to accept unauthenticated connections
+         * @return this builder
+         */
+        public Builder allowPlaintext(boolean allow) {
+            allowPlaintext = allow;
+            return this;
+        }
 
         /**
          * Sets the host to listen on. The default is this peer's host in the list of peers.
@@ -275,6 +359,12 @@ public final class NettyTransport implements Transport {
          */
         Builder bindMillis(long millis) {
             bindMillis = millis;
+            return this;
+        }
+
+        /** Sets the interval between checks for new keys. */
+        Builder reloadMillis(long millis) {
+            reloadMillis = millis;
             return this;
         }
 

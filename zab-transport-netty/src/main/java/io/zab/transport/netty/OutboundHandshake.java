@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to connect to a peer: resolve its name, connect, send a hello, receive its hello, send "ready". Each step
+ * One attempt to connect to a peer: resolve its name, connect, run TLS if configured, send a hello, receive its hello, send "ready". Each step
  * has a timeout. The attempt either yields a link or reports its end to the {@link PeerConnector}. Confined to the
  * event loop.
  */
@@ -71,7 +71,7 @@ final class OutboundHandshake implements Phase {
             } else if (done.cause() != null) {
                 onConnectFailure(done.cause(), began);
             } else {
-                sendHello(future.channel().pipeline().get(Connection.class));
+                onConnected(future.channel().pipeline().get(Connection.class));
             }
         });
     }
@@ -85,18 +85,33 @@ final class OutboundHandshake implements Phase {
         }
     }
 
-    private void sendHello(Connection connected) {
+    private void onConnected(Connection connected) {
         limit("it accepted the connection, but did not complete the handshake", endpoint.handshakeMillis());
         connection = connected;
+        EndpointTls tls = endpoint.tls();
+        if (tls == null) {
+            sendHello(connected);
+        } else {
+            tls.dial(connected, connector.peer, () -> sendHello(connected));
+        }
+    }
+
+    private void sendHello(Connection connected) {
+        if (ended) {
+            return;
+        }
         connected.sendPreface();
         Hello hello = endpoint.hello();
         mine = hello;
         connected.send(HelloCodec.encode(hello, endpoint.nextHelloNumber()));
     }
 
-    /** Returns whether this side has sent its hello. */
+    /**
+     * Returns whether this side has sent its hello. That is false during the TLS handshake, so that an attempt to reach
+     * a plaintext peer does not displace that peer's own, working connection.
+     */
     boolean hasSentHello() {
-        return connection != null;
+        return mine != null;
     }
 
     @Override
@@ -121,6 +136,13 @@ final class OutboundHandshake implements Phase {
             throw new MalformedFrameException("Frame " + frame.getBodyCase() + " arrived before the hello");
         }
         Hello theirs = HelloCodec.decode(frame.getHello());
+        TlsConnection tls = open.tls();
+        String impostor = tls == null ? null : tls.identify(theirs);
+        if (impostor != null) {
+            open.send(NettyEndpoint.refusal(Wire.Refusal.Kind.MISMATCH, TlsFailures.IDENTITY_REFUSAL));
+            tlsFailed(impostor);
+            return;
+        }
         String why = theirs.peer().equals(connector.peer)
                 ? Hello.whyNotLinked(own, theirs)
                 : "peer " + own.peer() + " expected peer " + connector.peer + " at this address, but found peer "
@@ -168,7 +190,8 @@ final class OutboundHandshake implements Phase {
 
     @Override
     public void lost(String why) {
-        fail("the connection was lost during the handshake: " + why);
+        String advice = hasSentHello() ? TlsFailures.CLOSED_AFTER_TLS : TlsFailures.CLOSED_BEFORE_TLS;
+        fail("the connection was lost during the handshake: " + why + (endpoint.tls() == null ? "" : advice));
         // Needed even after a successful handshake: if creating the link ran out of memory, nothing else would
         // reconnect.
         connector.onOutboundEnded(this);
@@ -177,6 +200,15 @@ final class OutboundHandshake implements Phase {
     @Override
     public void malformed(MalformedFrameException why) {
         fail("it violated the protocol. " + why.getMessage());
+    }
+
+    @Override
+    public void tlsFailed(String why) {
+        if (!ended) {
+            abandon();
+            connector.onOutboundEnded(this);
+            endpoint.reportError(LinkErrorReporter.Kind.REFUSED, connector.peer, name() + " was disconnected: " + why);
+        }
     }
 
     private void limit(String otherwise, long millis) {

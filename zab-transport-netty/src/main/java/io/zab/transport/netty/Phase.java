@@ -24,4 +24,7 @@ interface Phase {
 
     /** Called when the other side violates the protocol. The connection is still open. */
     void malformed(MalformedFrameException cause);
+
+    /** Called when TLS fails, is missing on one side, or no longer trusts the other side. Must close the connection. */
+    void tlsFailed(String reason);
 }

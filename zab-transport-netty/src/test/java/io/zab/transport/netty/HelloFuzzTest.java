@@ -138,6 +138,11 @@ class HelloFuzzTest implements FuzzTarget {
         }
 
         @Override
+        public void tlsFailed(String reason) {
+            malformed(new MalformedFrameException(reason));
+        }
+
+        @Override
         public void malformed(MalformedFrameException cause) {
             malformed = cause.getMessage();
         }

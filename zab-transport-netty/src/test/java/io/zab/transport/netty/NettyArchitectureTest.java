@@ -11,11 +11,13 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Checks that this module uses only the core's SPI, messages and value types, and does not expose Netty. */
 class NettyArchitectureTest {
     private static final String OURS = "io.zab.transport.netty";
+    private static final List<String> PUBLIC = List.of("NettyTransport", "Tls", "SecurityStatus");
     private static final JavaClasses PRODUCTION = new ClassFileImporter().importPath(Path.of("target", "classes"));
 
     @Test
@@ -33,29 +35,32 @@ class NettyArchitectureTest {
                         "org.slf4j..",
                         "org.jspecify..",
                         "java..",
-                        "javax.net.ssl.."))
+                        "javax.crypto",
+                        "javax.net.ssl..",
+                        "javax.security.auth.x500"))
                 .check(PRODUCTION);
     }
 
-    /** Users compile against this class only, so Netty and protobuf can be replaced. */
+    /** Users compile against these classes only, so Netty and protobuf can be replaced. */
     @Test
-    void onlyNettyTransportIsPublic() {
+    void onlyTheTransportAndItsTlsTypesArePublic() {
         assertThat(PRODUCTION.stream()
                         .filter(type -> type.getPackageName().equals(OURS) && !type.isNestedClass())
                         .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
                         .map(JavaClass::getSimpleName))
-                .containsExactly("NettyTransport");
+                .containsExactlyInAnyOrderElementsOf(PUBLIC);
     }
 
     @Test
     void publicSignaturesExposeNeitherNettyNorProtobuf() {
-        assertThat(PRODUCTION.get(OURS + ".NettyTransport").getMembers().stream()
+        assertThat(PUBLIC.stream()
+                        .flatMap(name -> PRODUCTION.get(OURS + "." + name).getMembers().stream())
                         .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
                         .flatMap(member -> member.getAllInvolvedRawTypes().stream())
                         .map(type -> type.getBaseComponentType())
                         .filter(type -> !type.isPrimitive())
                         .map(JavaClass::getPackageName))
-                .allMatch(name -> name.startsWith("java.") || name.startsWith("io.zab"));
+                .allMatch(name -> name.matches("javax?\\..*") || name.startsWith("io.zab"));
     }
 
     @Test

@@ -1,0 +1,138 @@
+package io.zab.transport.netty;
+
+import io.zab.PeerId;
+import io.zab.transport.Hello;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The TLS side of one endpoint: its keys, its two threads and its encrypted connections. Methods that take a connection
+ * run on the event loop.
+ */
+final class EndpointTls {
+    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+
+    /** The minimum timeout for a handshake that includes TLS. */
+    static final long HANDSHAKE_MILLIS_MIN = 3_000;
+
+    private final PeerId self;
+    private final String cluster;
+    private final PeerIdentity identity;
+    private final boolean allowPlaintext;
+    private final Executor loop;
+    private final KeyReloader reloader;
+    private final HandshakeWorker worker = new HandshakeWorker();
+
+    /** Every open connection that is not known to be plaintext. The reloader's thread reads this too. */
+    private final Set<TlsConnection> connections = ConcurrentHashMap.newKeySet();
+
+    /** Loads and tests the keys, and throws a {@link io.zab.StartException} if they are unusable. */
+    EndpointTls(Tls tls, boolean allowPlaintext, long reloadMillis, Supplier<Hello> hello, Executor loop) {
+        Hello own = hello.get();
+        this.self = own.peer();
+        this.cluster = own.cluster();
+        this.identity = tls.identity();
+        this.allowPlaintext = allowPlaintext;
+        this.loop = loop;
+        this.reloader = new KeyReloader(tls, hello, reloadMillis, this::closeUntrusted);
+    }
+
+    void start() {
+        worker.start();
+        reloader.start();
+        if (allowPlaintext) {
+            LOG.warn(
+                    "Peer {}: accepting plaintext connections, so any client that reaches the port can act as a peer."
+                            + " Once no node has plaintext links, restart each without allowPlaintext(true)",
+                    self);
+        }
+    }
+
+    KeyReloader reloader() {
+        return reloader;
+    }
+
+    TlsKeys keys() {
+        return reloader.keys();
+    }
+
+    HandshakeWorker worker() {
+        return worker;
+    }
+
+    boolean allowsPlaintext() {
+        return allowPlaintext;
+    }
+
+    void execute(Runnable task) {
+        loop.execute(task);
+    }
+
+    /** Prepares an accepted connection, before it has read anything. */
+    void accept(Connection connection) {
+        var unused = attach(connection);
+    }
+
+    /**
+     * Starts TLS on a new outbound connection, before it has read anything. It never falls back to plaintext.
+     *
+     * @param onSecured runs once the other side is authenticated and its certificate allows it to be {@code peer}
+     */
+    void dial(Connection connection, PeerId peer, Runnable onSecured) {
+        attach(connection).dial(peer, onSecured);
+    }
+
+    private TlsConnection attach(Connection connection) {
+        TlsConnection secured = new TlsConnection(this, connection);
+        // Register before reading the keys, so that a concurrent reload either sees this connection or precedes it.
+        connections.add(secured);
+        connection.setTls(secured);
+        connection.channel().pipeline().addFirst(secured);
+        connection.channel().closeFuture().addListener(done -> {
+            secured.onClosed();
+            forget(secured);
+        });
+        return secured;
+    }
+
+    /** Stops tracking a connection that has closed or turned out to be plaintext. */
+    void forget(TlsConnection connection) {
+        connections.remove(connection);
+    }
+
+    /** Returns why the holder of {@code chain} cannot be {@code peer}, as far as the certificate shows, or null. */
+    @Nullable
+    String whyNot(PeerChain chain, PeerId peer) {
+        return identity.whyNot(chain.leaf(), cluster, peer);
+    }
+
+    /** Returns why the holder of {@code chain} may not send {@code hello}, or null. */
+    @Nullable
+    String whyNot(PeerChain chain, Hello hello) {
+        return identity.whyNot(chain.leaf(), cluster, hello);
+    }
+
+    /** Closes the connections that depend on a removed certificate, and handshakes that may still use the old keys. */
+    private void closeUntrusted(PeerTrust trust) {
+        for (TlsConnection connection : connections) {
+            PeerChain chain = connection.chain();
+            if (chain == null) {
+                execute(() -> connection.fail("the trusted certificates changed during the handshake"));
+            } else if (!trust.wouldHaveTrusted(chain.certificates(), chain.verified())) {
+                execute(() -> connection.fail("the certificate " + Certificates.subject(chain.leaf()) + " from "
+                        + Certificates.issuer(chain.leaf()) + " is no longer trusted"));
+            }
+        }
+    }
+
+    /** Stops both threads and waits for them, at most until {@code untilNanos}. */
+    void close(long untilNanos) {
+        reloader.close(untilNanos);
+        worker.close(untilNanos);
+    }
+}

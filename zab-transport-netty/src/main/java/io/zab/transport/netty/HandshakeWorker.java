@@ -1,0 +1,56 @@
+package io.zab.transport.netty;
+
+import io.zab.transport.Waiting;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The thread that computes one endpoint's TLS handshakes, so that they never delay heartbeats. Thread-safe. */
+final class HandshakeWorker {
+    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+
+    /** A connection queues one task at a time, so this covers all pending inbound and outbound handshakes. */
+    private static final int TASKS_MAX = 2 * PendingHandshakes.TOTAL_MAX;
+
+    private final BlockingQueue<Runnable> tasks = new ArrayBlockingQueue<>(TASKS_MAX);
+    private final Thread thread = new Thread(this::run, "zab-network-handshakes");
+    private volatile boolean closed;
+
+    void start() {
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    /** Queues a task. Returns false if the queue is full. */
+    boolean offer(Runnable task) {
+        return tasks.offer(task);
+    }
+
+    /** Drops a task that has not started, because its connection has closed. */
+    void cancel(Runnable task) {
+        tasks.remove(task);
+    }
+
+    private void run() {
+        while (!closed) {
+            try {
+                tasks.take().run();
+            } catch (InterruptedException e) {
+                LOG.trace("The handshake thread was interrupted");
+            } catch (RuntimeException | Error e) {
+                // The connection's timeout closes it.
+                LOG.error("A TLS handshake failed unexpectedly", e);
+            }
+        }
+    }
+
+    /** Stops the thread and waits for it, at most until {@code untilNanos}. */
+    void close(long untilNanos) {
+        closed = true;
+        thread.interrupt();
+        if (!Waiting.forEnd(thread, untilNanos)) {
+            LOG.warn("A TLS handshake continues after close(); {}", Waiting.at(thread));
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.zab.transport.netty;
+
+import java.nio.file.Path;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+
+/** Creates the {@link KeySource} behind each factory method of {@link Tls}. */
+final class KeySources {
+    private KeySources() {}
+
+    static KeySource pem(Path chainPath, Path keyPath, Path trustedPath) {
+        return new KeySource("the certificate file " + chainPath, () -> {
+            KeyFile chain = KeyFile.read("certificate file", chainPath);
+            KeyFile key = KeyFile.read("key file", keyPath);
+            KeyFile trusted = KeyFile.read("trust file", trustedPath);
+            return new KeySource.Contents(
+                    List.of(chain.digest(), key.digest(), trusted.digest()),
+                    key.permissionWarnings(),
+                    () -> TlsKeys.of(
+                            OwnCertificate.match(PemFiles.privateKey(key), key, PemFiles.certificates(chain), chain),
+                            PeerTrust.authorities(PemFiles.certificates(trusted), trusted)));
+        });
+    }
+
+    static KeySource pkcs12(Path keysPath, char[] password, Path trustedPath, char[] trustPassword) {
+        return new KeySource("the key store " + keysPath, () -> {
+            KeyFile keys = KeyFile.read("key store", keysPath);
+            KeyFile trusted = KeyFile.read("trust store", trustedPath);
+            return new KeySource.Contents(
+                    List.of(keys.digest(), trusted.digest()),
+                    keys.permissionWarnings(),
+                    () -> TlsKeys.of(
+                            KeyStores.ownCertificate(keys, password),
+                            PeerTrust.authorities(KeyStores.trusted(trusted, trustPassword), trusted)));
+        });
+    }
+
+    static KeySource sharedKey(Path path) {
+        return new KeySource("the shared key file " + path, () -> {
+            KeyFile file = KeyFile.read("shared key file", path);
+            return new KeySource.Contents(file.digest(), file.permissionWarnings(), () -> {
+                PrivateKey key = PemFiles.privateKey(file);
+                List<X509Certificate> certificates = PemFiles.certificates(file);
+                OwnCertificate own = OwnCertificate.match(key, file, certificates, file);
+                return TlsKeys.of(own, PeerTrust.pinned(certificates, own.certificate(), file));
+            });
+        });
+    }
+
+    static KeySource context(Supplier<SSLContext> supplier) {
+        return new KeySource("the supplied SSLContext", () -> {
+            SSLContext context;
+            try {
+                context = supplier.get();
+            } catch (RuntimeException e) {
+                throw new KeyException("the supplier of Tls.context(...) threw " + ValueCodec.text(e.toString()));
+            }
+            if (context == null) {
+                throw new KeyException("the supplier of Tls.context(...) returned null. Return an SSLContext");
+            }
+            return new KeySource.Contents(context, List.of(), () -> new TlsKeys(context, null));
+        });
+    }
+}

@@ -1,0 +1,110 @@
+package io.zab.transport.netty;
+
+import java.net.Socket;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's private key and certificate chain. Unlike the JDK's key managers, it presents the certificate even if the
+ * other side asks for other issuers, so that the other side can report what is wrong with it.
+ */
+final class OwnCertificate extends X509ExtendedKeyManager {
+    private static final String ALIAS = "zab";
+
+    private final PrivateKey key;
+    private final List<X509Certificate> chain;
+
+    private OwnCertificate(PrivateKey key, List<X509Certificate> chain) {
+        this.key = key;
+        this.chain = chain;
+    }
+
+    /** Finds the certificate for {@code key} and its issuers among {@code certificates}, which may be in any order. */
+    static OwnCertificate match(
+            PrivateKey key, KeyFile keyFile, List<X509Certificate> certificates, KeyFile certificateFile)
+            throws KeyException {
+        for (X509Certificate certificate : certificates) {
+            if (PrivateKeys.matches(key, certificate.getPublicKey())) {
+                String weakness = Certificates.whyWeak(certificate);
+                if (weakness != null) {
+                    throw keyFile.error("cannot be used: " + weakness);
+                }
+                return new OwnCertificate(key, chainOf(certificate, certificates));
+            }
+        }
+        if (!PrivateKeys.canSign(key)) {
+            throw keyFile.error("holds a private key of an unsupported type. " + PrivateKeys.supported());
+        }
+        throw keyFile.error("holds a private key that matches no certificate in "
+                + (keyFile == certificateFile ? "it" : certificateFile) + "; the first one is for "
+                + Certificates.subject(certificates.get(0)) + ". Use the key and certificate that belong together");
+    }
+
+    /** Returns {@code leaf}, then each certificate that has the name of an issuer in the chain so far. */
+    private static List<X509Certificate> chainOf(X509Certificate leaf, List<X509Certificate> certificates) {
+        List<X509Certificate> chain = new ArrayList<>(List.of(leaf));
+        for (int i = 0; i < chain.size() && !Certificates.isSelfIssued(leaf); i++) {
+            for (X509Certificate candidate : certificates) {
+                if (candidate.getSubjectX500Principal().equals(chain.get(i).getIssuerX500Principal())
+                        && !chain.contains(candidate)) {
+                    chain.add(candidate);
+                }
+            }
+        }
+        return List.copyOf(chain);
+    }
+
+    X509Certificate certificate() {
+        return chain.get(0);
+    }
+
+    private @Nullable String alias(String... keyTypes) {
+        return List.of(keyTypes).contains(certificate().getPublicKey().getAlgorithm()) ? ALIAS : null;
+    }
+
+    @Override
+    public @Nullable String chooseEngineClientAlias(String[] keyTypes, Principal[] issuers, SSLEngine engine) {
+        return alias(keyTypes);
+    }
+
+    @Override
+    public @Nullable String chooseEngineServerAlias(String keyType, Principal[] issuers, SSLEngine engine) {
+        return alias(keyType);
+    }
+
+    @Override
+    public @Nullable String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
+        return alias(keyTypes);
+    }
+
+    @Override
+    public @Nullable String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
+        return alias(keyType);
+    }
+
+    @Override
+    public String[] getClientAliases(String keyType, Principal[] issuers) {
+        return new String[] {ALIAS};
+    }
+
+    @Override
+    public String[] getServerAliases(String keyType, Principal[] issuers) {
+        return new String[] {ALIAS};
+    }
+
+    @Override
+    public X509Certificate[] getCertificateChain(String alias) {
+        return chain.toArray(X509Certificate[]::new);
+    }
+
+    @Override
+    public PrivateKey getPrivateKey(String alias) {
+        return key;
+    }
+}

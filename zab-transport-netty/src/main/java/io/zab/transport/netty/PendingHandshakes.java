@@ -1,0 +1,62 @@
+package io.zab.transport.netty;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the accepted connections that are not yet links. At a limit, the oldest connection without an accepted hello
+ * is closed, since a real peer identifies itself at once. Confined to the event loop.
+ */
+final class PendingHandshakes {
+    static final int TOTAL_MAX = 64;
+
+    /** With TLS, the limit for unauthenticated connections from one address. It keeps one host from using all slots. */
+    static final int PER_ADDRESS_MAX = 8;
+
+    private final boolean limitPerAddress;
+
+    /** The source address of each handshake, oldest first. */
+    private final Map<InboundHandshake, @Nullable InetAddress> pending = new LinkedHashMap<>();
+
+    PendingHandshakes(boolean limitPerAddress) {
+        this.limitPerAddress = limitPerAddress;
+    }
+
+    /** Frees a slot for a connection from {@code remote} if necessary, and returns whether there is one. */
+    boolean makeRoom(@Nullable SocketAddress remote) {
+        InetAddress host = host(remote);
+        List<InboundHandshake> silent =
+                pending.keySet().stream().filter(InboundHandshake::isSilent).toList();
+        List<InboundHandshake> fromHost = silent.stream()
+                .filter(handshake -> Objects.equals(pending.get(handshake), host))
+                .toList();
+        if (limitPerAddress && fromHost.size() >= PER_ADDRESS_MAX) {
+            fromHost.get(0).evict();
+        } else if (pending.size() >= TOTAL_MAX && !silent.isEmpty()) {
+            silent.get(0).evict();
+        }
+        return pending.size() < TOTAL_MAX;
+    }
+
+    void add(InboundHandshake handshake, @Nullable SocketAddress remote) {
+        pending.put(handshake, host(remote));
+    }
+
+    void remove(InboundHandshake handshake) {
+        pending.remove(handshake);
+    }
+
+    int size() {
+        return pending.size();
+    }
+
+    private static @Nullable InetAddress host(@Nullable SocketAddress remote) {
+        return remote instanceof InetSocketAddress address ? address.getAddress() : null;
+    }
+}

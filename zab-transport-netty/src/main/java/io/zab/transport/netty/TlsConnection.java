@@ -1,0 +1,149 @@
+package io.zab.transport.netty;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelPipeline;
+import io.zab.PeerId;
+import io.zab.transport.Hello;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The TLS state of one {@link Connection}. Until the {@link TlsHandler} is installed, this handler takes its place in
+ * the pipeline, so no unauthenticated byte reaches the connection. Confined to the event loop, except as documented.
+ */
+final class TlsConnection extends ChannelInboundHandlerAdapter {
+    /** A fatal {@code unexpected_message} alert. It tells a plaintext node that this node requires TLS. */
+    private static final byte[] ALERT = {TlsFailures.ALERT_RECORD, 3, 3, 0, 2, 2, 10};
+
+    private static final int PLAINTEXT_FIRST_BYTE = HelloCodec.MAGIC >>> 24;
+
+    private final EndpointTls tls;
+    private final Connection connection;
+
+    private record Dialled(PeerId peer, Runnable onSecured) {}
+
+    /** Null for an inbound connection. */
+    private @Nullable Dialled dialled;
+
+    private volatile @Nullable PeerChain chain;
+    private volatile @Nullable Runnable task;
+    private boolean identified;
+
+    TlsConnection(EndpointTls tls, Connection connection) {
+        this.tls = tls;
+        this.connection = connection;
+    }
+
+    /** Starts the handshake of an outbound connection. The first message needs new keys, so the worker creates it. */
+    void dial(PeerId peer, Runnable onSecured) {
+        dialled = new Dialled(peer, onSecured);
+        compute(() -> {
+            try {
+                SSLEngine engine = tls.keys().newEngine(true);
+                engine.beginHandshake();
+                execute(() -> {
+                    if (connection.channel().isActive()) {
+                        install(engine).flush();
+                    }
+                });
+            } catch (SSLException | RuntimeException e) {
+                execute(() -> fail(TlsFailures.onConnection(e)));
+            }
+        });
+    }
+
+    /** Chooses between TLS and plaintext by the first byte. */
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf in = (ByteBuf) message;
+        try {
+            int first = in.getUnsignedByte(in.readerIndex());
+            if (dialled != null) {
+                fail("it sent data before the TLS handshake began. Check the address");
+            } else if (first == TlsFailures.HANDSHAKE_RECORD) {
+                install(tls.keys().newEngine(false)).fireChannelRead(in.retain());
+            } else if (first == PLAINTEXT_FIRST_BYTE && tls.allowsPlaintext()) {
+                tls.forget(this);
+                connection.setTls(null);
+                context.pipeline().remove(this).fireChannelRead(in.retain());
+            } else {
+                var unused =
+                        context.writeAndFlush(context.alloc().directBuffer().writeBytes(ALERT));
+                fail(first == PLAINTEXT_FIRST_BYTE ? TlsFailures.PLAINTEXT_CLIENT : "it sent bytes that are not TLS");
+            }
+        } finally {
+            in.release();
+        }
+    }
+
+    private ChannelPipeline install(SSLEngine engine) {
+        return connection.channel().pipeline().replace(this, "tls", new TlsHandler(engine, this));
+    }
+
+    /** Runs a step of the handshake on the worker. Any thread may call this. */
+    void compute(Runnable step) {
+        task = step;
+        if (!tls.worker().offer(step)) {
+            execute(() -> fail("too many TLS handshakes are waiting to be computed"));
+        }
+    }
+
+    /** Drops the queued step of a closed connection, so that a flood leaves no backlog. */
+    void onClosed() {
+        Runnable step = task;
+        if (step != null) {
+            tls.worker().cancel(step);
+        }
+    }
+
+    void onHandshake(PeerChain presented) {
+        String reason = presented.whyUnacceptable();
+        if (reason == null && dialled != null) {
+            reason = tls.whyNot(presented, dialled.peer);
+        }
+        if (reason != null) {
+            fail(reason);
+            return;
+        }
+        chain = presented;
+        if (dialled != null) {
+            dialled.onSecured.run();
+        }
+    }
+
+    /** Returns the other side's certificates, or null before the handshake is complete. Any thread may call this. */
+    @Nullable
+    PeerChain chain() {
+        return chain;
+    }
+
+    /**
+     * Checks the other side's certificate against its hello. Success lifts the limit on received bytes.
+     *
+     * @return the reason to refuse the other side, or null
+     */
+    @Nullable
+    String identify(Hello theirs) {
+        PeerChain presented = chain;
+        String reason = presented == null ? "it is not authenticated" : tls.whyNot(presented, theirs);
+        identified = reason == null;
+        return reason;
+    }
+
+    boolean isIdentified() {
+        return identified;
+    }
+
+    /** Closes the connection and reports the reason. */
+    void fail(String reason) {
+        connection.failTls(reason);
+    }
+
+    /** Runs {@code action} on the connection's event loop, unless the loop has stopped. Any thread may call this. */
+    void execute(Runnable action) {
+        tls.execute(action);
+    }
+}
