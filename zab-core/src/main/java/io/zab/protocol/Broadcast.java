@@ -19,6 +19,8 @@ final class Broadcast {
     private final ReadRounds reads;
     private final LeaderTransfer leaderTransfer;
     private final LearnerPromotion promotion;
+    private final LeaderChanges changes;
+    private final LeaderRemoval removal;
     private final long epoch;
     private long quorumCheckedAt;
 
@@ -30,6 +32,12 @@ final class Broadcast {
         reads = new ReadRounds(context, sessions, replication, epoch);
         promotion = new LearnerPromotion(context, sessions, epoch);
         leaderTransfer = new LeaderTransfer(context, sessions, epoch);
+        changes = new LeaderChanges(context, sessions, replication, leaderTransfer);
+        removal = new LeaderRemoval(context, leaderTransfer);
+    }
+
+    LeaderChanges changes() {
+        return changes;
     }
 
     LeaderTransfer leaderTransfer() {
@@ -47,6 +55,7 @@ final class Broadcast {
     /** Called when the leader steps down. */
     void end() {
         leaderTransfer.end();
+        changes.end();
         reads.end();
         if (promotion.isPending()) {
             context.effects.mark(Mark.PROMOTION_INTERRUPTED);
@@ -75,8 +84,9 @@ final class Broadcast {
         return Transition.STAY;
     }
 
-    /** Proposes the queued requests and starts a read round if reads are waiting. */
+    /** Advances voter changes, proposes the queued requests and starts a read round if reads are waiting. */
     void endOfInput() {
+        changes.advance();
         propose();
         long question = context.barriers.startRequest();
         if (question != 0) {
@@ -117,7 +127,7 @@ final class Broadcast {
     // ---- commit
 
     void onAcknowledged(FollowerProgress session) {
-        if (session.match.isAfter(context.history.committed())) {
+        if (session.match.isAfter(context.history.committed()) && !sessions.isObserver(session)) {
             tryCommit();
         }
         maybeUpToDate(session);
@@ -177,6 +187,10 @@ final class Broadcast {
         String applyStall = context.applyHealth.transferReason();
         if (applyStall != null) {
             leaderTransfer.beginToHealthyTarget(applyStall);
+        }
+        Transition removed = removal.advance();
+        if (!removed.stays()) {
+            return removed;
         }
         Transition handedOver = leaderTransfer.advance();
         if (!handedOver.stays()) {

@@ -95,6 +95,13 @@ final class Discovery {
         }
     }
 
+    /** Drops the acceptance of an observer that has left an established leader. */
+    void forget(PeerId peer) {
+        acked.remove(peer);
+        rejected.remove(peer);
+        offered.values().removeIf(session -> session.peer.equals(peer));
+    }
+
     private void maybeChooseEpoch() {
         TreeSet<PeerId> introduced = new TreeSet<>();
         long highest = Math.max(context.promise().epoch(), context.election.highestAcceptedEpoch());

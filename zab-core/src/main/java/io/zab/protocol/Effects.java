@@ -61,6 +61,9 @@ public interface Effects {
      */
     void transferred(Transfer transfer, @Nullable String reason);
 
+    /** Completes a {@link Peer#change}. A driver that requests changes must override this. */
+    default void changed(ChangeRequest request, ChangeOutcome outcome) {}
+
     /**
      * Allows a read to run between two transactions once the application has applied {@code point}. Call
      * {@link Peer#barriersDone} afterwards, even if the read was skipped because it was no longer needed.

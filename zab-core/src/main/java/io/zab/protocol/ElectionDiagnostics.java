@@ -3,6 +3,7 @@ package io.zab.protocol;
 import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.message.Message;
+import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
@@ -14,17 +15,52 @@ final class ElectionDiagnostics {
 
     static String describe(PeerContext context) {
         Membership membership = context.membership();
-        int known = context.links.recentlyHeard(context.now).size() + 1;
-        String here = known + " of " + context.settings.voters().size() + " peers known, need "
-                + membership.quorumSize() + (membership.formed() ? " to elect a leader" : " to form the cluster");
         String refused = context.election.rejectionReason();
+        String rejection = refused == null ? "" : ". The last leader rejected this peer: " + refused;
+        if (!context.settings.listens() || !membership.lists(context.self)) {
+            return "this peer is an observer and waits for an established leader; it is connected to peers "
+                    + context.links.recentlyHeard(context.now) + describeUnlinkedLeader(context) + rejection;
+        }
+        SortedSet<PeerId> known = context.links.recentlyHeard(context.now);
+        known.add(context.self);
+        known.retainAll(membership.ids());
+        String here = known.size() + " of " + membership.ids().size() + " peers known, need " + describeQuorum(context)
+                + (membership.formed() ? " to elect a leader" : " to form the cluster");
         String suspensionReason = context.election.suspensionReason();
         if (refused == null && suspensionReason != null) {
             return here + ". The last attempt to lead failed: " + suspensionReason;
         }
+        String obstacle = LeaderBootstrap.obstacle(context);
         return here
                 + (membership.formed() ? describeReplacedDirectories(context) : describeUnregisteredDirectory(context))
-                + (refused == null ? "" : ". The last leader rejected this peer: " + refused);
+                + (obstacle == null ? "" : ". This peer cannot form a cluster: " + obstacle)
+                + describeUnlinkedLeader(context)
+                + rejection;
+    }
+
+    private static String describeQuorum(PeerContext context) {
+        Membership membership = context.membership();
+        PeerMembers members = PeerMembers.of(context);
+        return membership.isChangingVoters()
+                ? "a majority of the old voters " + members.voters() + " and of the new voters "
+                        + membership.newestVoters()
+                : Integer.toString(membership.quorumSize());
+    }
+
+    /** A leader at level 1 refuses links to peers outside its list, so these see it only through its followers. */
+    private static String describeUnlinkedLeader(PeerContext context) {
+        for (Links.Link link : context.links.listening()) {
+            PeerId leader = link.latest == null ? null : link.latest.leader();
+            if (context.settings.level() > 1
+                    && leader != null
+                    && !leader.equals(context.self)
+                    && context.links.to(leader) == null) {
+                return ". Peer " + link.peer + " follows peer " + leader
+                        + ", to which this peer has no link. Check that "
+                        + "it is reachable and runs at feature level 2, with dynamicMembership()";
+            }
+        }
+        return "";
     }
 
     /** Describes replaced directories. After the seal, votes belong to directories, not to peer ids (rule B5). */
@@ -33,8 +69,10 @@ final class ElectionDiagnostics {
         TreeSet<PeerId> counting = new TreeSet<>();
         TreeSet<PeerId> replaced = new TreeSet<>();
         (context.counts() ? counting : replaced).add(context.self);
-        for (Links.Link link : context.links.all()) {
-            (membership.counts(link.peer, link.storage) ? counting : replaced).add(link.peer);
+        for (Links.Link link : context.links.listening()) {
+            if (membership.lists(link.peer)) {
+                (membership.counts(link.peer, link.storage) ? counting : replaced).add(link.peer);
+            }
         }
         if (replaced.isEmpty()) {
             return "";
@@ -66,7 +104,7 @@ final class ElectionDiagnostics {
      */
     private static String describeUnregisteredDirectory(PeerContext context) {
         TreeSet<PeerId> withData = new TreeSet<>();
-        for (Links.Link link : context.links.all()) {
+        for (Links.Link link : context.links.listening()) {
             if (link.latest != null && hasData(link.latest)) {
                 withData.add(link.peer);
             }

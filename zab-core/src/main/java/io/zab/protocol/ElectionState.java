@@ -49,6 +49,7 @@ final class ElectionState {
     }
 
     private void skip(PeerId leader, long epoch, long nanos) {
+        skipped.values().removeIf(entry -> context.now - entry.until >= 0);
         skipped.put(leader, new Skipped(epoch, context.now + nanos));
     }
 
@@ -124,12 +125,12 @@ final class ElectionState {
         return suspension == null ? null : suspension.reason;
     }
 
-    /** Records that a leader rejected this peer's history. */
+    /** Records that a leader rejected this peer's history, or could not take it as an observer. */
     void recordRejection(String reason) {
         rejection = reason;
     }
 
-    /** Why a leader rejected this peer's history, or null if a leader has been established since. */
+    /** Why a leader rejected this peer, or null if a leader has been established since. */
     @Nullable
     String rejectionReason() {
         return rejection;
@@ -169,6 +170,7 @@ final class ElectionState {
         LockedOut now = earlier == null || context.now - earlier.since >= periodNanos
                 ? new LockedOut(1, context.now)
                 : new LockedOut(earlier.times + 1, earlier.since);
+        lockedOut.values().removeIf(entry -> context.now - entry.since >= periodNanos);
         lockedOut.put(peer, now);
         return now.times <= 3;
     }

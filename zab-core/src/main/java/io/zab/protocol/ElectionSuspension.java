@@ -42,8 +42,8 @@ final class ElectionSuspension {
 
     private static TreeMap<PeerId, Log> connectedLogs(PeerContext context) {
         TreeMap<PeerId, Log> here = new TreeMap<>();
-        for (Links.Link link : context.links.all()) {
-            if (link.latest != null) {
+        for (Links.Link link : context.links.listening()) {
+            if (link.latest != null && context.membership().lists(link.peer)) {
                 here.put(link.peer, new Log(link.storage, link.latest.own().last()));
             }
         }

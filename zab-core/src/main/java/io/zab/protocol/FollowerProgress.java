@@ -25,6 +25,8 @@ final class FollowerProgress {
     final PeerId peer;
     final StorageId storage;
     final long session;
+    /** Whether the follower opens no port. Nothing about such a follower outlives its session (rule O2). */
+    final boolean dialOnly;
     /** The follower's accepted epoch and log end when the session began. */
     final Promise promise;
 
@@ -49,6 +51,9 @@ final class FollowerProgress {
     HistorySender sender;
     /** The last zxid of this leader's history that the follower has acknowledged as durable. */
     Zxid match = Zxid.NONE;
+
+    /** When the follower's snapshot transfer began or last advanced. */
+    long snapshotProgressAt;
 
     boolean upToDate;
     long lastHeard;
@@ -79,6 +84,7 @@ final class FollowerProgress {
             PeerId peer,
             StorageId storage,
             long session,
+            boolean dialOnly,
             Promise promise,
             Zxid reportedEnd,
             @Nullable FormationId formation,
@@ -88,6 +94,7 @@ final class FollowerProgress {
         this.peer = peer;
         this.storage = storage;
         this.session = session;
+        this.dialOnly = dialOnly;
         this.promise = promise;
         this.reportedEnd = reportedEnd;
         this.formation = formation;

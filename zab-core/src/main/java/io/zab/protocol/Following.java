@@ -365,7 +365,7 @@ final class Following extends PeerRole {
         }
         switch (reject.reason()) {
             case NOT_LEADING -> {} // Its next notification will carry its state.
-            case RETRY -> context.election.skipBriefly(leader, skippedEpoch());
+            case RETRY -> onRetry(reject);
             case FOREIGN_HISTORY -> {
                 context.election.recordRejection(reject.why());
                 context.election.skip(leader, skippedEpoch());
@@ -373,6 +373,16 @@ final class Following extends PeerRole {
             default -> context.election.skip(leader, skippedEpoch());
         }
         return Transition.look(context, Reason.REFUSED_BY_LEADER, reject.why());
+    }
+
+    /** A leader that asks for a retry before it has offered an epoch cannot take this peer at present (rule O3). */
+    private void onRetry(Message.Reject reject) {
+        if (phase == Phase.DISCOVERY && context.settings.level() > 1) {
+            context.election.recordRejection(reject.why());
+            context.election.skip(leader, skippedEpoch());
+        } else {
+            context.election.skipBriefly(leader, skippedEpoch());
+        }
     }
 
     // ---- leader liveness

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Peers also compare settings when they connect, but that misses a cluster whose peers were all restarted with the
  * same new settings. Nothing is checked before the seal, because the next bootstrap attempt uses the current settings.
+ * At level 2 the listed peers may differ from the voters.
  */
 public final class FormedWith {
     private FormedWith() {}
@@ -31,9 +32,11 @@ public final class FormedWith {
                             : "Records committed by this peer could be too large for the others")
                     + "; set payloadBytesMax(" + formed.payloadBytesMax() + ") on every peer";
         }
-        if (!formed.voters().keySet().equals(settings.voters())) {
+        if (settings.level() == 1 && !formed.voters().keySet().equals(settings.voters())) {
             return "the cluster was formed by the peers " + formed.voters().keySet() + ", here peers(...) lists "
-                    + settings.voters() + ". List the original peers";
+                    + settings.voters()
+                    + ". List the original peers, or use dynamicMembership() if the voters were changed or "
+                    + "restored from a backup";
         }
         return null;
     }

@@ -76,7 +76,7 @@ final class GracefulShutdown {
         }
         if (role instanceof Leading leading && leads) {
             leading.transferForShutdown();
-            return context.settings.voters().size() == 1;
+            return context.counts() && context.membership().ids().size() == 1;
         }
         if (ledEpoch != 0 && trackSuccessor()) {
             context.effects.mark(Mark.LEFT_TO_A_SUCCESSOR);

@@ -108,6 +108,12 @@ final class History {
         return configurations.get(configurations.size() - 1);
     }
 
+    /** Whether this configuration has a seal that is known to be committed, and so can never be truncated. */
+    boolean isSealCommitted(ConfigurationEntry entry) {
+        Zxid sealedAt = entry.sealedAt();
+        return sealedAt != null && !sealedAt.isAfter(committed);
+    }
+
     /** A counter that changes whenever a configuration is added, removed, sealed or committed. */
     long membershipVersion() {
         return membershipVersion;

@@ -46,6 +46,9 @@ final class HistorySender {
     private final long epoch;
     private final java.util.function.LongSupplier creditNow;
 
+    /** Whether the receiver is an observer, which gets a smaller window and keeps less of the log from compaction. */
+    private boolean observer;
+
     private Mode mode = Mode.STREAMING;
     private Zxid cursor = Zxid.NONE;
     /** The last zxid that the receiver holds, or that of the snapshot it is being sent. */
@@ -78,6 +81,19 @@ final class HistorySender {
         this.creditNow = creditNow;
         firstEnd = context.history.last();
         firstBytes = context.history.appendedBytes();
+    }
+
+    void setObserver(boolean observer) {
+        this.observer = observer;
+    }
+
+    private long windowBytes() {
+        PeerSettings.Limits limits = context.settings.limits();
+        return observer ? limits.observerWindowBytes() : limits.followerWindowBytes();
+    }
+
+    boolean isSendingSnapshot() {
+        return mode == Mode.OPENING_SNAPSHOT || mode == Mode.SENDING_SNAPSHOT;
     }
 
     /** Computes the sync plan and starts sending. Returns why synchronisation is impossible, or null. */
@@ -141,8 +157,14 @@ final class HistorySender {
     /**
      * The position after which the log must stay readable for this receiver. Otherwise the log could be compacted
      * during every long snapshot transfer, and the receiver would never catch up.
+     *
+     * <p>An observer that is still replaying old records retains nothing, because a succession of such observers could
+     * retain the whole log for ever. If its records are compacted, it gets a snapshot in its next session.
      */
     Zxid retainAfter() {
+        if (observer && snapshotLength == 0 && receiverEnd.isBefore(firstEnd)) {
+            return context.history.last();
+        }
         long kept = snapshotLength + context.settings.limits().catchUpLogBytes();
         boolean retained = mode != Mode.ENDED && context.history.appendedBytes() - firstBytes - caughtUpBytes < kept;
         return retained ? receiverEnd : context.history.last();
@@ -166,10 +188,7 @@ final class HistorySender {
             return;
         }
         History history = context.history;
-        while (mode == Mode.STREAMING
-                && !reading
-                && cursor.isBefore(history.last())
-                && inFlightBytes < context.settings.limits().followerWindowBytes()) {
+        while (mode == Mode.STREAMING && !reading && cursor.isBefore(history.last()) && inFlightBytes < windowBytes()) {
             Batch next = history.cachedAfter(cursor);
             if (next == null) {
                 readFromLog();
@@ -209,9 +228,7 @@ final class HistorySender {
     private void readFromLog() {
         reading = true;
         context.effects.mark(Mark.READ_FROM_DISK);
-        int bytes = (int) Math.min(
-                context.settings.limits().followerWindowBytes(),
-                context.settings.limits().batchBytesMax());
+        int bytes = (int) Math.min(windowBytes(), context.settings.limits().batchBytesMax());
         context.logReads.submit(new ReadOp.ReadLog(cursor, bytes), this::read);
     }
 

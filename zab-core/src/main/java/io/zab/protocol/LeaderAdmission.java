@@ -11,11 +11,13 @@ final class LeaderAdmission {
     private final PeerContext context;
     private final LeaderSessions sessions;
     private final LeaderRollbackCheck rollbackCheck;
+    private final ObserverAdmission observers;
 
     LeaderAdmission(PeerContext context, LeaderSessions sessions, LeaderRollbackCheck rollbackCheck) {
         this.context = context;
         this.sessions = sessions;
         this.rollbackCheck = rollbackCheck;
+        observers = new ObserverAdmission(context, sessions);
     }
 
     /**
@@ -23,11 +25,24 @@ final class LeaderAdmission {
      *
      * @param offered whether this leader has already offered its epoch to that directory
      */
-    Transition admit(Links.Link link, Message.FollowerInfo info, long epoch, boolean offered) {
+    Transition admit(Links.Link link, Message.FollowerInfo info, long epoch, boolean established, boolean offered) {
         sessions.end(link.peer);
+        if (!link.listens && !established) {
+            sessions.refuse(link.peer, info.session(), Message.Rejection.NOT_LEADING, "the leader is not established");
+            return Transition.STAY;
+        }
         String foreign = invalidStateReason(link.peer, info);
         if (foreign != null) {
             sessions.refuse(link.peer, info.session(), Message.Rejection.FOREIGN_HISTORY, foreign);
+            return Transition.STAY;
+        }
+        String unwanted = established ? observers.refusal(link) : LeaderBootstrap.otherListReason(context, link);
+        if (unwanted != null) {
+            sessions.refuse(link.peer, info.session(), Message.Rejection.RETRY, unwanted);
+            return Transition.STAY;
+        }
+        if (!link.listens) {
+            observers.admitDialOnly(link, info, epoch);
             return Transition.STAY;
         }
         String forgotten = rollbackCheck.checkFollower(link, info);

@@ -6,6 +6,7 @@ import io.zab.message.Batch;
 import io.zab.message.BatchBuilder;
 import io.zab.message.RequestBlock;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,19 +90,18 @@ final class LeaderBatcher {
 
     /** The next session with waiting requests, in round-robin order. */
     private @Nullable FollowerProgress nextInRing() {
-        PeerId start = lastServed;
-        FollowerProgress first = null;
-        for (FollowerProgress session : sessions.all()) {
-            boolean waits =
-                    session == sessions.own() ? context.submissions.nextBytes() > 0 : !session.forwarded.isEmpty();
-            if (waits && (start == null || session.peer.compareTo(start) > 0)) {
+        // Resume after the last session served, so that one turn of the ring visits each session once.
+        FollowerProgress next = lastServed == null ? null : firstWaiting(sessions.after(lastServed));
+        return next == null ? firstWaiting(sessions.all()) : next;
+    }
+
+    private @Nullable FollowerProgress firstWaiting(Collection<FollowerProgress> candidates) {
+        for (FollowerProgress session : candidates) {
+            if (session == sessions.own() ? context.submissions.nextBytes() > 0 : !session.forwarded.isEmpty()) {
                 return session;
             }
-            if (waits && first == null) {
-                first = session;
-            }
         }
-        return first;
+        return null;
     }
 
     private @Nullable RequestBlock take(FollowerProgress session, BatchBuilder builder, int bytesLeft) {

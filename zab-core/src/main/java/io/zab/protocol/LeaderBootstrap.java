@@ -4,10 +4,13 @@ import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.message.Configuration;
 import io.zab.message.FormationId;
+import io.zab.message.Message;
 import io.zab.message.StorageId;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bootstraps a new cluster (rules B2 to B4). The leader's epoch record lists every voter and its data directory. Once
@@ -22,8 +25,46 @@ final class LeaderBootstrap {
         this.sessions = sessions;
     }
 
+    /** Why a connected peer keeps this one from bootstrapping a cluster (rule B3.7), or null. */
+    static @Nullable String obstacle(PeerContext context) {
+        if (context.membership().formed()) {
+            return null;
+        }
+        SortedSet<PeerId> listed = context.settings.voters();
+        for (Links.Link link : context.links.all()) {
+            boolean founder = link.listens && listed.contains(link.peer);
+            if (founder && !link.listed.equals(listed)) {
+                return otherListReason(context, link);
+            }
+            if (!founder && link.hasData() && context.membership().isUnconfigured()) {
+                return "peer " + link.peer + " holds the data of an existing cluster, so this empty peer does not "
+                        + "bootstrap a new one. Start the voters of that cluster, or recover it from that data. To "
+                        + "start over without the data, stop peer " + link.peer + " and delete its data directory";
+            }
+        }
+        return null;
+    }
+
+    /** Why this peer, if it has no seal yet, cannot bootstrap a cluster together with that one; otherwise null. */
+    static @Nullable String otherListReason(PeerContext context, Links.Link link) {
+        return context.membership().formed() || link.listens && link.listed.equals(context.settings.voters())
+                ? null
+                : "peer " + link.peer + " lists " + link.listed + " in peers(...), but peer " + context.self + " lists "
+                        + context.settings.voters() + ", and only peers with equal lists bootstrap a cluster together";
+    }
+
     /** Steps down unless the peers that have joined may bootstrap the cluster. */
     Transition check() {
+        String obstacle = obstacle(context);
+        if (obstacle != null) {
+            return reject(obstacle);
+        }
+        // An adoption may have truncated the seal that let observers join.
+        for (FollowerProgress session : sessions.copy()) {
+            if (sessions.isObserver(session)) {
+                sessions.end(session, Message.Rejection.RETRY, "the cluster is not bootstrapped yet");
+            }
+        }
         if (!context.membership().isQuorum(sessions.peers())) {
             return Transition.look(
                     context,

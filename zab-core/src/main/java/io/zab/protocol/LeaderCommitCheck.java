@@ -56,7 +56,8 @@ final class LeaderCommitCheck {
     Transition check(@Nullable FormationId formation, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
         Place missing = missingCommit(formation, best);
         return missing == null
-                        || context.links.all().stream().anyMatch(each -> shouldWaitFor(each, missing, best, acked))
+                        || context.links.listening().stream()
+                                .anyMatch(each -> shouldWaitFor(each, missing, best, acked))
                 ? Transition.STAY
                 : stepDown(formation, best, acked);
     }
@@ -67,7 +68,7 @@ final class LeaderCommitCheck {
         String reason = describe(missing, best, acked);
         // Connected peers that are not awaited would not have changed the result either.
         TreeSet<PeerId> unhelpful = respondedPeers(acked);
-        for (Links.Link link : context.links.all()) {
+        for (Links.Link link : context.links.listening()) {
             if (reportedEnd(link) != null && !shouldWaitFor(link, missing, best, acked)) {
                 unhelpful.add(link.peer);
             }
@@ -82,7 +83,7 @@ final class LeaderCommitCheck {
      */
     TreeSet<PeerId> respondedPeers(Map<PeerId, Discovery.Acked> acked) {
         TreeSet<PeerId> here = new TreeSet<>();
-        for (Links.Link link : context.links.all()) {
+        for (Links.Link link : context.links.listening()) {
             Discovery.Acked promise = acked.get(link.peer);
             if (sessions.isHistoryRejected(link)
                     || promise != null && promise.session().storage.equals(link.storage)) {

@@ -1,11 +1,15 @@
 package io.zab.protocol;
 
+import io.zab.Zxid;
 import io.zab.message.Message;
+import io.zab.message.SyncPlan;
+import java.util.Objects;
 
 /** Sends the leader's history and heartbeats to its followers, during both synchronisation and broadcast. */
 final class LeaderReplication {
     private final PeerContext context;
     private final LeaderSessions sessions;
+    private final ObserverSnapshots observerSnapshots;
     private long heartbeatAt;
     private long heartbeats;
     private boolean heartbeatRequested;
@@ -13,6 +17,7 @@ final class LeaderReplication {
     LeaderReplication(PeerContext context, LeaderSessions sessions) {
         this.context = context;
         this.sessions = sessions;
+        observerSnapshots = new ObserverSnapshots(context, sessions);
         heartbeatAt = context.now;
     }
 
@@ -22,7 +27,19 @@ final class LeaderReplication {
         if (ack == null || session == sessions.own()) {
             return;
         }
+        if (sessions.isObserver(session)
+                && SyncPlan.between(context.history.range(), ack.range(), ack.commits(), epoch)
+                        instanceof SyncPlan.Snap) {
+            observerSnapshots.add(session);
+        } else {
+            startSender(session, epoch);
+        }
+    }
+
+    private void startSender(FollowerProgress session, long epoch) {
+        Message.AckEpoch ack = Objects.requireNonNull(session.ackEpoch);
         HistorySender sender = new HistorySender(context, session.peer, session.session, epoch, () -> session.credit);
+        sender.setObserver(sessions.isObserver(session));
         session.sender = sender;
         String conflict = sender.start(ack.range(), ack.commits());
         if (conflict != null) {
@@ -30,9 +47,18 @@ final class LeaderReplication {
         }
     }
 
+    /** The position after which the log must stay readable for the followers. */
+    Zxid retainAfter() {
+        Zxid from = context.history.last();
+        for (FollowerProgress session : sessions.all()) {
+            from = session.sender == null ? from : Zxid.min(from, session.sender.retainAfter());
+        }
+        return from;
+    }
+
     /**
-     * Makes the next {@link #replicate} send an extra heartbeat and returns its sequence number. Followers with too
-     * many unanswered heartbeats are skipped and answer a later one.
+     * Makes the next {@link #replicate} send an extra heartbeat and returns its sequence number. Observers, and
+     * followers with too many unanswered heartbeats, are skipped and answer a later one.
      */
     long requestHeartbeat() {
         heartbeatRequested = true;
@@ -44,14 +70,20 @@ final class LeaderReplication {
         // Extra heartbeats do not delay the periodic ones, which go to every follower.
         boolean due = context.now - heartbeatAt
                 >= context.settings.timings().heartbeat().toNanos();
-        boolean beat = heartbeatRequested || due;
+        boolean extra = heartbeatRequested;
         heartbeatRequested = false;
         heartbeatAt = due ? context.now : heartbeatAt;
-        heartbeats += beat ? 1 : 0;
+        heartbeats += extra || due ? 1 : 0;
+        FollowerProgress admitted;
+        while ((admitted = observerSnapshots.next()) != null) {
+            startSender(admitted, epoch);
+        }
         FollowerProgress failed = null;
         for (FollowerProgress session : sessions.all()) {
             if (session != sessions.own()) {
-                replicate(session, established);
+                boolean observer = sessions.isObserver(session);
+                replicate(session, observer, established);
+                boolean beat = extra && !observer;
                 if (due || beat && !session.isBehindOnHeartbeats(heartbeats)) {
                     sendHeartbeat(session, epoch);
                 }
@@ -76,9 +108,10 @@ final class LeaderReplication {
                         context.diskWaitNanos()));
     }
 
-    private static void replicate(FollowerProgress session, boolean established) {
+    private static void replicate(FollowerProgress session, boolean observer, boolean established) {
         HistorySender sender = session.sender;
         if (sender != null) {
+            sender.setObserver(observer);
             sender.pump();
             if (established) {
                 sender.sendCommit();

@@ -36,6 +36,7 @@ final class LeaderSessions {
                 context.self,
                 context.storage,
                 context.newSession(),
+                false,
                 context.promise(),
                 context.history.durable(),
                 context.formation(),
@@ -64,6 +65,11 @@ final class LeaderSessions {
         return byPeer.values();
     }
 
+    /** A live view of the sessions of the peers with higher ids, in id order. */
+    Collection<FollowerProgress> after(PeerId peer) {
+        return byPeer.tailMap(peer, false).values();
+    }
+
     List<FollowerProgress> copy() {
         return List.copyOf(byPeer.values());
     }
@@ -75,16 +81,18 @@ final class LeaderSessions {
     // ---- opening and closing
 
     FollowerProgress open(Links.Link link, Message.FollowerInfo info) {
+        PeerSettings.Limits limits = context.settings.limits();
         FollowerProgress session = new FollowerProgress(
                 link.peer,
                 link.storage,
                 info.session(),
+                !link.listens,
                 info.promise(),
                 info.last(),
                 info.formation(),
                 info.replacesDamaged(),
                 context.now,
-                context.settings.limits().forwardCreditBytes());
+                context.membership().lists(link.peer) ? limits.forwardCreditBytes() : limits.observerCreditBytes());
         byPeer.put(link.peer, session);
         return session;
     }
@@ -93,7 +101,7 @@ final class LeaderSessions {
     void refuse(PeerId to, long session, Message.Rejection reason, String detail) {
         context.send(to, new Message.Reject(session, reason, detail, context.promise()));
         Links.Link link = context.links.to(to);
-        if (link != null && reason == Message.Rejection.FOREIGN_HISTORY) {
+        if (link != null && link.listens && reason == Message.Rejection.FOREIGN_HISTORY) {
             rejectedDirectories.put(to, link.storage);
         }
     }
@@ -129,8 +137,16 @@ final class LeaderSessions {
         FollowerProgress session = peer.equals(context.self) ? null : byPeer.remove(peer);
         if (session != null) {
             session.end();
-            former.put(peer, session);
+            if (!session.dialOnly) {
+                former.put(peer, session);
+            }
         }
+    }
+
+    /** Drops what is known about the ended sessions of an observer. */
+    void forget(PeerId peer) {
+        former.remove(peer);
+        rejectedDirectories.remove(peer);
     }
 
     /**
@@ -160,7 +176,35 @@ final class LeaderSessions {
         byPeer.clear();
     }
 
+    // ---- fitness
+
+    /** Why this follower is not fit to take over or to support a voter change, or null if it is. */
+    @Nullable
+    String unfitReason(FollowerProgress session) {
+        if (!session.upToDate) {
+            return "peer " + session.peer + " is still being synchronised";
+        }
+        String slow = slowDiskReason(session.peer, session.diskWaitNanos);
+        long silent = context.now - session.lastHeard;
+        return slow == null && silent > context.settings.timings().linkTimeout().toNanos()
+                ? "peer " + session.peer + " has been silent for " + silent / 1_000_000 + " ms"
+                : slow;
+    }
+
+    @Nullable
+    String slowDiskReason(PeerId peer, long diskWaitNanos) {
+        return diskWaitNanos > context.settings.timings().diskStall().toNanos() / 2
+                ? "the disk of peer " + peer + " is slow: a write has been waiting for " + diskWaitNanos / 1_000_000
+                        + " ms"
+                : null;
+    }
+
     // ---- quorums
+
+    /** Whether no active configuration lists this peer's id. Unlike a learner, it is not promoted automatically. */
+    boolean isObserver(FollowerProgress session) {
+        return !context.membership().lists(session.peer);
+    }
 
     boolean countsInDiscovery(FollowerProgress session) {
         return context.membership().countsInDiscovery(session.peer, session.storage);

@@ -8,6 +8,7 @@ import io.zab.message.Message;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,7 +113,8 @@ final class LeaderTransfer {
      */
     private @Nullable FollowerProgress bestTarget() {
         return sessions.all().stream()
-                .filter(session -> session != sessions.own() && unsuitableReason(session.peer, session) == null)
+                .filter(session -> session != sessions.own() && !sessions.isObserver(session))
+                .filter(session -> unsuitableReason(session.peer, session) == null)
                 .max(Comparator.<FollowerProgress>comparingInt(session -> context.links.applyRank(session.peer))
                         .thenComparing(session -> session.match)
                         .thenComparing(session -> -session.diskWaitNanos)
@@ -122,8 +124,9 @@ final class LeaderTransfer {
 
     /** Why this peer cannot be the target, or null if it can. */
     private @Nullable String unsuitableReason(PeerId peer, @Nullable FollowerProgress session) {
-        if (!context.settings.voters().contains(peer)) {
-            return "peer " + peer + " is not one of the voters " + context.settings.voters();
+        SortedSet<PeerId> voters = context.membership().newestVoters();
+        if (!voters.contains(peer)) {
+            return "peer " + peer + " is not one of the voters " + voters;
         }
         if (session == null) {
             return "peer " + peer + " does not follow this leader";
@@ -131,18 +134,7 @@ final class LeaderTransfer {
         if (!sessions.counts(session)) {
             return "peer " + peer + " is a learner, not a voting member";
         }
-        if (!session.upToDate) {
-            return "peer " + peer + " is still being synchronised";
-        }
-        long limit = context.settings.timings().diskStall().toNanos() / 2;
-        if (session.diskWaitNanos > limit) {
-            return "the disk of peer " + peer + " is slow: a write has been waiting for "
-                    + millis(session.diskWaitNanos);
-        }
-        long silent = context.now - session.lastHeard;
-        return silent > context.settings.timings().linkTimeout().toNanos()
-                ? "peer " + peer + " has been silent for " + millis(silent)
-                : null;
+        return sessions.unfitReason(session);
     }
 
     // ---- progress
@@ -203,10 +195,10 @@ final class LeaderTransfer {
     /**
      * Transfers leadership to this peer itself to start a new epoch. It has the whole log, so it need not wait. If its
      * followers are not a quorum, it falls back to an election, because the other peers would not learn of the
-     * transfer.
+     * transfer. So does a removed leader, which cannot start an epoch.
      */
     Transition completeToSelf(Reason reason, String detail) {
-        if (!sessions.acceptorsAreQuorum()) {
+        if (!sessions.acceptorsAreQuorum() || !context.counts()) {
             return Transition.look(context, reason, detail);
         }
         context.effects.mark(Mark.HANDED_OVER_TO_ITSELF);

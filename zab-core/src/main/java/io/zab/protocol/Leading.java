@@ -81,6 +81,12 @@ final class Leading extends PeerRole {
         return sessions.of(peer);
     }
 
+    /** Null until the leader is established. */
+    @Nullable
+    LeaderChanges changes() {
+        return broadcast == null ? null : broadcast.changes();
+    }
+
     @Override
     void enter() {
         context.election.clearSuspension();
@@ -144,7 +150,8 @@ final class Leading extends PeerRole {
             return onAckEpoch(session, ack);
         }
         if (message instanceof Message.ChunkReceived received) {
-            synchronisation.recordProgress();
+            synchronisation.recordProgressOf(session);
+            session.snapshotProgressAt = context.now;
             if (session.sender != null) {
                 session.sender.onChunkAcknowledged(received.offset());
             }
@@ -197,12 +204,13 @@ final class Leading extends PeerRole {
         if (link == null) {
             return Transition.STAY;
         }
-        Transition next = admission.admit(link, info, discovery.epoch(), discovery.hasOffered(link.storage));
+        Transition next =
+                admission.admit(link, info, discovery.epoch(), established(), discovery.hasOffered(link.storage));
         if (!next.stays() && broadcast != null) {
             return broadcast.leaderTransfer().completeToSelf(next.reason(), next.detail());
         }
         FollowerProgress session = sessions.of(from);
-        if (next.stays() && session != null) {
+        if (next.stays() && session != null && !session.dialOnly) {
             discovery.onIntroduced(session);
         }
         return next.stays() ? discovery.checkAdoption() : next;
@@ -239,16 +247,16 @@ final class Leading extends PeerRole {
     @Override
     Transition linkDown(PeerId peer, String detail) {
         sessions.end(peer);
+        if (established() && !context.membership().lists(peer)) {
+            sessions.forget(peer);
+            discovery.forget(peer);
+        }
         return checkRemainingVoters("link to peer " + peer + " lost: " + detail);
     }
 
     @Override
     Zxid retainAfter() {
-        Zxid from = super.retainAfter();
-        for (FollowerProgress session : sessions.all()) {
-            from = session.sender == null ? from : Zxid.min(from, session.sender.retainAfter());
-        }
-        return from;
+        return replication.retainAfter();
     }
 
     // ---- discovery
@@ -258,7 +266,7 @@ final class Leading extends PeerRole {
             return drop(session.peer, ack, Dropped.NOT_IN_THIS_PHASE);
         }
         session.ackEpoch = ack;
-        Transition next = discovery.onAckEpoch(session, ack);
+        Transition next = session.dialOnly ? Transition.STAY : discovery.onAckEpoch(session, ack);
         if (!next.stays()) {
             return next;
         }
@@ -287,9 +295,9 @@ final class Leading extends PeerRole {
                     "an ack of " + ack.durable() + ", which was never sent");
             return checkRemainingVoters("peer " + session.peer + " acknowledged a record that was never sent");
         }
-        synchronisation.recordProgress();
+        synchronisation.recordProgressOf(session);
         session.recordAck(ack.durable());
-        if (session != sessions.own()) {
+        if (session != sessions.own() && !session.dialOnly) {
             context.rollbackTracker.recordAcknowledged(session.peer, session.storage, ack.epoch(), ack.durable());
         }
         if (broadcast != null) {
@@ -333,7 +341,7 @@ final class Leading extends PeerRole {
     private Transition onHeartbeatAck(FollowerProgress session, Message.HeartbeatAck ack) {
         session.diskWaitNanos = ack.diskWaitNanos();
         session.heartbeatAnswered = Math.max(session.heartbeatAnswered, ack.sequence());
-        if (broadcast != null) {
+        if (broadcast != null && !sessions.isObserver(session)) {
             broadcast.onHeartbeatReply();
         }
         return Transition.STAY;

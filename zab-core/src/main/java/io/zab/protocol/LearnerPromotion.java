@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The learner cannot help commit its own promotion, because the old configuration stays active until then (rule B5).
  * This leader treats it as a voting member from the commit on. The seal records the commit for later readers of the
- * log.
+ * log. This class also seals the configurations of {@link LeaderChanges}.
  */
 final class LearnerPromotion {
     private final PeerContext context;
@@ -87,10 +87,11 @@ final class LearnerPromotion {
 
     /**
      * A learner that holds the epoch record, and thus everything committed in earlier epochs; null if there is none.
+     * An observer becomes a voter only on request (rule M3).
      */
     private @Nullable FollowerProgress nextLearner() {
         for (FollowerProgress session : sessions.all()) {
-            if (!sessions.counts(session) && !session.match.isBefore(epochRecord)) {
+            if (!sessions.isObserver(session) && !sessions.counts(session) && !session.match.isBefore(epochRecord)) {
                 return session;
             }
         }

@@ -1,7 +1,9 @@
 package io.zab.protocol;
 
 import io.zab.PeerId;
+import io.zab.Zxid;
 import io.zab.message.Message;
+import io.zab.message.Opening;
 import io.zab.message.PeerState;
 import io.zab.message.StorageId;
 import java.util.Collection;
@@ -17,6 +19,15 @@ final class Links {
         final PeerId peer;
         final long number;
         final StorageId storage;
+        /** The lower of the two peers' feature levels. */
+        final int level;
+        /** The peers in the other side's settings. */
+        final SortedSet<PeerId> listed;
+        /** False if the other side is dial-only. */
+        final boolean listens;
+
+        private final boolean startedWithData;
+
         long lastHeard;
         /**
          * The peers that the other side hears. Null until it reports them; the handshake has shown that both ways work.
@@ -26,15 +37,30 @@ final class Links {
 
         Message.@Nullable Notify latest;
 
-        Link(PeerId peer, long number, StorageId storage, long now) {
+        /** Whether the other side is dial-only and the last notification to it said that this peer is looking. */
+        boolean knowsOfElection;
+
+        Link(PeerId peer, long number, Opening opening, int level, SortedSet<PeerId> listed, long now) {
             this.peer = peer;
             this.number = number;
-            this.storage = storage;
+            this.storage = opening.storage();
+            this.level = level;
+            this.listed = listed;
+            this.listens = listed.contains(peer);
+            this.startedWithData = !opening.last().equals(Zxid.NONE);
             this.lastHeard = now;
+        }
+
+        /** Whether the other side has reported a log that is not empty. */
+        boolean hasData() {
+            return startedWithData || latest != null && !latest.own().last().equals(Zxid.NONE);
         }
     }
 
     private final TreeMap<PeerId, Link> links = new TreeMap<>();
+    /** The links to peers that are not dial-only. Elections look only at these. */
+    private final TreeMap<PeerId, Link> listening = new TreeMap<>();
+
     private final PeerId self;
     private final long timeoutNanos;
 
@@ -45,12 +71,20 @@ final class Links {
 
     void add(Link link) {
         links.put(link.peer, link);
+        if (link.listens) {
+            listening.put(link.peer, link);
+        }
     }
 
     /** Removes the link if it is the current one, and returns whether it was. */
     boolean remove(PeerId peer, long number) {
         Link link = links.get(peer);
-        return link != null && link.number == number && links.remove(peer) != null;
+        if (link == null || link.number != number) {
+            return false;
+        }
+        links.remove(peer);
+        listening.remove(peer);
+        return true;
     }
 
     @Nullable
@@ -61,7 +95,7 @@ final class Links {
     /** A peer that reports being the established leader of an epoch after {@code epoch}, or null. */
     @Nullable
     PeerId establishedAfter(long epoch) {
-        for (Link link : links.values()) {
+        for (Link link : listening.values()) {
             Message.Notify latest = link.latest;
             if (latest != null && latest.state() == PeerState.LEADING_ESTABLISHED && latest.epoch() > epoch) {
                 return link.peer;
@@ -86,10 +120,37 @@ final class Links {
         return links.values();
     }
 
-    /** The peers heard from within the link timeout. */
+    Collection<Link> listening() {
+        return listening.values();
+    }
+
+    /** A copy of the connected peers' ids. */
+    TreeSet<PeerId> peers() {
+        return new TreeSet<>(links.navigableKeySet());
+    }
+
+    boolean isAtLevelOne(PeerId peer) {
+        Link link = links.get(peer);
+        return link != null && link.level == 1;
+    }
+
+    /**
+     * The heard peers to report to {@code receiver}. Other dial-only peers are left out, or the traffic would grow with
+     * the square of their number.
+     */
+    SortedSet<PeerId> heardFor(PeerId receiver, long now) {
+        SortedSet<PeerId> heard = recentlyHeard(now);
+        Link link = links.get(receiver);
+        if (link != null && now - link.lastHeard <= timeoutNanos) {
+            heard.add(receiver);
+        }
+        return heard;
+    }
+
+    /** The listening peers heard from within the link timeout. */
     SortedSet<PeerId> recentlyHeard(long now) {
         TreeSet<PeerId> heard = new TreeSet<>();
-        for (Link link : links.values()) {
+        for (Link link : listening.values()) {
             if (now - link.lastHeard <= timeoutNanos) {
                 heard.add(link.peer);
             }

@@ -169,7 +169,7 @@ final class Looking extends PeerRole {
         if (context.self.equals(successor) && mayLead()) {
             return new Transition(new Leading(context, true), Reason.HANDED_OVER, "");
         }
-        for (Links.Link link : context.links.all()) {
+        for (Links.Link link : context.links.listening()) {
             if (link.latest != null) {
                 learnCommit(link.latest);
                 Transition next = maybeFollow(link.peer, link.latest);
@@ -212,6 +212,9 @@ final class Looking extends PeerRole {
     private Transition maybeFollow(PeerId from, Message.Notify notify) {
         Links.Link link = context.links.to(from);
         boolean prospective = notify.state() == PeerState.LEADING_PROSPECTIVE;
+        if (prospective && !context.settings.listens()) {
+            return Transition.STAY; // A dial-only peer accepts only established epochs (rule O2).
+        }
         boolean elected = votedFor.contains(from) || hasAcceptableEpoch(from, notify.epoch());
         boolean leads = notify.state() == PeerState.LEADING_ESTABLISHED || prospective && elected;
         if (!logSettled
@@ -247,7 +250,7 @@ final class Looking extends PeerRole {
     // ---- the vote
 
     private void revote() {
-        if (!logSettled) {
+        if (!logSettled || !context.settings.listens()) {
             return;
         }
         if (successor != null) {
@@ -257,7 +260,7 @@ final class Looking extends PeerRole {
         }
         candidate = isCandidate();
         Credentials best = candidate ? context.credentials() : null;
-        for (Links.Link link : context.links.all()) {
+        for (Links.Link link : context.links.listening()) {
             Credentials theirs = eligible(link);
             if (theirs != null && (best == null || theirs.compareTo(best) > 0)) {
                 best = theirs;
@@ -290,9 +293,12 @@ final class Looking extends PeerRole {
         if (!context.counts() || isDiskStalled()) {
             return false;
         }
+        if (LeaderBootstrap.obstacle(context) != null) {
+            return false;
+        }
         TreeSet<PeerId> connected = new TreeSet<>();
         connected.add(context.self);
-        for (Links.Link link : context.links.all()) {
+        for (Links.Link link : context.links.listening()) {
             if (context.links.isConnectedBothWays(link, context.now)
                     && membership.countsInDiscovery(link.peer, link.storage)) {
                 connected.add(link.peer);
@@ -339,7 +345,7 @@ final class Looking extends PeerRole {
         TreeSet<PeerId> supporters = new TreeSet<>();
         supporters.add(context.self);
         boolean unanimous = true;
-        for (Links.Link link : context.links.all()) {
+        for (Links.Link link : context.links.listening()) {
             if (!context.membership().countsInDiscovery(link.peer, link.storage)) {
                 continue;
             }

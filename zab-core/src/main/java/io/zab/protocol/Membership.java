@@ -12,11 +12,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The voting members according to this peer's log (rules B1 to B6). All quorum decisions go through this class; none is
- * computed from the size of a list. A log is in one of three states:
+ * The voting members according to this peer's log (rules B1 to B6 and M1). All quorum decisions go through this class;
+ * none is computed from the size of a list. A log is in one of three states:
  *
  * <ul>
  *   <li><em>Virgin</em>: it holds no configuration.
@@ -31,10 +32,17 @@ final class Membership {
     /** The active configurations, newest first. An array, because it is scanned for each follower in every round. */
     private final Configuration[] active;
 
+    private final TreeSet<PeerId> ids = new TreeSet<>();
+
     private Membership(SortedSet<PeerId> listed, boolean formed, List<Configuration> active) {
         this.listed = listed;
         this.formed = formed;
         this.active = active.toArray(Configuration[]::new);
+        if (formed) {
+            active.forEach(configuration -> ids.addAll(configuration.voters().keySet()));
+        } else {
+            ids.addAll(listed);
+        }
     }
 
     static Membership of(List<ConfigurationEntry> entries, Zxid committed, SortedSet<PeerId> listed) {
@@ -75,6 +83,30 @@ final class Membership {
         return isUnconfigured() ? null : active[0];
     }
 
+    /** The ids in any active configuration, or the listed voters until the log holds a seal. */
+    SortedSet<PeerId> ids() {
+        return Collections.unmodifiableSortedSet(ids);
+    }
+
+    /** Whether this id is one of the {@link #ids}, whatever its directory. Any other peer is an observer. */
+    boolean lists(PeerId peer) {
+        return ids.contains(peer);
+    }
+
+    /** The ids in the newest configuration, or the listed voters until the log holds a seal. */
+    SortedSet<PeerId> newestVoters() {
+        return formed ? new TreeSet<>(active[0].voters().keySet()) : listed;
+    }
+
+    /** Whether the active configurations list different voters. */
+    boolean isChangingVoters() {
+        return formed
+                && !active[0]
+                        .voters()
+                        .keySet()
+                        .equals(active[active.length - 1].voters().keySet());
+    }
+
     /** Whether any active configuration registers this directory, as a current, outgoing or incoming voter. */
     boolean registers(PeerId peer, StorageId storage) {
         for (Configuration each : active) {
@@ -86,15 +118,16 @@ final class Membership {
     }
 
     /**
-     * Whether this directory is a voting member, that is, registered in every active configuration. Without a
-     * configuration, any directory of a listed voter is.
+     * Whether this directory is a voting member: an active configuration lists the peer, and every one that does
+     * registers this directory (rule M1). Without a configuration, any directory of a listed voter is.
      */
     boolean counts(PeerId peer, StorageId storage) {
-        if (!listed.contains(peer)) {
+        if (!lists(peer)) {
             return false;
         }
         for (Configuration configuration : active) {
-            if (!configuration.binds(peer, storage)) {
+            if (!configuration.binds(peer, storage)
+                    && (!formed || configuration.voters().containsKey(peer))) {
                 return false;
             }
         }

@@ -17,6 +17,7 @@ import io.zab.message.Sighting;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -35,11 +36,11 @@ public final class Peer {
     private final PeerContext context;
     private final GracefulShutdown shutdown;
     private final SnapshotPublisher snapshots;
+    private final LinkMonitor linkMonitor;
     /** The state of the data directory when this process started. */
     private final Opening stateAtStart;
 
     private PeerRole role;
-    private long linkPingAt;
     private boolean started;
     private boolean ready;
     private boolean hasServed;
@@ -56,6 +57,7 @@ public final class Peer {
     public Peer(PeerSettings settings, Recovered recovered, Effects effects, RandomGenerator random) {
         context = new PeerContext(settings, recovered, effects, random);
         this.shutdown = new GracefulShutdown(context);
+        linkMonitor = new LinkMonitor(context);
         role = new Stopped(context);
         stateAtStart = Opening.of(recovered, settings.boot());
         snapshots = new SnapshotPublisher(
@@ -102,13 +104,9 @@ public final class Peer {
             snapshots.publishDurable();
         }
         context.feed.pump();
-        if (context.now - linkPingAt >= 0) {
-            linkPingAt = context.now + context.settings.timings().heartbeat().toNanos();
-            Message.LinkPing ping = new Message.LinkPing(context.links.recentlyHeard(context.now));
-            for (Links.Link link : context.links.all()) {
-                context.send(link.peer, ping);
-            }
-            breakSilentLinks();
+        for (Links.Link silent : linkMonitor.ping()) {
+            linkMonitor.disconnect(silent);
+            linkDown(silent.peer, silent.number, "silent");
         }
         reportReady();
         if (context.submissions.superseded() && role.role() != Role.STOPPED) {
@@ -117,20 +115,6 @@ public final class Peer {
         String contradiction = context.settingsConflict();
         if (contradiction != null && role.role() != Role.STOPPED) {
             close(Reason.CONFIGURATION_REFUSED, contradiction);
-        }
-    }
-
-    /**
-     * Closes silent links. A half-open connection stays silent forever; only reconnecting shows if the peer is alive.
-     */
-    private void breakSilentLinks() {
-        long silence = 2 * context.settings.timings().followerTimeout().toNanos();
-        for (Links.Link link : List.copyOf(context.links.all())) {
-            if (context.now - link.lastHeard > silence) {
-                context.effects.mark(Mark.SILENT_LINK_BROKEN);
-                context.effects.disconnect(link.peer, link.number, "silent for " + silence / 1_000_000 + " ms");
-                linkDown(link.peer, link.number, "silent");
-            }
         }
     }
 
@@ -145,35 +129,50 @@ public final class Peer {
                 || role instanceof Following following && following.upToDate();
     }
 
+    /** Reports a new link at feature level 1, where both peers list the same voters. */
+    public void linkUp(PeerId peer, long link, Opening theirs) {
+        linkUp(peer, link, theirs, 1, context.settings.voters());
+    }
+
     /**
      * Reports a new link. Any earlier link to the same peer must already have been reported as down.
      *
      * @param theirs the remote process and the state of its data directory at startup
+     * @param level the lower of the two peers' feature levels
+     * @param listed the peers in the remote process's settings; it is dial-only if it is not among them
      */
-    public void linkUp(PeerId peer, long link, Opening theirs) {
-        if (!context.settings.voters().contains(peer) || peer.equals(context.self)) {
+    public void linkUp(PeerId peer, long link, Opening theirs, int level, SortedSet<PeerId> listed) {
+        if (level == 1 && !context.settings.voters().contains(peer) || peer.equals(context.self)) {
             return;
         }
         Links.Link former = context.links.to(peer);
         if (former != null) {
             linkDown(peer, former.number, "replaced by another link");
         }
+        Links.Link added = new Links.Link(peer, link, theirs, level, listed, context.now);
+        context.links.add(added);
+        if (added.listens) {
+            checkForRollback(peer, theirs);
+        }
+        context.notify(peer, role);
+        step(role.linkUp(peer));
+    }
+
+    private void checkForRollback(PeerId peer, Opening theirs) {
         context.rollbackTracker.checkOnConnect(peer, theirs);
-        context.links.add(new Links.Link(peer, link, theirs.storage(), context.now));
         Sighting forgotten = context.rollbackTracker.rollbackEvidence(peer, theirs);
         if (forgotten != null) {
             String reason =
                     LeaderRollbackCheck.describe(forgotten, theirs.promise().epoch(), theirs.last());
             context.send(peer, new Message.Forgotten(forgotten, reason));
         }
-        context.notify(peer, role);
-        step(role.linkUp(peer));
     }
 
     /** Reports that a link is down. */
     public void linkDown(PeerId peer, long link, String detail) {
         if (context.links.remove(peer, link)) {
             step(role.linkDown(peer, detail));
+            context.rollbackTracker.onDisconnected(peer);
         }
     }
 
@@ -249,6 +248,11 @@ public final class Peer {
         context.effects.transferred(
                 transfer,
                 "peer " + context.self + " is not the leader" + (other ? "; send the request to peer " + leader : ""));
+    }
+
+    /** Requests a change of the voters. {@link Effects#changed} reports the outcome exactly once. */
+    public void change(ChangeRequest request) {
+        LeaderChanges.route(context, role, request);
     }
 
     /**
@@ -404,6 +408,11 @@ public final class Peer {
     /** Returns the last zxid that each other voting member of this peer's epoch is known to have stored. */
     public Map<PeerId, Zxid> storedByOthers() {
         return Replicas.stored(context, role);
+    }
+
+    /** Returns the state of the connected observers. Only a leader knows their progress. */
+    public List<PeerStatus.Other> observers() {
+        return PeerStatus.others(PeerMembers.of(context).observers(), context, role);
     }
 
     /** Returns an immutable view of the peer's current state. */

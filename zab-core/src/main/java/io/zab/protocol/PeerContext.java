@@ -13,6 +13,8 @@ import io.zab.message.Recovered;
 import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -112,14 +114,25 @@ final class PeerContext {
 
     /** Whether this peer is a voting member according to its own log. */
     boolean counts() {
-        return membership().counts(self, storage);
+        return settings.listens() && membership().counts(self, storage);
+    }
+
+    /** The connected voters that run at feature level 1, in a new list. */
+    List<PeerId> levelOneVoters() {
+        List<PeerId> found = new ArrayList<>();
+        for (Links.Link link : links.listening()) {
+            if (link.level == 1 && membership().lists(link.peer)) {
+                found.add(link.peer);
+            }
+        }
+        return found;
     }
 
     /** Whether this peer and the connected peers are a quorum. */
     boolean quorumIsLinked() {
         TreeSet<PeerId> reachable = new TreeSet<>();
         reachable.add(self);
-        for (Links.Link link : links.all()) {
+        for (Links.Link link : links.listening()) {
             if (membership().countsInDiscovery(link.peer, link.storage)) {
                 reachable.add(link.peer);
             }
@@ -203,15 +216,21 @@ final class PeerContext {
         }
     }
 
-    /** Sends this peer's current state to all connected peers. */
+    /** Sends this peer's current state to all connected peers. Dial-only peers are not told of changing votes. */
     void notifyAll(PeerRole role) {
         for (Links.Link link : links.all()) {
-            notify(link.peer, role);
+            if (!link.knowsOfElection || !(role instanceof Looking)) {
+                notify(link.peer, role);
+            }
         }
     }
 
     void notify(PeerId to, PeerRole role) {
         Looking looking = role instanceof Looking ? (Looking) role : null;
+        Links.Link link = links.to(to);
+        if (link != null) {
+            link.knowsOfElection = looking != null && !link.listens;
+        }
         send(
                 to,
                 new Message.Notify(
@@ -219,7 +238,7 @@ final class PeerContext {
                         credentials(),
                         looking == null ? null : looking.vote(),
                         looking != null && looking.candidate(),
-                        links.recentlyHeard(now),
+                        links.heardFor(to, now),
                         role.leader(),
                         role.epoch(),
                         history.committedPlace()));

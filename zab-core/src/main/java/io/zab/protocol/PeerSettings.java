@@ -11,12 +11,14 @@ import java.util.SortedSet;
  * The fixed settings of a peer.
  *
  * @param self this peer's id
- * @param voters the ids of all voters, including this peer
+ * @param voters the listed peers, who bootstrap a new cluster. At level 1 they are the voters for ever. At level 2 the
+ *     log decides who votes, and a peer that is not in its own list is dial-only
  * @param priority breaks ties between candidates with equal histories, before the id does
  * @param boot the id of this process (rule A1)
  * @param payloadBytesMax the largest payload; stored in the configuration record
  * @param timings timeouts and intervals
  * @param limits size limits
+ * @param level the feature level: 1, or 2 for voter changes and observers
  */
 public record PeerSettings(
         PeerId self,
@@ -25,7 +27,36 @@ public record PeerSettings(
         BootId boot,
         int payloadBytesMax,
         Timings timings,
-        Limits limits) {
+        Limits limits,
+        int level) {
+    /** The most voters that a change may leave. */
+    public static final int VOTERS_MAX = 9;
+
+    /** The most observers that a leader serves. */
+    public static final int OBSERVERS_MAX = 128;
+
+    /** Creates settings for level 1. */
+    public PeerSettings(
+            PeerId self,
+            SortedSet<PeerId> voters,
+            int priority,
+            BootId boot,
+            int payloadBytesMax,
+            Timings timings,
+            Limits limits) {
+        this(self, voters, priority, boot, payloadBytesMax, timings, limits, 1);
+    }
+
+    /** Returns a copy with another feature level. */
+    public PeerSettings atLevel(int other) {
+        return new PeerSettings(self, voters, priority, boot, payloadBytesMax, timings, limits, other);
+    }
+
+    /** Returns whether this peer accepts connections. A peer that does not is dial-only and can never vote. */
+    public boolean listens() {
+        return voters.contains(self);
+    }
+
     /**
      * Timeouts and intervals. {@code io.zab.Timeouts} validates the relations between them.
      *
@@ -92,6 +123,7 @@ public record PeerSettings(
             long catchUpLogBytes) {
         private static final long COUNTERS_LEFT = 1 << 20;
         private static final int CATCH_UP_WINDOWS = 32;
+        private static final int OBSERVER_DIVISOR = 8;
 
         /** Creates limits that count no overhead and retain 32 follower windows of log for a lagging receiver. */
         public Limits(
@@ -123,6 +155,16 @@ public record PeerSettings(
         /** Returns the bytes that {@code batch} counts against a limit. */
         int weigh(Batch batch) {
             return batch.lengthBytes() + batchOverheadBytes;
+        }
+
+        /** Returns the most data sent to one observer and not yet acknowledged. */
+        public long observerWindowBytes() {
+            return Math.max(1, followerWindowBytes / OBSERVER_DIVISOR);
+        }
+
+        /** Returns the most data forwarded by one observer and not yet batched. */
+        public long observerCreditBytes() {
+            return Math.max(1, forwardCreditBytes / OBSERVER_DIVISOR);
         }
 
         /** Returns the default limits. */

@@ -6,6 +6,7 @@ import io.zab.Zxid;
 import io.zab.message.FormationId;
 import io.zab.message.StorageId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @param formation the cluster identity in the log, or null
  * @param requests the number of unfinished application requests
  * @param reads the number of unfinished application reads
- * @param peers the other peers
+ * @param peers the other peers that an active configuration lists, or the other listed peers before bootstrap
  * @param missing why it is not ready, or null if it is ready
+ * @param members the voters and observers
  */
 public record PeerStatus(
         Role role,
@@ -48,16 +50,51 @@ public record PeerStatus(
         int requests,
         int reads,
         List<Other> peers,
-        @Nullable String missing) {
+        @Nullable String missing,
+        PeerMembers members) {
+    /** Creates the status of a peer whose members are not known yet. */
+    public PeerStatus(
+            Role role,
+            @Nullable PeerId leader,
+            long epoch,
+            boolean established,
+            long promisedEpoch,
+            Zxid last,
+            Zxid durable,
+            Zxid committed,
+            Zxid applied,
+            boolean ready,
+            boolean counts,
+            boolean formed,
+            @Nullable FormationId formation,
+            int requests,
+            int reads,
+            List<Other> peers,
+            @Nullable String missing) {
+        this(
+                role,
+                leader,
+                epoch,
+                established,
+                promisedEpoch,
+                last,
+                durable,
+                committed,
+                applied,
+                ready,
+                counts,
+                formed,
+                formation,
+                requests,
+                reads,
+                peers,
+                missing,
+                PeerMembers.UNKNOWN);
+    }
+
     static PeerStatus of(PeerContext context, PeerRole role, boolean ready) {
         boolean established = role instanceof Leading leading && leading.established()
                 || role instanceof Following following && following.upToDate();
-        List<Other> others = new ArrayList<>();
-        for (PeerId peer : context.settings.voters()) {
-            if (!peer.equals(context.self)) {
-                others.add(Other.of(peer, context, role));
-            }
-        }
         boolean formed = context.membership().formed();
         return new PeerStatus(
                 role.role(),
@@ -70,13 +107,25 @@ public record PeerStatus(
                 context.history.committed(),
                 context.feed.applied(),
                 ready,
-                !formed || context.counts(),
+                formed ? context.counts() : context.settings.listens(),
                 formed,
                 context.formation(),
                 context.submissions.unsettled(),
                 context.barriers.unanswered(),
-                others,
-                ready ? null : missing(context, role, established));
+                others(context.membership().ids(), context, role),
+                ready ? null : missing(context, role, established),
+                PeerMembers.of(context));
+    }
+
+    /** The state of these peers, except this one. */
+    static List<Other> others(Collection<PeerId> peers, PeerContext context, PeerRole role) {
+        List<Other> others = new ArrayList<>();
+        for (PeerId peer : peers) {
+            if (!peer.equals(context.self)) {
+                others.add(Other.of(peer, context, role));
+            }
+        }
+        return others;
     }
 
     /** Returns a copy that is not ready, for a reason outside the protocol. */
@@ -107,7 +156,8 @@ public record PeerStatus(
                 requests,
                 reads,
                 peers,
-                reason);
+                reason,
+                members);
     }
 
     private static String missing(PeerContext context, PeerRole role, boolean established) {

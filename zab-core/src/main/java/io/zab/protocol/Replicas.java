@@ -15,7 +15,7 @@ final class Replicas {
     /** Returns the last zxid that each other voting member of this peer's epoch is known to have stored. */
     static Map<PeerId, Zxid> stored(PeerContext context, PeerRole role) {
         Map<PeerId, Zxid> stored = new TreeMap<>();
-        for (Links.Link link : context.links.all()) {
+        for (Links.Link link : context.links.listening()) {
             Zxid zxid = stored(link, context, role);
             if (zxid != null
                     && context.links.isConnectedBothWays(link, context.now)

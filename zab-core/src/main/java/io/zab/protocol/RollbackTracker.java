@@ -10,10 +10,12 @@ import io.zab.message.Place;
 import io.zab.message.Sighting;
 import io.zab.message.StorageId;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 final class RollbackTracker {
     /** The most directories tracked per peer, in addition to those registered in the log. */
     private static final int OTHERS_MAX = 8;
+
+    /** The most peers tracked that are neither connected nor registered, such as removed voters. */
+    private static final int DEPARTED_MAX = 16;
 
     /**
      * The observations of one directory.
@@ -47,7 +52,7 @@ final class RollbackTracker {
     /** The directories of each peer, least recently updated first. */
     private final TreeMap<PeerId, LinkedHashMap<StorageId, Known>> directories = new TreeMap<>();
 
-    /** The most recently connected process of each peer. */
+    /** The process of each connected peer. */
     private final TreeMap<PeerId, BootId> linked = new TreeMap<>();
 
     /**
@@ -83,6 +88,29 @@ final class RollbackTracker {
         if (another && known.own.exceeds(process.promise().epoch(), process.last())) {
             markRolledBack(peer, process.storage());
         }
+    }
+
+    /** Records that the link to a peer is down, and evicts peers that have left the cluster if there are too many. */
+    void onDisconnected(PeerId peer) {
+        linked.remove(peer);
+        evictDeparted();
+    }
+
+    /** Evicts the peers with the lowest accepted epochs, which have been gone longest. */
+    private void evictDeparted() {
+        if (directories.size() <= DEPARTED_MAX) {
+            return;
+        }
+        List<PeerId> departed = new ArrayList<>(directories.keySet());
+        departed.removeIf(peer ->
+                linked.containsKey(peer) || known(peer).anyMatch(each -> isRegistered.test(peer, each.own.storage())));
+        departed.sort(Comparator.comparingLong(peer ->
+                known(peer).mapToLong(each -> each.all().promise()).max().orElse(0)));
+        departed.subList(0, Math.max(0, departed.size() - DEPARTED_MAX)).forEach(directories::remove);
+    }
+
+    private Stream<Known> known(PeerId peer) {
+        return directories.getOrDefault(peer, new LinkedHashMap<>()).values().stream();
     }
 
     /** Records that the directory has accepted {@code epoch}. */
@@ -122,6 +150,7 @@ final class RollbackTracker {
         Known reported = new Known(known.own, known.reported.and(sighting), known.process);
         if (!reported.all().equals(known.all())) {
             store(reported);
+            evictDeparted();
         }
     }
 

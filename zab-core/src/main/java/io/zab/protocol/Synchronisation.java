@@ -42,9 +42,15 @@ final class Synchronisation {
         return formsCluster;
     }
 
-    /** Restarts the timeout because a peer has made progress. */
-    void recordProgress() {
+    private void recordProgress() {
         progressAt = context.now;
+    }
+
+    /** Restarts the timeout for a follower's progress. An observer must not prolong an attempt that lacks voters. */
+    void recordProgressOf(FollowerProgress session) {
+        if (!sessions.isObserver(session)) {
+            recordProgress();
+        }
     }
 
     /** Fixes this log as the initial history, appends the epoch record and starts synchronising the followers. */

@@ -86,7 +86,7 @@ class BatchOverheadTest {
     @Test
     void longQueueOfForwardedRequestsIsMergedInOrder() {
         FollowerProgress session = new FollowerProgress(
-                PeerId.of(1), OnePeer.storage(1), 1, promise(1, 3), Zxid.NONE, null, false, 0, WIDE);
+                PeerId.of(1), OnePeer.storage(1), 1, false, promise(1, 3), Zxid.NONE, null, false, 0, WIDE);
         for (int i = 0; i < 10_000; i++) {
             session.queueForwarded(tinyBlock(), PeerSettings.Limits.defaults());
         }

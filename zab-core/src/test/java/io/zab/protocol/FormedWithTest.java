@@ -67,7 +67,8 @@ class FormedWithTest {
     void reportsDifferentPeerList() {
         assertThat(FormedWith.contradiction(settings(4, 1 << 20), sealed()))
                 .isEqualTo("the cluster was formed by the peers [1, 2, 3], here peers(...) lists [1, 2, 3, 4]. List the"
-                        + " original peers");
+                        + " original peers, or use dynamicMembership() if the voters were changed or restored"
+                        + " from a backup");
     }
 
     /** The next bootstrap attempt uses the current settings. */

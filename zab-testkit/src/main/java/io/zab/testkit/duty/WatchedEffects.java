@@ -11,6 +11,8 @@ import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Barrier;
+import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Dropped;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Mark;
@@ -80,6 +82,11 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
     @Override
     public void transferred(Transfer transfer, @Nullable String reason) {
         outside.transferred(transfer, reason);
+    }
+
+    @Override
+    public void changed(ChangeRequest request, ChangeOutcome outcome) {
+        outside.changed(request, outcome);
     }
 
     @Override

@@ -1,0 +1,182 @@
+package io.zab.protocol;
+
+import io.zab.PeerId;
+import io.zab.Zxid;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a leader may append one requested voter change (rule M7). An appended change cannot be cancelled, and
+ * blocks the cluster unless a majority of the old voters and a majority of the new ones acknowledge it. The guards
+ * protect availability; quorums overlap without them.
+ */
+final class ChangeGuards {
+    private final PeerContext context;
+    private final LeaderSessions sessions;
+    private final ChangeRequest request;
+    /** The commit point when the request arrived. */
+    private final Zxid committed;
+    /** The first heartbeat after the request arrived. A peer that answers it was alive at that time. */
+    private final long heartbeat;
+
+    ChangeGuards(PeerContext context, LeaderSessions sessions, ChangeRequest request, long heartbeat) {
+        this.context = context;
+        this.sessions = sessions;
+        this.request = request;
+        this.committed = context.history.committed();
+        this.heartbeat = heartbeat;
+    }
+
+    /** Explains that these peers prevent the use of level 2. */
+    static String upgradeAdvice(Collection<PeerId> peers) {
+        return "voter changes and observers need feature level 2 on every connected voter, but peers " + peers
+                + " run at level 1. Upgrade them if necessary, and restart them with dynamicMembership()";
+    }
+
+    /** Whether a quorum has confirmed, since the request arrived, that no later leader exists. */
+    boolean isLeadershipConfirmed() {
+        TreeSet<PeerId> answered = new TreeSet<>();
+        for (FollowerProgress session : sessions.all()) {
+            if (sessions.counts(session) && (session == sessions.own() || session.heartbeatAnswered >= heartbeat)) {
+                answered.add(session.peer);
+            }
+        }
+        return context.membership().isQuorum(answered);
+    }
+
+    // ---- conditions that need an operator
+
+    /** Why the change must be refused now, or null if it may be appended or may wait. */
+    @Nullable
+    String refusal(SortedSet<PeerId> before, SortedSet<PeerId> after) {
+        if (after.isEmpty() || after.size() > PeerSettings.VOTERS_MAX) {
+            return "the change would leave " + after.size() + " voters, but a cluster has 1 to "
+                    + PeerSettings.VOTERS_MAX
+                    + (after.isEmpty()
+                            ? ". Keep a voter, or add one in the same change"
+                            : ". Run further nodes as observers");
+        }
+        List<PeerId> levelOne = context.levelOneVoters();
+        after.stream()
+                .filter(peer -> !before.contains(peer) && context.links.isAtLevelOne(peer))
+                .forEach(levelOne::add);
+        if (!levelOne.isEmpty()) {
+            return upgradeAdvice(levelOne);
+        }
+        for (PeerId peer : after) {
+            String wrong = settingsProblem(peer, !before.contains(peer), after);
+            if (wrong != null) {
+                return wrong;
+            }
+        }
+        // An added peer may still be starting, so the request waits for it.
+        String lost = missingMajority(before, after, peer -> before.contains(peer) ? unreachableReason(peer) : null);
+        return lost == null ? null : lost + ". Start or reconnect the missing peers, or remove them first";
+    }
+
+    private @Nullable String settingsProblem(PeerId peer, boolean added, SortedSet<PeerId> after) {
+        Links.Link link = context.links.to(peer);
+        SortedSet<PeerId> listed =
+                peer.equals(context.self) ? context.settings.voters() : link == null ? null : link.listed;
+        if (listed == null) {
+            return null;
+        }
+        if (added && !listed.contains(peer)) {
+            return "peer " + peer
+                    + " was started with observer() and opens no port, so it cannot vote. " + "Restart it with "
+                    + "dynamicMembership() and with " + after + " in peers(...)";
+        }
+        // Of any two voters, the one that was added later then knows the address of the other.
+        if (added && !listed.containsAll(after)) {
+            return "peer " + peer + " lists " + listed + " in peers(...), but an added voter must list all of " + after
+                    + ". Restart it with the full list";
+        }
+        // Bootstrap needs all listed peers, so a list that includes a majority also includes a holder of the data.
+        long known = after.stream().filter(listed::contains).count();
+        return request.settingsUpdated() || 2 * known > after.size()
+                ? null
+                : "peer " + peer + " lists " + listed + " in peers(...), which is no majority of " + after
+                        + ", so it could form a second cluster after losing its data directory. Put all new voters "
+                        + "into its settings. Then restart it, or repeat the request with settingsUpdated()";
+    }
+
+    private @Nullable String unreachableReason(PeerId peer) {
+        Links.Link link = context.links.to(peer);
+        if (peer.equals(context.self) || link != null && context.links.isConnectedBothWays(link, context.now)) {
+            return null;
+        }
+        return "peer " + peer + (link == null ? " is not connected" : " does not respond");
+    }
+
+    // ---- conditions that may come true by themselves
+
+    /** What the change has to wait for, or null if it may be appended now. */
+    @Nullable
+    String waitReason(SortedSet<PeerId> before, SortedSet<PeerId> after) {
+        for (PeerId peer : after) {
+            String unready = before.contains(peer) ? null : addedUnreadyReason(peer, after);
+            if (unready != null) {
+                return unready;
+            }
+        }
+        String unfit = missingMajority(before, after, peer -> before.contains(peer) ? voterUnfitReason(peer) : null);
+        return unfit == null ? null : unfit + ". Repeat the request when these peers have recovered";
+    }
+
+    private @Nullable String addedUnreadyReason(PeerId peer, SortedSet<PeerId> after) {
+        if (context.links.to(peer) == null) {
+            return "peer " + peer + " is not connected. Start it with dynamicMembership() and with " + after
+                    + " in peers(...), and repeat the request";
+        }
+        FollowerProgress session = sessions.of(peer);
+        String unfit = unfitReason(peer, session);
+        if (unfit == null && session != null && session.match.isBefore(committed)) {
+            unfit = "peer " + peer + " holds the log only up to " + session.match + " of " + committed;
+        }
+        return unfit == null ? null : unfit + ". Check its status, and repeat the request when it has caught up";
+    }
+
+    private @Nullable String voterUnfitReason(PeerId peer) {
+        FollowerProgress session = sessions.of(peer);
+        return session != null && !sessions.counts(session)
+                ? "the new data directory of peer " + peer + " is not registered yet"
+                : unfitReason(peer, session);
+    }
+
+    private @Nullable String unfitReason(PeerId peer, @Nullable FollowerProgress session) {
+        if (session == null) {
+            return "peer " + peer + " does not follow this leader";
+        }
+        if (session == sessions.own()) {
+            return sessions.slowDiskReason(peer, context.diskWaitNanos());
+        }
+        String unfit = sessions.unfitReason(session);
+        return unfit == null && session.heartbeatAnswered < heartbeat
+                ? "peer " + peer + " has not responded since the request arrived"
+                : unfit;
+    }
+
+    /** Describes the first of the two voter sets in which the peers without a problem are no majority, or null. */
+    private static @Nullable String missingMajority(
+            SortedSet<PeerId> before, SortedSet<PeerId> after, Function<PeerId, @Nullable String> problem) {
+        for (SortedSet<PeerId> voters : List.of(before, after)) {
+            List<String> problems = new ArrayList<>();
+            for (PeerId peer : voters) {
+                String found = problem.apply(peer);
+                if (found != null) {
+                    problems.add(found);
+                }
+            }
+            if (2 * problems.size() >= voters.size()) {
+                return "the " + (voters.equals(before) ? "current" : "new") + " voters " + voters
+                        + " have no working majority: " + String.join("; ", problems);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,41 @@
+package io.zab.protocol;
+
+import io.zab.message.Message;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Pings every link once per heartbeat interval and finds the links that have gone silent. */
+final class LinkMonitor {
+    private final PeerContext context;
+    private long pingAt;
+
+    LinkMonitor(PeerContext context) {
+        this.context = context;
+    }
+
+    /** The silence after which a link is closed. A half-open connection would otherwise stay silent forever. */
+    private long silenceMaxNanos() {
+        return 2 * context.settings.timings().followerTimeout().toNanos();
+    }
+
+    /** Sends the pings if they are due, and then returns the silent links. Called once per round. */
+    List<Links.Link> ping() {
+        if (context.now - pingAt < 0) {
+            return List.of();
+        }
+        pingAt = context.now + context.settings.timings().heartbeat().toNanos();
+        List<Links.Link> silent = new ArrayList<>();
+        for (Links.Link link : context.links.all()) {
+            context.send(link.peer, new Message.LinkPing(context.links.heardFor(link.peer, context.now)));
+            if (context.now - link.lastHeard > silenceMaxNanos()) {
+                silent.add(link);
+            }
+        }
+        return silent;
+    }
+
+    void disconnect(Links.Link silent) {
+        context.effects.mark(Mark.SILENT_LINK_BROKEN);
+        context.effects.disconnect(silent.peer, silent.number, "silent for " + silenceMaxNanos() / 1_000_000 + " ms");
+    }
+}

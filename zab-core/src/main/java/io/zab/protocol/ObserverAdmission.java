@@ -1,0 +1,61 @@
+package io.zab.protocol;
+
+import io.zab.PeerId;
+import io.zab.message.Message;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a leader accepts an observer, and opens the sessions of dial-only nodes (rules O1 to O3). These
+ * bypass {@link Discovery} and the rollback checks: no quorum depends on them, so they need no state beyond their
+ * session.
+ */
+final class ObserverAdmission {
+    private final PeerContext context;
+    private final LeaderSessions sessions;
+
+    ObserverAdmission(PeerContext context, LeaderSessions sessions) {
+        this.context = context;
+        this.sessions = sessions;
+    }
+
+    /**
+     * Why an established leader cannot take this peer at present, or null. A prospective leader must not ask, because
+     * the history that it adopts may make the peer a voter (rule M6).
+     */
+    @Nullable
+    String refusal(Links.Link link) {
+        if (context.membership().lists(link.peer)) {
+            return link.listens
+                    ? null
+                    : "this observer has the id " + link.peer + ", which belongs to a voter. Give it another id";
+        }
+        List<PeerId> levelOne = context.levelOneVoters();
+        if (!levelOne.isEmpty()) {
+            return ChangeGuards.upgradeAdvice(levelOne);
+        }
+        long observers = sessions.all().stream()
+                .filter(session -> session != sessions.own() && sessions.isObserver(session))
+                .count();
+        return observers < PeerSettings.OBSERVERS_MAX
+                ? null
+                : "the leader already serves " + PeerSettings.OBSERVERS_MAX
+                        + " observers, which is the limit. Stop one of them, or run a second cluster";
+    }
+
+    /** Offers the established epoch to a dial-only node. The leader never gives up its epoch for one. */
+    void admitDialOnly(Links.Link link, Message.FollowerInfo info, long epoch) {
+        if (info.promise().epoch() > epoch) {
+            sessions.refuse(
+                    link.peer,
+                    info.session(),
+                    Message.Rejection.EPOCH_TOO_OLD,
+                    "this observer has accepted epoch " + info.promise() + ", but the leader's epoch is " + epoch
+                            + ". If this persists, delete the observer's data directory");
+            return;
+        }
+        FollowerProgress session = sessions.open(link, info);
+        session.epochOffered = true;
+        context.sendOnceDurable(link.peer, new Message.NewEpoch(session.session, epoch));
+    }
+}
