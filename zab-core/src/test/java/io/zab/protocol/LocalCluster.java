@@ -11,7 +11,6 @@ import io.zab.message.BootId;
 import io.zab.message.Message;
 import io.zab.message.Opening;
 import io.zab.message.ReadOp;
-import io.zab.message.ReadResult;
 import io.zab.message.Recovered;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
@@ -20,10 +19,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,23 +34,57 @@ final class LocalCluster {
     private static final long MS = 1_000_000;
 
     final TreeMap<PeerId, Node> nodes = new TreeMap<>();
-    private final TreeSet<PeerId> voters = new TreeSet<>();
     private final ArrayDeque<Runnable> network = new ArrayDeque<>();
     private long now = 1;
     private long links;
+    private int starts;
     boolean disksPaused;
 
     LocalCluster(int size) {
-        for (int i = 1; i <= size; i++) {
-            voters.add(PeerId.of(i));
-        }
-        voters.forEach(id -> nodes.put(id, new Node(id)));
-        nodes.values().forEach(node -> node.peer.start(now));
-        for (PeerId a : voters) {
-            for (PeerId b : voters.tailSet(a, false)) {
-                connect(a, b);
+        this(size, 1);
+    }
+
+    /** Starts founders 1 to {@code size} at this feature level. */
+    LocalCluster(int size, int level) {
+        SortedSet<PeerId> founders =
+                TestChange.ids(IntStream.rangeClosed(1, size).toArray());
+        founders.forEach(id -> start(id.value(), level, founders, new LocalDisk(OnePeer.storage(id.value()))));
+    }
+
+    /** Starts a node at level 2 with a new directory. It is dial-only unless it lists itself. */
+    Node start(int id, int... listed) {
+        return start(id, 2, TestChange.ids(listed), new LocalDisk(OnePeer.storage(100_000 + starts)));
+    }
+
+    /** Starts a node, in place of any with that id, and connects it to all nodes that a transport would. */
+    Node start(int id, int level, SortedSet<PeerId> listed, LocalDisk disk) {
+        stop(id);
+        BootId boot = OnePeer.boot(++starts);
+        PeerSettings.Limits limits = PeerSettings.Limits.defaults();
+        Node node = new Node(
+                new PeerSettings(PeerId.of(id), listed, 0, boot, 1 << 20, OnePeer.TIMINGS, limits, level), disk);
+        node.peer.start(now);
+        nodes.put(node.id, node);
+        for (Node other : nodes.values()) {
+            boolean compatible = Math.min(level, other.settings.level()) == 2
+                    || listed.equals(other.settings.voters()) && node.settings.listens() && other.settings.listens();
+            if (other != node && compatible && (node.settings.listens() || other.settings.listens())) {
+                connect(other.id, node.id);
             }
         }
+        return node;
+    }
+
+    Node restart(Node node) {
+        return start(node.id.value(), node.settings.level(), node.settings.voters(), node.disk);
+    }
+
+    /** Kills a node, if it runs, and returns it. */
+    Node stop(int id) {
+        if (node(id) != null) {
+            isolate(id);
+        }
+        return nodes.remove(PeerId.of(id));
     }
 
     long now() {
@@ -65,8 +99,8 @@ final class LocalCluster {
         long link = ++links;
         node(a.value()).linked.put(b, link);
         node(b.value()).linked.put(a, link);
-        node(a.value()).peer.linkUp(b, link, node(b.value()).opening);
-        node(b.value()).peer.linkUp(a, link, node(a.value()).opening);
+        node(a.value()).linkUp(node(b.value()), link);
+        node(b.value()).linkUp(node(a.value()), link);
     }
 
     void disconnect(PeerId a, PeerId b) {
@@ -79,7 +113,7 @@ final class LocalCluster {
     }
 
     void isolate(int id) {
-        voters.forEach(other -> {
+        nodes.keySet().forEach(other -> {
             if (other.value() != id) {
                 disconnect(PeerId.of(id), other);
             }
@@ -156,7 +190,9 @@ final class LocalCluster {
         final Peer peer;
         final Applier applier;
         final TreeMap<PeerId, Long> linked = new TreeMap<>();
-        final List<Batch> log = new ArrayList<>();
+        final PeerSettings settings;
+        final LocalDisk disk;
+        final List<Barrier> reads = new ArrayList<>();
         final List<String> state = new ArrayList<>();
         final List<Reason> reasons = new ArrayList<>();
         final List<String> transferred = new ArrayList<>();
@@ -165,15 +201,28 @@ final class LocalCluster {
         private long storedThrough;
         private long lastSubmitted;
 
-        Node(PeerId id) {
-            this.id = id;
-            BootId boot = OnePeer.boot(id.value());
-            Recovered recovered = Recovered.empty(OnePeer.storage(id.value()));
-            this.opening = Opening.of(recovered, boot);
-            PeerSettings settings =
-                    new PeerSettings(id, voters, 0, boot, 1 << 20, OnePeer.TIMINGS, PeerSettings.Limits.defaults());
+        boolean diskPaused;
+
+        Node(PeerSettings settings, LocalDisk disk) {
+            this.id = settings.self();
+            this.settings = settings;
+            this.disk = disk;
+            Recovered recovered = disk.recover();
+            this.opening = Opening.of(recovered, settings.boot());
             peer = new Peer(settings, recovered, this, new SplittableRandom(id.value()));
-            applier = new Applier(id, boot, null);
+            applier = new Applier(id, settings.boot(), null);
+        }
+
+        private void linkUp(Node other, long link) {
+            int level = Math.min(settings.level(), other.settings.level());
+            peer.linkUp(other.id, link, other.opening, level, other.settings.voters());
+        }
+
+        /** Requests a voter change with a deadline of three seconds. */
+        TestChange change(SortedSet<PeerId> added, SortedSet<PeerId> removed, boolean settingsUpdated) {
+            TestChange change = new TestChange(added, removed, settingsUpdated, now + 3000 * MS);
+            peer.change(change);
+            return change;
         }
 
         TextRequest propose(String text) {
@@ -186,7 +235,7 @@ final class LocalCluster {
             for (int i = work.size(); i > 0; i--) {
                 work.removeFirst().run();
             }
-            if (!disksPaused && storedThrough < lastSubmitted) {
+            if (!disksPaused && !diskPaused && storedThrough < lastSubmitted) {
                 storedThrough = lastSubmitted;
                 peer.stored(storedThrough);
             }
@@ -209,23 +258,12 @@ final class LocalCluster {
         @Override
         public void store(long number, StoreOp op) {
             lastSubmitted = number;
-            if (op instanceof StoreOp.Append append) {
-                log.add(append.batch());
-            } else if (op instanceof StoreOp.Truncate truncate) {
-                log.removeIf(batch -> batch.last().isAfter(truncate.to()));
-            }
+            disk.store(op);
         }
 
         @Override
         public void read(long id, ReadOp op) {
-            work.addLast(() -> {
-                ReadOp.ReadLog read = (ReadOp.ReadLog) op;
-                peer.read(
-                        id,
-                        new ReadResult.Batches(log.stream()
-                                .filter(batch -> batch.previous().equals(read.after()))
-                                .toList()));
-            });
+            work.addLast(() -> peer.read(id, disk.read(op)));
         }
 
         @Override
@@ -251,7 +289,10 @@ final class LocalCluster {
 
         @Override
         public void restore(SnapshotHeader header) {
-            throw new AssertionError("no snapshots here");
+            work.addLast(() -> {
+                applier.restored(header);
+                peer.restored(header.zxid(), applier.own());
+            });
         }
 
         @Override
@@ -271,13 +312,18 @@ final class LocalCluster {
         }
 
         @Override
+        public void changed(ChangeRequest request, ChangeOutcome outcome) {
+            ((TestChange) request).outcomes().add(outcome);
+        }
+
+        @Override
         public void barrierReached(Barrier barrier, Zxid point) {
-            throw new AssertionError("no reads here");
+            reads.add(barrier);
         }
 
         @Override
         public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {
-            throw new AssertionError("no reads here");
+            throw new AssertionError("read failed: " + cause);
         }
 
         @Override

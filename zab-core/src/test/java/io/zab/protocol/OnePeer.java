@@ -33,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -84,6 +85,7 @@ final class OnePeer implements Effects {
     final List<Mark> marks = new ArrayList<>();
     private final TreeMap<Integer, Long> links = new TreeMap<>();
     private final int self;
+    private final int level;
     private final TreeSet<PeerId> voters = new TreeSet<>();
     private long now = MS;
     private long asked;
@@ -95,11 +97,17 @@ final class OnePeer implements Effects {
     }
 
     OnePeer(int self, int size, Recovered recovered, PeerSettings.Limits limits) {
+        this(self, size, recovered, limits, 1);
+    }
+
+    OnePeer(int self, int size, Recovered recovered, PeerSettings.Limits limits, int level) {
+        this.level = level;
         this.self = self;
         for (int i = 1; i <= size; i++) {
             voters.add(PeerId.of(i));
         }
-        PeerSettings settings = new PeerSettings(PeerId.of(self), voters, 0, boot(self), 1 << 20, TIMINGS, limits);
+        PeerSettings settings =
+                new PeerSettings(PeerId.of(self), voters, 0, boot(self), 1 << 20, TIMINGS, limits, level);
         peer = new Peer(settings, recovered, this, new SplittableRandom(1));
         peer.start(now);
         round(1);
@@ -198,8 +206,13 @@ final class OnePeer implements Effects {
     }
 
     OnePeer linkUp(int id, Opening theirs) {
+        return linkUp(id, theirs, voters);
+    }
+
+    /** Connects a peer with its own list. It is dial-only unless it lists itself. */
+    OnePeer linkUp(int id, Opening theirs, SortedSet<PeerId> listed) {
         links.put(id, ++linkNumbers);
-        peer.linkUp(PeerId.of(id), linkNumbers, theirs);
+        peer.linkUp(PeerId.of(id), linkNumbers, theirs, level, listed);
         return this;
     }
 
