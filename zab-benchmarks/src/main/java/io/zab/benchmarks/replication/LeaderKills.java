@@ -47,7 +47,7 @@ final class LeaderKills {
         this.warmUp = warmUp;
     }
 
-    /** Restarts the previous victim, waits until it has caught up, warms up and kills the leader. */
+    /** Restarts the previous victim, warms up and kills the leader. */
     Kill next() throws Exception {
         if (killed < 0) {
             cluster.awaitLeader();
@@ -55,11 +55,11 @@ final class LeaderKills {
                 startWriter(voter);
             }
         } else {
-            cluster.restart(killed);
-            cluster.awaitLeader();
-            startWriter(killed);
+            restartVictim();
         }
-        awaitCatchUp();
+        for (int voter = 0; voter < cluster.voters(); voter++) {
+            awaitAcknowledgement(voter, 0);
+        }
         Thread.sleep(warmUp.toMillis() + ThreadLocalRandom.current().nextInt(JITTER_MILLIS));
         return kill(cluster.awaitLeader());
     }
@@ -68,18 +68,28 @@ final class LeaderKills {
         cluster.jvm(voter).keepWriting(voter, Workload.FAILOVER.payloadBytes());
     }
 
-    private void awaitCatchUp() throws Exception {
-        for (int voter = 0; voter < cluster.voters(); voter++) {
-            awaitAcknowledgement(voter, 0);
+    /** Pauses the load until the victim has caught up, because only an idle JGroups-raft leader resends entries. */
+    private void restartVictim() throws Exception {
+        for (int voter : survivors()) {
+            cluster.jvm(voter).setPaused(voter, true);
         }
+        cluster.restart(killed);
         int leader = cluster.awaitLeader().voter();
         long position = cluster.jvm(leader).status(leader).position();
-        for (int voter = 0; voter < cluster.voters(); voter++) {
-            int index = voter;
-            Waits.until(
-                    "voter " + (voter + 1) + " has caught up",
-                    () -> cluster.jvm(index).status(index).position() >= position);
+        Waits.until(
+                "voter " + (killed + 1) + " has caught up",
+                () -> cluster.jvm(killed).status(killed).position() >= position);
+        startWriter(killed);
+        for (int voter : survivors()) {
+            cluster.jvm(voter).setPaused(voter, false);
         }
+    }
+
+    private List<Integer> survivors() {
+        return IntStream.range(0, cluster.voters())
+                .filter(voter -> voter != killed)
+                .boxed()
+                .toList();
     }
 
     private Recovery awaitAcknowledgement(int voter, long afterEpoch) throws Exception {
@@ -91,12 +101,8 @@ final class LeaderKills {
 
     private Kill kill(JvmCluster.Leader leader) throws Exception {
         killed = leader.voter();
-        List<Integer> survivors = IntStream.range(0, cluster.voters())
-                .filter(voter -> voter != killed)
-                .boxed()
-                .toList();
         long errors = 0;
-        for (int voter : survivors) {
+        for (int voter : survivors()) {
             errors -= cluster.jvm(voter).recoveryAfter(voter, leader.epoch()).errors();
         }
         ChildJvm victim = cluster.jvm(killed).process();
@@ -108,7 +114,7 @@ final class LeaderKills {
         List<Step> events = new ArrayList<>();
         events.add(new Step(VoterJvm.micros(Waits.get(ended)), "voter " + (killed + 1) + ": process ended"));
         long first = Long.MAX_VALUE;
-        for (int voter : survivors) {
+        for (int voter : survivors()) {
             Recovery recovery = awaitAcknowledgement(voter, leader.epoch());
             long acknowledged = Objects.requireNonNull(recovery.acknowledgedMicros());
             first = Math.min(first, acknowledged);

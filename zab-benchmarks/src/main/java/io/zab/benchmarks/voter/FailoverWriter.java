@@ -22,6 +22,7 @@ final class FailoverWriter {
     private final byte[] payload;
     private final ConcurrentNavigableMap<Long, Instant> firstAcknowledgements = new ConcurrentSkipListMap<>();
     private final AtomicLong errors = new AtomicLong();
+    private volatile boolean paused;
     private long connectedEpoch;
 
     FailoverWriter(Voter voter, byte[] payload) {
@@ -33,11 +34,15 @@ final class FailoverWriter {
     boolean run() throws Exception {
         while (!Thread.currentThread().isInterrupted()) {
             long epoch = voter.epoch();
-            if (epoch == 0 || !write(epoch)) {
+            if (paused || epoch == 0 || !write(epoch)) {
                 Thread.sleep(POLL_MILLIS);
             }
         }
         return true;
+    }
+
+    void setPaused(boolean paused) {
+        this.paused = paused;
     }
 
     /** Makes one write, and returns false if it failed. */

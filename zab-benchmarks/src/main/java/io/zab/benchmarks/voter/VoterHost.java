@@ -61,6 +61,10 @@ public final class VoterHost {
                 writers.put(index, new Writing(writer, Waits.inThread("writer", writer::run)));
                 yield true;
             }
+            case PAUSE -> {
+                Objects.requireNonNull(writers.get(index)).writer().setPaused(Boolean.parseBoolean(argument));
+                yield true;
+            }
             case RECOVERY -> recovery(index, Long.parseLong(argument));
         };
     }

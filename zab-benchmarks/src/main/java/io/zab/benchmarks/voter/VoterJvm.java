@@ -20,6 +20,7 @@ public final class VoterJvm implements AutoCloseable {
         STATUS,
         MEASURE,
         KEEP_WRITING,
+        PAUSE,
         RECOVERY
     }
 
@@ -81,6 +82,11 @@ public final class VoterJvm implements AutoCloseable {
     /** Starts a writer at a voter, which runs until the JVM ends. */
     public void keepWriting(int voter, int payloadBytes) throws Exception {
         call(Command.KEEP_WRITING, voter, payloadBytes, Boolean.class, Duration.ZERO);
+    }
+
+    /** Pauses or resumes a voter's writer. */
+    public void setPaused(int voter, boolean paused) throws Exception {
+        call(Command.PAUSE, voter, paused, Boolean.class, Duration.ZERO);
     }
 
     /** Returns what a voter's writer has seen after an epoch. */
