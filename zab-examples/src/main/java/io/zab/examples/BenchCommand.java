@@ -4,6 +4,7 @@ import io.zab.examples.bench.Bench;
 import io.zab.examples.bench.BenchResult;
 import io.zab.examples.bench.InMemoryStart;
 import io.zab.examples.bench.MetricsBench;
+import io.zab.examples.bench.TlsBench;
 import io.zab.examples.json.Json;
 import io.zab.examples.machine.Folders;
 import java.nio.file.Files;
@@ -73,14 +74,20 @@ final class BenchCommand extends Command {
                     + " registry, and report both throughputs and their ratio.")
     private boolean metrics;
 
+    @CommandLine.Option(
+            names = "--tls",
+            description = "Measure the cost of TLS instead: alternate between a plaintext cluster and a TLS cluster,"
+                    + " and report both throughputs and their ratio.")
+    private boolean tls;
+
     BenchCommand(Terminal terminal) {
         super(terminal);
     }
 
     @Override
     int run() throws Exception {
-        if (inMemoryStart && metrics) {
-            throw misused("--in-memory-start and --metrics are separate benchmarks; choose one");
+        if (inMemoryStart && metrics || tls && (inMemoryStart || metrics)) {
+            throw misused("--in-memory-start, --metrics and --tls are separate benchmarks; choose one");
         }
         if (inMemoryStart) {
             return inMemoryStart();
@@ -108,6 +115,11 @@ final class BenchCommand extends Command {
         try {
             if (metrics) {
                 MetricsBench.Result cost = MetricsBench.run(directory, outstanding, payload, warmup, seconds);
+                terminal.out().println(json ? cost.json() : cost.text());
+                return cost.errors() == 0 ? ExitStatus.DONE : ExitStatus.FAILED;
+            }
+            if (tls) {
+                TlsBench.Result cost = TlsBench.run(directory, outstanding, payload, warmup, seconds);
                 terminal.out().println(json ? cost.json() : cost.text());
                 return cost.errors() == 0 ? ExitStatus.DONE : ExitStatus.FAILED;
             }

@@ -25,11 +25,13 @@ final class BenchCluster implements AutoCloseable {
     private static final int NODES = 3;
     private static final Duration READY = Duration.ofSeconds(60);
 
-    private final Transport transport = NettyTransport.plaintext();
+    private final Transport transport;
     private final List<ZabNode> nodes = new ArrayList<>();
     private volatile int leader = 1;
 
-    private BenchCluster() {}
+    private BenchCluster(Transport transport) {
+        this.transport = transport;
+    }
 
     /**
      * Starts the nodes and waits until all are ready.
@@ -40,7 +42,13 @@ final class BenchCluster implements AutoCloseable {
      */
     static BenchCluster start(Path directory, int outstanding, int payloadBytes)
             throws IOException, InterruptedException, TimeoutException {
-        BenchCluster cluster = new BenchCluster();
+        return start(directory, outstanding, payloadBytes, NettyTransport.plaintext());
+    }
+
+    /** Like {@link #start(Path, int, int)}, with a transport that the cluster closes. */
+    static BenchCluster start(Path directory, int outstanding, int payloadBytes, Transport transport)
+            throws IOException, InterruptedException, TimeoutException {
+        BenchCluster cluster = new BenchCluster(transport);
         try {
             cluster.startNodes(directory, outstanding, payloadBytes);
             return cluster;
