@@ -58,6 +58,9 @@ final class DemoCommand extends Command {
             description = "Minimum seconds to write; the kills may take longer. Default: ${DEFAULT-VALUE}")
     private int seconds;
 
+    @CommandLine.Option(names = "--tls", description = "Secure the links between the nodes with a new shared key.")
+    private boolean tls;
+
     DemoCommand(Terminal terminal) {
         super(terminal);
     }
@@ -87,11 +90,11 @@ final class DemoCommand extends Command {
         Path directory = Files.createTempDirectory("zab-demo-");
         try {
             if (pauses > 0) {
-                HistorySummary summary =
-                        HistoryDemo.run(terminal.out(), directory, new HistoryDemo.Plan(nodes, pauses, leaderKills));
+                HistorySummary summary = HistoryDemo.run(
+                        terminal.out(), directory, new HistoryDemo.Plan(nodes, pauses, leaderKills), tls);
                 return end(directory, summary.text(), summary.json(), summary.good());
             }
-            DemoResult result = Demo.execute(terminal.out(), directory, nodes, seconds, leaderKills, restarts);
+            DemoResult result = Demo.execute(terminal.out(), directory, nodes, seconds, leaderKills, restarts, tls);
             return end(directory, result.text(), result.json(), result.good());
         } catch (DemoFailed | IOException e) {
             String why = e instanceof DemoFailed ? e.getMessage() : e.toString();

@@ -26,6 +26,7 @@ public final class Main implements Runnable {
     private static final List<String> COMMANDS = List.of(
             "demo",
             "node",
+            "keygen",
             "put",
             "get",
             "delete",
@@ -105,6 +106,7 @@ public final class Main implements Runnable {
         return switch (name) {
             case "demo" -> new DemoCommand(terminal);
             case "node" -> new NodeCommand(terminal);
+            case "keygen" -> new KeygenCommand(terminal);
             case "put" -> new PutCommand(terminal);
             case "get" -> new GetCommand(terminal);
             case "delete" -> new DeleteCommand(terminal);

@@ -11,11 +11,11 @@ import io.zab.examples.kv.KvCommand;
 import io.zab.examples.kv.KvServer;
 import io.zab.examples.kv.KvStore;
 import io.zab.examples.kv.Routes;
+import io.zab.examples.kv.SecureStatus;
 import io.zab.examples.recipes.OwnershipLog;
 import io.zab.examples.recipes.RecipeRoutes;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
-import io.zab.transport.Transport;
 import io.zab.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -109,6 +109,9 @@ final class NodeCommand extends Command {
             description = "Append a JSON line whenever this node begins or ceases to own a lock or a work item.")
     private @Nullable Path ownershipLog;
 
+    @CommandLine.Mixin
+    private final TlsOptions tls = new TlsOptions();
+
     /** The demo holds each node's stdin open, so its nodes exit even if the demo itself is killed. */
     @CommandLine.Option(names = "--until-stdin-closes", hidden = true)
     private boolean untilStdinCloses;
@@ -125,13 +128,13 @@ final class NodeCommand extends Command {
             throw misused("--data is empty; specify a directory");
         }
         InetSocketAddress address = address(http);
+        NettyTransport transport = tls.transport(this);
         Coordination zab = Coordination.create(coordinationOptions());
         try (OwnershipLog ownership = openOwnershipLog();
                 Closing closing = new Closing()) {
             // Check the port first, so that nothing else has been touched if it is in use.
             KvServer server = server(address);
             addServer(closing, server::close);
-            Transport transport = NettyTransport.plaintext();
             addNetwork(closing, transport::close);
             KvStore store = new KvStore();
             ZabNode node = ZabNode.builder()
@@ -149,7 +152,7 @@ final class NodeCommand extends Command {
             addNode(closing, node::close);
             RecipeRoutes recipes = new RecipeRoutes(node, zab, ownership);
             closing.last("the recipe routes", Duration.ofMillis(50), recipes::close);
-            serve(server, node, store, recipes, address);
+            serve(server, node, store, SecureStatus.route(node, transport).or(recipes), address);
             printAddress(server.address());
             if (untilStdinCloses) {
                 endWithStdin();

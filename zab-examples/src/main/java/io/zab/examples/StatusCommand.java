@@ -58,6 +58,9 @@ final class StatusCommand extends ClientCommand {
         if (status.get("failure") != null) {
             out.println("failure    " + status.get("failure"));
         }
+        if (status.get("security") instanceof Map<?, ?> security) {
+            printSecurity(out, security);
+        }
         for (Map<?, ?> peer : list(status.get("peers"))) {
             out.printf(
                     "peer %-5s %s",
@@ -78,6 +81,23 @@ final class StatusCommand extends ClientCommand {
                     change.get("lastZxid"),
                     change.get("detail"));
         }
+    }
+
+    private static void printSecurity(PrintStream out, Map<?, ?> security) {
+        if (!Boolean.TRUE.equals(security.get("tlsEnabled"))) {
+            out.println("links      plaintext: neither encrypted nor authenticated");
+            return;
+        }
+        if (!Boolean.TRUE.equals(security.get("plaintextAllowed"))) {
+            out.print("links      TLS only");
+        } else if (security.get("plaintextLinks") instanceof List<?> peers && !peers.isEmpty()) {
+            out.print("links      TLS, plaintext allowed, plaintext links to " + peers);
+        } else {
+            out.print("links      TLS, plaintext allowed, no plaintext links");
+        }
+        printIfPresent(out, "; certificate expires ", security.get("certificateExpiry"), "");
+        out.println();
+        printIfPresent(out, "keys       not reloaded: ", security.get("lastReloadError"), System.lineSeparator());
     }
 
     private static void printIfPresent(PrintStream out, String before, @Nullable Object value, String after) {

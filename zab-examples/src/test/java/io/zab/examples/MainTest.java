@@ -59,7 +59,9 @@ class MainTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"demo", "node", "put", "get", "delete", "status", "lock", "verify", "bench", "simulate"})
+    @ValueSource(
+            strings = {"demo", "node", "keygen", "put", "get", "delete", "status", "lock", "verify", "bench", "simulate"
+            })
     void everyCommandPrintsHelp(String command) {
         assertThat(run(command, "--help")).isZero();
         assertThat(out())

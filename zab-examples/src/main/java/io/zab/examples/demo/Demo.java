@@ -78,8 +78,15 @@ public final class Demo {
      */
     public static DemoResult execute(PrintStream out, Path directory, int nodes, int seconds, int kills, int restarts)
             throws IOException, InterruptedException {
+        return execute(out, directory, nodes, seconds, kills, restarts, false);
+    }
+
+    /** Like {@link #execute(PrintStream, Path, int, int, int, int)}. If {@code tls} is set, the links use TLS. */
+    public static DemoResult execute(
+            PrintStream out, Path directory, int nodes, int seconds, int kills, int restarts, boolean tls)
+            throws IOException, InterruptedException {
         KvClient client = new KvClient();
-        DemoCluster cluster = DemoCluster.prepare(nodes, directory, client);
+        DemoCluster cluster = DemoCluster.prepare(nodes, directory, client, tls);
         Demo demo = new Demo(out, client, cluster, seconds, kills, restarts);
         try (StopWithProgram unused = new StopWithProgram(cluster, directory)) {
             return demo.run();

@@ -2,6 +2,7 @@ package io.zab.examples.demo;
 
 import io.zab.examples.kv.KvClient;
 import io.zab.examples.machine.FreePorts;
+import io.zab.transport.netty.Tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +37,17 @@ final class DemoCluster {
             nodes.add(new NodeProcess(id, cluster, directory.resolve("node-" + id), ports.get(count + id - 1)));
         }
         return new DemoCluster(List.copyOf(nodes), client);
+    }
+
+    /** Like {@link #prepare(int, Path, KvClient)}. If {@code tls} is set, the nodes share a new key. */
+    static DemoCluster prepare(int count, Path directory, KvClient client, boolean tls) throws IOException {
+        Path key = directory.resolve("cluster.key");
+        if (tls) {
+            Tls.createSharedKey(key);
+        }
+        DemoCluster cluster = prepare(count, directory, client);
+        cluster.nodes.forEach(node -> node.secureWith(tls ? List.of("--shared-key", key.toString()) : List.of()));
+        return cluster;
     }
 
     List<NodeProcess> nodes() {

@@ -73,7 +73,14 @@ public final class HistoryDemo {
      */
     public static HistorySummary run(PrintStream out, Path directory, Plan plan)
             throws IOException, InterruptedException {
-        return run(out, directory, plan, Absence.PAUSED, DemoCluster.prepare(plan.nodes, directory, new KvClient()));
+        return run(out, directory, plan, false);
+    }
+
+    /** Like {@link #run(PrintStream, Path, Plan)}. If {@code tls} is set, the links use TLS. */
+    public static HistorySummary run(PrintStream out, Path directory, Plan plan, boolean tls)
+            throws IOException, InterruptedException {
+        DemoCluster cluster = DemoCluster.prepare(plan.nodes, directory, new KvClient(), tls);
+        return run(out, directory, plan, Absence.PAUSED, cluster);
     }
 
     /** Runs the demo on the given cluster, using {@code absence} to make the leader unavailable. */

@@ -25,6 +25,7 @@ final class NodeProcess {
     private final List<String> wrapper;
     private final Map<Long, Instant> signalled = new ConcurrentHashMap<>();
     private List<String> options = List.of();
+    private List<String> tlsOptions = List.of();
     private volatile boolean doomed;
     private volatile boolean closing;
     private volatile @Nullable Process process;
@@ -73,6 +74,11 @@ final class NodeProcess {
         options = List.of("--fast-release", "--ownership-log", ownershipLog().toString());
     }
 
+    /** Sets the TLS options of later starts. */
+    void secureWith(List<String> arguments) {
+        tlsOptions = List.copyOf(arguments);
+    }
+
     Path ownershipLog() {
         return directory.resolve("ownership.jsonl");
     }
@@ -107,6 +113,7 @@ final class NodeProcess {
         command.addAll(List.of("--data", directory.resolve("data").toString(), "--http", http.getAuthority()));
         command.addAll(List.of("--until-stdin-closes", "--log", "info"));
         command.addAll(options);
+        command.addAll(tlsOptions);
         Path log = directory.resolve("node.log");
         process = new ProcessBuilder(command)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
