@@ -74,7 +74,7 @@ class PagesTest {
 
     private static List<Path> pages() {
         return Stream.concat(
-                        Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md")
+                        Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md")
                                 .map(ROOT::resolve),
                         files(ROOT.resolve("docs"), ".md"))
                 .toList();

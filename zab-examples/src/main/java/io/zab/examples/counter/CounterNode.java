@@ -14,7 +14,7 @@ final class CounterNode {
                 .id(id)
                 .peers(peers) // "1=10.0.0.1:7400,2=10.0.0.2:7400,3=10.0.0.3:7400"
                 .dataDir(directory)
-                .transport(transport) // NettyTransport.plaintext()
+                .transport(transport) // a NettyTransport
                 .stateMachine(new Counter())
                 .start();
     }

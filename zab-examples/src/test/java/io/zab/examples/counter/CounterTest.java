@@ -6,6 +6,7 @@ import io.zab.ZabNode;
 import io.zab.examples.machine.FreePorts;
 import io.zab.transport.Transport;
 import io.zab.transport.netty.NettyTransport;
+import io.zab.transport.netty.Tls;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
@@ -47,12 +48,15 @@ class CounterTest {
     void counterSurvivesLossOfLeader(@TempDir Path directory) throws Exception {
         String peers = "1=127.0.0.1:%d,2=127.0.0.1:%d,3=127.0.0.1:%d"
                 .formatted(FreePorts.find(3).toArray());
-        assertThat(countAcrossLeaderChange(peers, directory)).isEqualTo(42);
+        Path keyFile = directory.resolve("cluster.key");
+        Tls.createSharedKey(keyFile);
+        assertThat(countAcrossLeaderChange(peers, keyFile, directory)).isEqualTo(42);
     }
 
-    static long countAcrossLeaderChange(String peers, Path directory) throws Exception {
+    static long countAcrossLeaderChange(String peers, Path keyFile, Path directory) throws Exception {
         List<ZabNode> nodes = new ArrayList<>();
-        try (Transport transport = NettyTransport.plaintext()) {
+        Tls tls = Tls.sharedKey(keyFile);
+        try (Transport transport = NettyTransport.builder().tls(tls).build()) {
             try {
                 for (int id = 1; id <= 3; id++) {
                     nodes.add(CounterNode.start(id, peers, directory.resolve("node-" + id), transport));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
 import io.zab.ZabNode;
+import io.zab.examples.machine.FreePorts;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.config.Change;
@@ -13,8 +14,8 @@ import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
-import io.zab.transport.InMemoryNetwork;
-import io.zab.transport.Transport;
+import io.zab.transport.netty.NettyTransport;
+import io.zab.transport.netty.Tls;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,29 +34,39 @@ class ReadmeTest {
     private final FencedLedger ledger = new FencedLedger();
     private final List<String> sent = new ArrayList<>();
     private final BlockingQueue<String> routes = new LinkedBlockingQueue<>();
+    private final List<NettyTransport> transports = new ArrayList<>();
     private Coordination started;
 
     @Test
     void examplesRunOnAStartedNode(@TempDir Path directory) throws Exception {
-        try (ZabNode unused = start(1, "1=localhost:7400", directory, new InMemoryNetwork().transport(1))) {
+        Path keyFile = directory.resolve("cluster.key");
+        Tls.createSharedKey(keyFile);
+        String peers = "1=127.0.0.1:" + FreePorts.find(1).get(0);
+        try (ZabNode node = start(1, peers, keyFile, directory.resolve("data"))) {
+            node.awaitReady(Duration.ofSeconds(60));
             lock(started);
             queue(started, Duration.ofMinutes(1), Duration.ofMinutes(1));
             watch(started, "10.0.0.1:8080".getBytes(StandardCharsets.UTF_8));
             assertThat(ledger.entries()).containsExactly("invoice 17");
             assertThat(sent).containsExactly("ada@example.com");
             assertThat(routes.take()).isEqualTo("services/api/1");
+        } finally {
+            transports.forEach(NettyTransport::close);
         }
     }
 
-    private ZabNode start(int id, String peers, Path directory, Transport transport) {
+    private ZabNode start(int id, String peers, Path keyFile, Path directory) {
+        Tls tls = Tls.sharedKey(keyFile); // the same file on every node
+        NettyTransport transport = NettyTransport.builder().tls(tls).build();
         Coordination zab = Coordination.create();
         ZabNode node = ZabNode.builder()
                 .id(id)
                 .peers(peers) // "1=10.0.0.1:7400,2=10.0.0.2:7400,3=10.0.0.3:7400"
                 .dataDir(directory)
-                .transport(transport) // NettyTransport.plaintext()
+                .transport(transport)
                 .mount(zab.mount())
                 .start();
+        transports.add(transport);
         started = zab;
         return node;
     }
