@@ -69,11 +69,18 @@ public final class Overview {
     public static final class Queue {
         private final String name;
         private final QueueStats stats;
+        private final SortedMap<PeerId, Integer> leased;
+
+        /** Creates an entry that attributes no leased message to a node. */
+        public Queue(String name, QueueStats stats) {
+            this(name, stats, Map.of());
+        }
 
         /** Creates an entry. */
-        public Queue(String name, QueueStats stats) {
+        public Queue(String name, QueueStats stats, Map<PeerId, Integer> leased) {
             this.name = name;
             this.stats = stats;
+            this.leased = copy(leased);
         }
 
         /** Returns its name. */
@@ -84,6 +91,11 @@ public final class Overview {
         /** Returns the number of its messages in each state. */
         public QueueStats stats() {
             return stats;
+        }
+
+        /** Returns the number of leased messages on each node that has any. */
+        public SortedMap<PeerId, Integer> leased() {
+            return leased;
         }
     }
 

@@ -3,6 +3,7 @@ package io.zab.recipes.internal;
 import io.zab.PeerId;
 import io.zab.recipes.Overview;
 import io.zab.recipes.internal.lock.LockState;
+import io.zab.recipes.internal.queue.QueueState;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.PersistentMap;
@@ -49,7 +50,8 @@ final class OverviewReader {
             requests = engine.lockState().requests();
             Sessions sessions = engine.client().state().sessions();
             sessions.matching(any -> true).forEach(session -> peers.put(session.id(), PeerId.of(session.peer())));
-            engine.queueState().forEachQueue(reader::addQueue);
+            QueueState queues = engine.queueState();
+            queues.forEachQueue((name, stats) -> reader.addQueue(name, stats, queues, peers));
             WorkState work = engine.workState();
             work.indexes()
                     .forEach((name, index) ->
@@ -73,7 +75,7 @@ final class OverviewReader {
         }
     }
 
-    private void addQueue(String name, QueueStats stats) {
+    private void addQueue(String name, QueueStats stats, QueueState state, Map<Long, PeerId> peers) {
         messages = new QueueStats(
                 messages.delayed() + stats.delayed(),
                 messages.ready() + stats.ready(),
@@ -81,7 +83,11 @@ final class OverviewReader {
                 messages.dead() + stats.dead(),
                 messages.bytes() + stats.bytes());
         if (makeRoom(queues, name)) {
-            queues.put(name, new Overview.Queue(name, stats));
+            Map<PeerId, Integer> leased = new HashMap<>();
+            state.leases(name)
+                    .forEach((session, count) ->
+                            leased.merge(Objects.requireNonNull(peers.get(session)), count, Integer::sum));
+            queues.put(name, new Overview.Queue(name, stats, leased));
         }
     }
 

@@ -3,6 +3,8 @@ package io.zab.recipes.internal.queue;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.queue.QueueStats;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -16,6 +18,9 @@ final class QueueIndex {
     /** The waiting takes, by the zxid of their command. */
     final TreeMap<Long, ClaimId> waiters = new TreeMap<>();
 
+    /** The number of leased messages, by the id of the session that has them. */
+    final Map<Long, Integer> leases = new HashMap<>();
+
     final TreeSet<Long> dead = new TreeSet<>();
     private final TreeSet<Position> ready = new TreeSet<>(Position.ORDER);
     private int delayed;
@@ -27,7 +32,7 @@ final class QueueIndex {
         switch (message.status()) {
             case DELAYED -> delayed++;
             case READY -> ready.add(new Position(message.priority(), id));
-            case LEASED -> leased++;
+            case LEASED -> countLease(message, 1);
             case DEAD -> dead.add(id);
         }
     }
@@ -37,9 +42,14 @@ final class QueueIndex {
         switch (message.status()) {
             case DELAYED -> delayed--;
             case READY -> ready.remove(new Position(message.priority(), id));
-            case LEASED -> leased--;
+            case LEASED -> countLease(message, -1);
             case DEAD -> dead.remove(id);
         }
+    }
+
+    private void countLease(Message message, int change) {
+        leased += change;
+        leases.merge(message.taker().session(), change, (a, b) -> a + b == 0 ? null : a + b);
     }
 
     boolean hasReady() {

@@ -70,6 +70,11 @@ public final class QueueState extends Part<QueueCommand> {
         indexes.forEach((name, index) -> action.accept(name, index.stats()));
     }
 
+    /** Returns the number of leased messages of an existing queue, by session. */
+    public Map<Long, Integer> leases(String queue) {
+        return Map.copyOf(indexes.getOrDefault(queue, new QueueIndex()).leases);
+    }
+
     Map<Long, Message> deadLetters(String queue, long afterId, int max) {
         Map<Long, Message> page = new LinkedHashMap<>();
         Iterator<Long> ids = indexes.getOrDefault(queue, new QueueIndex())
