@@ -5,10 +5,13 @@ import io.zab.examples.demo.DemoFailed;
 import io.zab.examples.demo.DemoResult;
 import io.zab.examples.demo.HistoryDemo;
 import io.zab.examples.demo.HistorySummary;
+import io.zab.examples.demo.WebDemo;
+import io.zab.examples.json.Json;
 import io.zab.examples.machine.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -21,6 +24,8 @@ import picocli.CommandLine;
                         + " queue message was lost, no write was applied twice, nothing had two owners at once and"
                         + " all nodes have the same state.")
 final class DemoCommand extends Command {
+    private static final Duration WEB_CLEAN_UP = Duration.ofSeconds(30);
+
     @CommandLine.Option(
             names = "--nodes",
             paramLabel = "N",
@@ -54,9 +59,20 @@ final class DemoCommand extends Command {
     @CommandLine.Option(
             names = "--seconds",
             paramLabel = "S",
-            defaultValue = "15",
-            description = "Minimum seconds to write; the kills may take longer. Default: ${DEFAULT-VALUE}")
-    private int seconds;
+            description = "Minimum seconds to write; the kills may take longer. Default: 15; no limit with --web")
+    private @Nullable Integer duration;
+
+    @CommandLine.Option(
+            names = "--web",
+            description = "Run the interactive demo instead: keep a cluster under light load until Ctrl-C, and serve a"
+                    + " live page on 127.0.0.1 with buttons to kill, pause and restart a node.")
+    private boolean web;
+
+    @CommandLine.Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "With --web, the port of the page. Default: any free port")
+    private @Nullable Integer port;
 
     @CommandLine.Option(names = "--tls", description = "Secure the links between the nodes with a new shared key.")
     private boolean tls;
@@ -70,6 +86,13 @@ final class DemoCommand extends Command {
         if (nodes < 3 || nodes > 9) {
             throw misused("--nodes is " + nodes + "; it must be from 3 to 9, so that a quorum survives the leader");
         }
+        if (web) {
+            return runWeb();
+        }
+        if (port != null) {
+            throw misused("--port is the port of the live page; add --web");
+        }
+        int seconds = duration == null ? 15 : duration;
         int leaderKills = kills != null ? kills : restarts > 0 || pauses > 0 ? 0 : 3;
         if (leaderKills < 0
                 || leaderKills > 1_000
@@ -99,6 +122,48 @@ final class DemoCommand extends Command {
         } catch (DemoFailed | IOException e) {
             String why = e instanceof DemoFailed ? e.getMessage() : e.toString();
             throw new CommandFailed(ExitStatus.FAILED, why + System.lineSeparator() + kept(directory));
+        }
+    }
+
+    private int runWeb() throws IOException, InterruptedException {
+        if (kills != null || restarts != 0 || pauses != 0) {
+            throw misused(
+                    "--web cannot be combined with --kills, --rolling-restarts or --pauses; use the page's buttons");
+        }
+        int pagePort = port == null ? 0 : (int) inRange("--port", port, 0, 65_535);
+        Duration limit = Duration.ofNanos(Long.MAX_VALUE);
+        if (duration != null) {
+            limit = Duration.ofSeconds(inRange("--seconds", duration, 1, 86_400));
+        }
+        try (StopRequest stop = new StopRequest(WEB_CLEAN_UP)) {
+            Path directory = Files.createTempDirectory("zab-demo-");
+            try {
+                showWeb(new WebDemo(directory, nodes, pagePort), stop, limit);
+            } catch (DemoFailed e) {
+                // Ctrl-C also stops the nodes, which may be noticed first.
+                if (!stop.await(Duration.ofMillis(500))) {
+                    throw new CommandFailed(ExitStatus.FAILED, String.valueOf(e.getMessage()));
+                }
+            } finally {
+                Folders.delete(directory);
+            }
+        }
+        return ExitStatus.DONE;
+    }
+
+    private void showWeb(WebDemo demo, StopRequest stop, Duration limit) throws IOException, InterruptedException {
+        try {
+            terminal.out()
+                    .println(
+                            json
+                                    ? Json.write(Json.object("url", demo.url().toString(), "nodes", nodes))
+                                    : "Open " + demo.url() + " in a browser. Ctrl-C stops the demo and its " + nodes
+                                            + " nodes.");
+            terminal.out().flush();
+            demo.start(stop::isRequested);
+            stop.await(limit);
+        } finally {
+            demo.close();
         }
     }
 

@@ -14,6 +14,7 @@ import io.zab.examples.kv.Routes;
 import io.zab.examples.kv.SecureStatus;
 import io.zab.examples.recipes.OwnershipLog;
 import io.zab.examples.recipes.RecipeRoutes;
+import io.zab.examples.web.NodePage;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.transport.netty.NettyTransport;
@@ -152,7 +153,14 @@ final class NodeCommand extends Command {
             addNode(closing, node::close);
             RecipeRoutes recipes = new RecipeRoutes(node, zab, ownership);
             closing.last("the recipe routes", Duration.ofMillis(50), recipes::close);
-            serve(server, node, store, SecureStatus.route(node, transport).or(recipes), address);
+            NodePage page = new NodePage(node, zab);
+            closing.last("the live page", Duration.ofMillis(20), page::close);
+            serve(
+                    server,
+                    node,
+                    store,
+                    SecureStatus.route(node, transport).or(recipes).or(page.routes()),
+                    address);
             printAddress(server.address());
             if (untilStdinCloses) {
                 endWithStdin();

@@ -4,6 +4,7 @@ import io.zab.examples.kv.KvClient.Answer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** Keeps a worker on every running node, and gives the group its items. One thread calls {@link #step}. */
 final class DemoWorkers {
@@ -14,10 +15,13 @@ final class DemoWorkers {
 
     private final List<NodeProcess> nodes;
     private final RecipeRequests requests;
+    private final Predicate<NodeProcess> available;
     private final Map<Integer, String> workers = new HashMap<>();
     private int added;
 
-    DemoWorkers(List<NodeProcess> nodes, RecipeRequests requests) {
+    /** @param available selects the nodes to call; a paused node would delay each step by a timeout */
+    DemoWorkers(List<NodeProcess> nodes, RecipeRequests requests, Predicate<NodeProcess> available) {
+        this.available = available;
         this.nodes = nodes;
         this.requests = requests;
     }
@@ -28,7 +32,9 @@ final class DemoWorkers {
 
     void step() throws InterruptedException {
         for (NodeProcess node : nodes) {
-            renewOrJoin(node);
+            if (available.test(node)) {
+                renewOrJoin(node);
+            }
         }
         // The items are added after all workers, so that they start out balanced.
         while (added < items()

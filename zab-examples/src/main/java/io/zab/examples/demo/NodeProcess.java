@@ -2,8 +2,10 @@ package io.zab.examples.demo;
 
 import java.io.IOException;
 import java.net.URI;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,9 +14,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A node in its own process, which can be killed and restarted. One thread controls it; any thread may query it. */
 final class NodeProcess {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
     private static final long CLOSE_SECONDS = 10;
 
     private final int id;
@@ -29,6 +34,7 @@ final class NodeProcess {
     private volatile boolean doomed;
     private volatile boolean closing;
     private volatile @Nullable Process process;
+    private volatile @Nullable Suspension suspension;
 
     NodeProcess(int id, String cluster, Path directory, int httpPort) {
         this(id, cluster, directory, URI.create("http://127.0.0.1:" + httpPort), List.of());
@@ -69,6 +75,11 @@ final class NodeProcess {
         return doomed || kills.get() != before;
     }
 
+    /** Makes later starts use fast release. */
+    void releaseFast() {
+        options = List.of("--fast-release");
+    }
+
     /** Makes later starts use fast release and write an {@link #ownershipLog()}. */
     void recordOwnership() {
         options = List.of("--fast-release", "--ownership-log", ownershipLog().toString());
@@ -103,7 +114,7 @@ final class NodeProcess {
                 "-XX:+UseSerialGC",
                 // The manifest's Enable-Native-Access applies only to java -jar.
                 "--enable-native-access=ALL-UNNAMED",
-                // The nodes live for seconds, so the optimising compiler would cost more CPU time than it saves.
+                // The nodes are short-lived or lightly loaded, so the optimising compiler would only cost CPU time.
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 classPath,
@@ -133,6 +144,11 @@ final class NodeProcess {
         if (running != null) {
             signalled.putIfAbsent(running.pid(), Instant.now());
             running.destroyForcibly().waitFor();
+        }
+        try {
+            resume();
+        } catch (IOException e) {
+            LOG.warn("could not end the pause of node {}: {}", id, e.toString());
         }
     }
 
@@ -166,31 +182,37 @@ final class NodeProcess {
     }
 
     /**
-     * Pauses the process with SIGSTOP until {@link #resume}. Its connections stay open.
+     * Pauses the process with SIGSTOP until {@link #resume}, or until this program ends. Its connections stay open.
      *
-     * @throws IOException if the {@code kill} command is missing or fails
+     * @throws IOException if the signal cannot be sent
      */
     void pause() throws IOException, InterruptedException {
-        signal("STOP");
-    }
-
-    /** Resumes the process with SIGCONT. */
-    void resume() throws IOException, InterruptedException {
-        signal("CONT");
-    }
-
-    private void signal(String name) throws IOException, InterruptedException {
         Process running = process;
         if (running == null) {
             throw new IllegalStateException("Node " + id + " was never started");
         }
-        int status = new ProcessBuilder("kill", "-" + name, "" + running.pid())
-                .redirectErrorStream(true)
-                .start()
-                .waitFor();
-        if (status != 0) {
-            throw new IOException("kill -" + name + " of node " + id + ", process " + running.pid()
-                    + ", ended with exit status " + status);
+        if (suspension == null) {
+            suspension = Suspension.of(running);
+        }
+    }
+
+    /** Resumes the process with SIGCONT, if it is paused. */
+    void resume() throws IOException, InterruptedException {
+        Suspension paused = suspension;
+        suspension = null;
+        if (paused != null) {
+            paused.end();
+        }
+    }
+
+    /** Empties the log if it is larger than {@code bytes}. The process appends, so it continues at the new end. */
+    void limitLog(long bytes) {
+        try (FileChannel log = FileChannel.open(directory.resolve("node.log"), StandardOpenOption.WRITE)) {
+            if (log.size() > bytes) {
+                log.truncate(0);
+            }
+        } catch (IOException e) {
+            LOG.debug("could not limit the log of node {}", id, e);
         }
     }
 

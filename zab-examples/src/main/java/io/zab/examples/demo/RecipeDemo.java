@@ -38,7 +38,7 @@ final class RecipeDemo {
         this.client = client;
         this.out = out;
         RecipeRequests requests = new RecipeRequests(client);
-        this.workers = new DemoWorkers(cluster.nodes(), requests);
+        this.workers = new DemoWorkers(cluster.nodes(), requests, node -> true);
         this.queue = new QueueTraffic(cluster.nodes(), requests);
         this.workerSteps = new Background("workers", Duration.ofMillis(300), workers::step);
         this.queueSteps = new Background("queue", Duration.ofMillis(100), queue::step);

@@ -1,5 +1,6 @@
 package io.zab.examples.demo;
 
+import io.zab.examples.web.Step;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,32 +38,6 @@ final class Story {
     }
 
     static String words(int node, NodeView.Step step) {
-        String detail = step.detail().isEmpty() ? "" : " (" + step.detail() + ")";
-        String words = switch (step.kind()) {
-            case "HANDING_OVER" -> "holds back new writes until transfer target " + step.peer() + " catches up";
-            case "HAND_OVER_GIVEN_UP" -> "stays leader: node " + step.peer() + " cannot take over";
-            case "HANDED_OVER" -> "transfers leadership";
-            case "LOOKING" ->
-                step.peer() == null
-                        ? "has no leader and starts an election"
-                        : step.peer() == node
-                                ? "is named the next leader"
-                                : "learns that node " + step.peer() + " is the next leader";
-            case "LOG_SETTLED" -> "has synced its log and can vote";
-            case "VOTED" -> "votes for node " + step.peer();
-            case "ELECTED" -> "has the votes of a quorum";
-            case "FOLLOWING" -> "follows node " + step.peer();
-            case "EPOCH_CHOSEN" -> "chooses epoch " + step.epoch();
-            case "EPOCH_PROMISED" -> "has durably accepted epoch " + step.epoch();
-            case "ADOPTING" -> "adopts a newer history from node " + step.peer();
-            case "HISTORY_FIXED" -> "begins epoch " + step.epoch() + " with the history up to " + step.zxid();
-            case "SYNCHRONISING" -> "synchronises node " + step.peer();
-            case "ESTABLISHED" -> "is the established leader: a quorum has stored the record of epoch " + step.epoch();
-            case "UP_TO_DATE" -> "is synchronised";
-            case "READY" -> "is ready";
-            case "FIRST_WRITE" -> "has applied the first write of epoch " + step.epoch() + ", " + step.zxid();
-            default -> step.kind();
-        };
-        return words + detail;
+        return Step.describe(node, step.kind(), step.peer(), step.epoch(), step.zxid(), step.detail());
     }
 }

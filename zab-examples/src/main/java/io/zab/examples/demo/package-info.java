@@ -13,6 +13,10 @@
  *     ├──▶ Absence   pauses or partitions the leader
  *     ├──▶ Traffic ──▶ RecordedClient ──requests, responses──▶ HistoryRecorder (testkit)
  *     └──▶ LinearizabilityChecker, StaleReads ──▶ HistorySummary
+ *
+ *   WebDemo ──▶ LoopbackGuard, ControlRoutes   the live page and its buttons
+ *     ├──▶ ControlledNode ──▶ NodeProcess      actions, and each node's latest report ──▶ ClusterCards
+ *     └──▶ LightLoad                           writers, lock holders, workers and a queue
  * </pre>
  *
  * <p>Start at {@link io.zab.examples.demo.Demo}, then {@link io.zab.examples.demo.HistoryDemo}.

@@ -78,6 +78,8 @@ final class Exchanges {
         return inFlight.size() > bounds.waitingRequests()
                 && !path.equals("/status")
                 && !path.equals("/metrics")
+                && !path.equals("/")
+                && !path.startsWith("/live/")
                 && !path.startsWith("/health/");
     }
 

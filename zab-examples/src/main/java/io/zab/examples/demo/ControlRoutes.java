@@ -1,0 +1,56 @@
+package io.zab.examples.demo;
+
+import io.zab.examples.json.Json;
+import io.zab.examples.kv.KvReply;
+import io.zab.examples.kv.KvRequest;
+import io.zab.examples.kv.Routes;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The routes behind the demo's buttons: {@code POST /nodes/ID/ACTION}. */
+final class ControlRoutes implements Routes {
+    private static final Pattern CONTROL = Pattern.compile("/nodes/([1-9])/(kill|pause|resume|restart)");
+
+    /** Carries out the actions. */
+    @FunctionalInterface
+    interface Controls {
+        /**
+         * Begins an action on a node, without blocking.
+         *
+         * @throws IllegalStateException if the action does not apply to the node now
+         */
+        CompletableFuture<?> begin(int node, String action);
+    }
+
+    private final int nodes;
+    private final Controls controls;
+
+    ControlRoutes(int nodes, Controls controls) {
+        this.nodes = nodes;
+        this.controls = controls;
+    }
+
+    @Override
+    public @Nullable CompletableFuture<KvReply> handle(KvRequest request, Executor threads) {
+        Matcher control = CONTROL.matcher(request.path());
+        if (!control.matches() || Integer.parseInt(control.group(1)) > nodes) {
+            return null;
+        }
+        if (!request.method().equals("POST")) {
+            return CompletableFuture.completedFuture(KvReply.wrongMethod(request.method(), "POST"));
+        }
+        int node = Integer.parseInt(control.group(1));
+        String action = control.group(2);
+        try {
+            return controls.begin(node, action)
+                    .handle((done, thrown) -> thrown == null
+                            ? KvReply.json(200, Json.object("node", node, "action", action))
+                            : KvReply.failure(thrown, false));
+        } catch (IllegalStateException e) {
+            return CompletableFuture.completedFuture(KvReply.error(409, String.valueOf(e.getMessage())));
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.zab.examples.demo;
+
+import io.zab.examples.demo.ControlledNode.View;
+import io.zab.examples.kv.KvClient;
+import io.zab.examples.kv.KvServer;
+import io.zab.examples.web.FailoverHistory;
+import io.zab.examples.web.PageRoutes;
+import io.zab.examples.web.PageState;
+import io.zab.examples.web.PageState.Card;
+import io.zab.examples.web.PageState.Event;
+import io.zab.examples.web.PageState.Summary;
+import io.zab.examples.web.Recipes;
+import io.zab.examples.web.TrafficHistory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A local cluster under light load, and a page with buttons that kill, pause and restart its nodes. This process serves
+ * the page from the nodes' latest reports, so no node can delay it. One thread starts and closes the demo.
+ */
+public final class WebDemo {
+    private static final String HOST = "127.0.0.1";
+    private static final Duration READY = Duration.ofSeconds(60);
+    private static final Duration POLL = Duration.ofMillis(200);
+    private static final int EVENTS_MAX = 64;
+    private static final Summary STARTING =
+            new Summary(PageState.Tone.WAITING, "Starting", "The nodes are starting and electing their first leader.");
+
+    private final DemoCluster cluster;
+    private final List<ControlledNode> nodes;
+    private final FailoverHistory failovers = new FailoverHistory();
+    private final TrafficHistory traffic = new TrafficHistory();
+    private final LightLoad load;
+    private final List<Background> observers = new ArrayList<>();
+    private final Deque<Event> events = new ArrayDeque<>(); // guarded by this
+    private final KvServer server;
+    private @Nullable Recipes recipes; // guarded by this
+    private volatile boolean started;
+
+    /**
+     * Starts serving the page, but starts no node yet.
+     *
+     * @param directory an empty directory for data and logs
+     * @param port the page's port, or 0 for any free port
+     * @throws DemoFailed if the page cannot be served at that port
+     */
+    public WebDemo(Path directory, int count, int port) throws IOException {
+        KvClient client = new KvClient();
+        cluster = DemoCluster.prepare(count, directory, client);
+        nodes = cluster.nodes().stream()
+                .map(process -> new ControlledNode(process, client, failovers::add))
+                .toList();
+        load = new LightLoad(nodes, client, traffic);
+        try {
+            server = KvServer.at(new InetSocketAddress(HOST, port));
+            server.serve(new LoopbackGuard(() -> url().getPort())
+                    .or(new PageRoutes(Map.of(PageRoutes.STATE, this::state)))
+                    .or(new ControlRoutes(count, this::begin)));
+        } catch (IOException e) {
+            throw new DemoFailed("Cannot serve the page at " + HOST + ":" + port + ": " + e.getMessage()
+                    + ". Choose another port with --port");
+        }
+    }
+
+    /** Returns the address of the page. */
+    public URI url() {
+        return URI.create("http://" + HOST + ":" + server.address().getPort() + "/");
+    }
+
+    /**
+     * Starts the nodes, waits until they are ready, and starts the load.
+     *
+     * @param cancelled ends the wait early
+     * @throws DemoFailed if the cluster does not start
+     */
+    public void start(BooleanSupplier cancelled) throws IOException, InterruptedException {
+        for (ControlledNode node : nodes) {
+            node.process().releaseFast();
+            node.process().start();
+            observe(new Background("observer", POLL, node::poll));
+        }
+        long deadline = System.nanoTime() + READY.toNanos();
+        while (!nodes.stream().allMatch(node -> node.view().serves())
+                && nodes.stream().allMatch(node -> node.process().alive())
+                && System.nanoTime() - deadline < 0) {
+            if (cancelled.getAsBoolean()) {
+                return;
+            }
+            Thread.sleep(POLL.toMillis());
+        }
+        // This finds the leader, or explains what went wrong.
+        load.start(cluster.awaitAllReady(READY).id());
+        observe(new Background("sampler", Duration.ZERO, () -> {
+            Thread.sleep(1_000);
+            traffic.sample();
+        }));
+        started = true;
+    }
+
+    private void observe(Background observer) {
+        observers.add(observer);
+        observer.start();
+    }
+
+    private synchronized CompletableFuture<?> begin(int id, String action) {
+        if (!started) {
+            throw new IllegalStateException("The cluster is still starting");
+        }
+        CompletableFuture<?> done = nodes.get(id - 1).begin(action);
+        if (events.size() == EVENTS_MAX) {
+            events.removeFirst();
+        }
+        events.addLast(new Event(System.currentTimeMillis(), id, action));
+        return done;
+    }
+
+    private synchronized PageState state() {
+        List<View> views = nodes.stream().map(ControlledNode::view).toList();
+        ClusterCards described = new ClusterCards(views);
+        List<Card> cards = views.stream()
+                .map(view -> described
+                        .card(view)
+                        .withControls(cluster.node(view.id()).http() + "/", started ? view.actions() : List.of()))
+                .toList();
+        recipes = described.recipes().orElse(recipes == null ? null : recipes.stale());
+        return new PageState(
+                "demo",
+                null,
+                System.currentTimeMillis(),
+                started ? described.summary() : STARTING,
+                cards,
+                traffic.samples(),
+                List.copyOf(events),
+                failovers.last(),
+                recipes);
+    }
+
+    /** Kills all nodes, paused ones too, and stops serving the page. */
+    public void close() throws InterruptedException {
+        load.cancel();
+        observers.forEach(Background::cancel);
+        try {
+            for (ControlledNode node : nodes) {
+                node.close();
+            }
+        } finally {
+            server.close();
+        }
+    }
+}

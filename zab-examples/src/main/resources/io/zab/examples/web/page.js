@@ -1,0 +1,90 @@
+// Polls the server for the state of the cluster and shows it. A node and the demo serve the same page.
+import {byId, clock, setText} from './dom.js';
+import {showCharts} from './charts.js';
+import {showFailover} from './failover.js';
+import {showNodes} from './nodes.js';
+import {showRecipes} from './recipes.js';
+
+const POLL_MILLIS = 250;
+const POLL_TIMEOUT_MILLIS = 4000;
+const ACTION_TIMEOUT_MILLIS = 30000;
+const ERROR_MILLIS = 10000;
+
+const main = document.querySelector('main');
+let last = null;
+let errorTimer;
+
+function showSummary({tone, title, detail}) {
+  const summary = byId('summary');
+  summary.dataset.tone = tone;
+  setText(summary.firstElementChild, title);
+  setText(summary.lastElementChild, detail);
+}
+
+function show(state) {
+  const subject = state.self === null ? 'live demo' : `node ${state.self} of cluster ${state.cluster}`;
+  document.title = `zab ${subject}`;
+  setText(byId('subject'), subject);
+  main.hidden = false;
+  main.classList.remove('stale');
+  showSummary(state.summary);
+  showNodes(state, act);
+  showCharts(state);
+  showFailover(state);
+  showRecipes(state);
+}
+
+function showUnreachable() {
+  main.classList.add('stale');
+  showSummary({
+    tone: 'BAD',
+    title: last === null ? 'Server unreachable' : last.self === null ? 'Demo unreachable' : 'Node unreachable',
+    detail: last === null ? 'Trying again.' : `The page shows the state of ${clock(last.now)} and keeps trying.`,
+  });
+}
+
+async function act(node, action) {
+  const error = byId('error');
+  error.hidden = true;
+  try {
+    const response = await fetch(`nodes/${node}/${action}`, {
+      method: 'POST',
+      signal: AbortSignal.timeout(ACTION_TIMEOUT_MILLIS),
+    });
+    if (!response.ok) {
+      throw new Error((await response.json()).error);
+    }
+  } catch (failure) {
+    setText(error, `Could not ${action} node ${node}: ${failure.message}`);
+    error.hidden = false;
+    clearTimeout(errorTimer);
+    errorTimer = setTimeout(() => error.hidden = true, ERROR_MILLIS);
+  }
+}
+
+async function load() {
+  try {
+    const response = await fetch('live/state', {signal: AbortSignal.timeout(POLL_TIMEOUT_MILLIS)});
+    return response.ok ? await response.json() : null;
+  } catch {
+    return null;
+  }
+}
+
+async function poll() {
+  try {
+    if (last === null || !document.hidden) {
+      const state = await load();
+      if (state === null) {
+        showUnreachable();
+      } else {
+        last = state;
+        show(state);
+      }
+    }
+  } finally {
+    setTimeout(poll, POLL_MILLIS);
+  }
+}
+
+poll();

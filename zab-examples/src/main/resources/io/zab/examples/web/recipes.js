@@ -1,0 +1,59 @@
+// The tables of locks, queues and work items, each by owner.
+import {byId, count, element, empty, name, plural, setText, update} from './dom.js';
+
+const none = text => element('span', 'owner none', text);
+
+function table(headings, rows) {
+  const row = (tag, cells) => element('tr', '', ...cells.map(cell => element(tag, '', ...[cell].flat())));
+  return element('table', '',
+      element('thead', '', row('th', headings)),
+      element('tbody', '', ...rows.map(cells => row('td', cells))));
+}
+
+function owners(shares, otherwise) {
+  const nodes = shares.map(share => share.count > 1 ? `${share.node}\u00a0(${count(share.count)}×)` : share.node);
+  return nodes.length === 0 ? none(otherwise) : `${nodes.length === 1 ? 'Node' : 'Nodes'}\u00a0${nodes.join(', ')}`;
+}
+
+const locks = ({locks}) => locks.length === 0 ? empty('No lock is held or awaited.') : table(
+    ['Name', 'Held by', 'Waiting'],
+    locks.map(lock => [name(lock.name), owners(lock.holders, 'no holder'), owners(lock.waiters, 'none')]));
+
+const queues = ({queues}) => queues.length === 0 ? empty('No queue has messages.') : table(
+    ['Name', 'Ready', 'Delayed', 'Dead', 'Leased by'],
+    queues.map(queue => [
+      name(queue.name), count(queue.ready), count(queue.delayed), count(queue.dead), owners(queue.leased, 'none'),
+    ]));
+
+function items(group, owner, total) {
+  const chips = group.items.filter(item => item.owner === owner).map(item => element('li', 'chip', name(item.name)));
+  if (total > chips.length || total === 0) {
+    const rest = chips.length > 0 ? `and ${count(total - chips.length)} more` : plural(total, 'item');
+    chips.push(element('li', 'more', rest));
+  }
+  return element('ul', 'chips', ...chips);
+}
+
+function groupRows(group) {
+  const rows = group.owned.map(share =>
+      [element('span', 'owner', `Node ${share.node}`), items(group, share.node, share.count)]);
+  if (group.unowned > 0 || rows.length === 0) {
+    rows.push([none('no owner'), items(group, null, group.unowned)]);
+  }
+  return rows.map((cells, index) => [index === 0 ? name(group.name) : '', ...cells]);
+}
+
+const work = ({groups}) => groups.length === 0 ? empty('No work group is in use.')
+    : table(['Group', 'Owner', 'Items'], groups.flatMap(groupRows));
+
+export function showRecipes({recipes}) {
+  const panels = [['locks', 'locks', locks], ['queues', 'queues', queues], ['work', 'groups', work]];
+  for (const [id, field, build] of panels) {
+    update(byId(id), recipes && recipes[field], () => [recipes === null ? empty('Not known yet.') : build(recipes)]);
+  }
+  document.body.classList.toggle('old-owners', recipes !== null && !recipes.current);
+  setText(byId('recipes-hint'), [
+    recipes?.current === false ? 'Without a leader, these are the last known owners. They may be out of date.' : '',
+    recipes?.truncated ? 'Long lists show only their first names.' : '',
+  ].join(' ').trim());
+}
