@@ -138,7 +138,7 @@ final class DemoCommand extends Command {
         try (StopRequest stop = new StopRequest(WEB_CLEAN_UP)) {
             Path directory = Files.createTempDirectory("zab-demo-");
             try {
-                showWeb(new WebDemo(directory, nodes, pagePort), stop, limit);
+                showWeb(new WebDemo(directory, nodes, pagePort, tls), stop, limit);
             } catch (DemoFailed e) {
                 // Ctrl-C also stops the nodes, which may be noticed first.
                 if (!stop.await(Duration.ofMillis(500))) {

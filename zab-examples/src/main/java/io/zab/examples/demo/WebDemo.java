@@ -53,11 +53,12 @@ public final class WebDemo {
      *
      * @param directory an empty directory for data and logs
      * @param port the page's port, or 0 for any free port
+     * @param tls whether the links between the nodes use TLS
      * @throws DemoFailed if the page cannot be served at that port
      */
-    public WebDemo(Path directory, int count, int port) throws IOException {
+    public WebDemo(Path directory, int count, int port, boolean tls) throws IOException {
         KvClient client = new KvClient();
-        cluster = DemoCluster.prepare(count, directory, client);
+        cluster = DemoCluster.prepare(count, directory, client, tls);
         nodes = cluster.nodes().stream()
                 .map(process -> new ControlledNode(process, client, failovers::add))
                 .toList();

@@ -26,7 +26,7 @@ class WebDemoServerTest {
 
     @BeforeAll
     static void serve() throws IOException {
-        demo = new WebDemo(directory, 3, 0);
+        demo = new WebDemo(directory, 3, 0, false);
         port = demo.url().getPort();
         host = "Host: 127.0.0.1:" + port;
     }
@@ -97,7 +97,7 @@ class WebDemoServerTest {
 
     @Test
     void portInUseIsExplained() {
-        assertThatThrownBy(() -> new WebDemo(directory, 3, port))
+        assertThatThrownBy(() -> new WebDemo(directory, 3, port, false))
                 .isInstanceOf(DemoFailed.class)
                 .hasMessageContainingAll("127.0.0.1:" + port, "--port");
     }
