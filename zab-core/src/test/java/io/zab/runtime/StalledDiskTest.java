@@ -4,6 +4,8 @@ import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Applied;
+import io.zab.MetricsListener;
+import io.zab.NodeHealth;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.ZabNode;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +113,13 @@ class StalledDiskTest {
     void followerIsNotReadyWhileItsDiskIsStalled() throws Exception {
         start();
         int stalled = (leader() + 1) % 3;
+        List<MetricsListener.Stall> stalls = new CopyOnWriteArrayList<>();
+        nodes.get(stalled).addMetricsListener(new MetricsListener() {
+            @Override
+            public void onStall(Stall stall) {
+                stalls.add(stall);
+            }
+        });
         disks.get(stalled).hold();
         CompletableFuture<Applied> applied = nodes.get(leader()).propose(bytes("x"));
         applied.get(20, TimeUnit.SECONDS);
@@ -121,8 +131,14 @@ class StalledDiskTest {
                     .isLessThan(until);
             Thread.onSpinWait();
         }
+        // The other follower has no session with the stalled one, but must not count it either.
+        for (int i = 0; i < 3; i++) {
+            NodeHealth.Check safe = nodes.get(i).health().safeToRestart();
+            assertThat(i == stalled || !safe.ok()).as(safe.reason()).isTrue();
+        }
         disks.get(stalled).release();
         nodes.get(stalled).awaitReady(Duration.ofSeconds(20));
+        assertThat(stalls).containsExactly(MetricsListener.Stall.DISK);
     }
 
     @Test
