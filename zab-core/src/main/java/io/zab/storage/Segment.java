@@ -8,8 +8,6 @@ import java.util.List;
 
 /** One file of the log: consecutive groups of one generation, followed by zeros. Confined to the log thread. */
 final class Segment {
-    private static final long FIRST_FILL_BYTES = 64 * 1024;
-
     private final SegmentName name;
     private final String path;
     private final DiskFile file;
@@ -74,10 +72,9 @@ final class Segment {
      * Appends a group without fsyncing it.
      *
      * @param staging the buffer in which the group is assembled; a group that fits needs only one write
-     * @param fillBytesMax the largest step by which the file is preallocated with zeros, so that an fsync usually
-     *     changes no metadata
      */
-    void write(GroupHeader header, List<Batch> batches, ByteBuffer staging, long fillBytesMax) throws IOException {
+    void write(GroupHeader header, List<Batch> batches, ByteBuffer staging, Preallocation preallocation)
+            throws IOException {
         long position = GroupHeader.align(end);
         long groupEnd = position + GroupHeader.BYTES + header.length();
         long at = position + GroupHeader.BYTES;
@@ -107,11 +104,12 @@ final class Segment {
             staging.put((byte) 0);
         }
         written += drain(staging, written);
+        preallocation.onGroup(written - position);
         if (written > filled) {
-            // The step grows with the file, so that a small log does not wait for megabytes of zeros.
-            long step = Math.min(fillBytesMax, Math.max(FIRST_FILL_BYTES, Long.highestOneBit(written)));
-            filled = (written + step - 1) / step * step;
-            file.setSize(filled);
+            filled = preallocation.sizeFor(written);
+            if (filled > written) {
+                file.setSize(filled);
+            }
         }
     }
 

@@ -20,17 +20,18 @@ import org.jspecify.annotations.Nullable;
  * <p>This class does not use {@code meta}. {@link DiskStore} orders log writes and meta writes.
  */
 final class SegmentedLog implements AutoCloseable {
-    private static final int STAGING_BYTES = 1024 * 1024;
+    /** Small enough to stay in the processor's cache between the copy and the write. */
+    private static final int STAGING_BYTES = 256 * 1024;
     /** A multiple of the sector size, as are all larger buffers, so a group and its padding fit in one write. */
     private static final int FIRST_STAGING_BYTES = 4096;
 
-    private static final int FILL_BYTES = 4 * 1024 * 1024;
     private static final int WINDOW_BYTES = 128 * 1024;
     /** Bounds the heap that one read needs, which for tiny batches is several times their length. */
     private static final int READ_BATCHES_MAX = 4096;
 
     private final Disk disk;
     private final long segmentBytes;
+    private final Preallocation preallocation;
     private final AtomicLong syncs;
     private final List<Segment> segments;
     private final List<Batch> pending = new ArrayList<>();
@@ -52,6 +53,7 @@ final class SegmentedLog implements AutoCloseable {
     SegmentedLog(Disk disk, long segmentBytes, AtomicLong syncs, List<Segment> segments, Zxid last, long groupNumber) {
         this.disk = disk;
         this.segmentBytes = segmentBytes;
+        this.preallocation = new Preallocation(segmentBytes);
         this.syncs = syncs;
         this.segments = new ArrayList<>(segments);
         this.last = last;
@@ -122,7 +124,7 @@ final class SegmentedLog implements AutoCloseable {
                 Math.toIntExact(length),
                 batches.size());
         ensureStaging(GroupHeader.BYTES + length);
-        segment.write(header, batches, staging, Math.min(FILL_BYTES, segmentBytes));
+        segment.write(header, batches, staging, preallocation);
         segment.file().sync();
         syncs.incrementAndGet();
     }

@@ -41,6 +41,7 @@ public final class FileDisk implements Disk {
     private final boolean posix;
     private final boolean readOnly;
     private final DescriptorRetry descriptors;
+    private final FileRemover remover = new FileRemover();
 
     /** The file key that each name had when it was last opened. */
     private final Map<String, Object> openedKeys = new ConcurrentHashMap<>();
@@ -186,7 +187,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void delete(String name) throws IOException {
-        Files.deleteIfExists(root.resolve(name));
+        remover.delete(root.resolve(name), name.startsWith(LOG_FOLDER + "/"));
         openedKeys.remove(name);
     }
 
@@ -194,6 +195,7 @@ public final class FileDisk implements Disk {
     public void syncDirectory(String folder) throws IOException {
         if (posix && folder.equals(LOG_FOLDER)) {
             logFolder().force(true);
+            remover.onLogFolderSynced();
         } else {
             sync(root.resolve(folder));
         }
@@ -300,7 +302,8 @@ public final class FileDisk implements Disk {
         lock = null;
         logFolder = null;
         try (held;
-                folder) {
+                folder;
+                remover) {
             openedKeys.clear();
         }
     }
