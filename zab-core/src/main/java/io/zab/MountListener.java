@@ -5,7 +5,7 @@ package io.zab;
  * zab; an application uses {@link ZabNodeBuilder#listener}.
  *
  * <p>Unlike an application's listener, this one does not depend on the callback executor. The methods of {@link
- * NodeListener} and {@link #onPeerGone} run on the node's protocol or network threads. They must return at once and
+ * NodeListener} and {@link #onPeerGone} run on the node's protocol, log or network threads. They must return at once and
  * must not take a lock that can be held for long. An exception is logged.
  */
 public interface MountListener extends NodeListener {

@@ -56,6 +56,11 @@ final class ApplyFeed {
         return applied;
     }
 
+    /** The last zxid dispatched to the application. */
+    Zxid cursor() {
+        return cursor;
+    }
+
     /** Whether the apply window is full, so that a leader must stop proposing. */
     boolean isBehind() {
         return dispatchedBytes >= context.settings.limits().applyWindowBytes();

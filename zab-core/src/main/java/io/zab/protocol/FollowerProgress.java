@@ -110,7 +110,7 @@ final class FollowerProgress {
             RequestBlock last = forwarded.getLast();
             int length = last.lengthBytes() + block.lengthBytes();
             int count = last.count() + block.count();
-            if (length <= Math.min(MERGED_BYTES_MAX, limits.batchBytesMax()) && count <= limits.batchRecordsMax()) {
+            if (length <= Math.min(MERGED_BYTES_MAX, limits.packedBytesMax()) && count <= limits.batchRecordsMax()) {
                 ByteBuffer body = ByteBuffer.allocate(length)
                         .put(last.body().duplicate())
                         .put(block.body().duplicate());

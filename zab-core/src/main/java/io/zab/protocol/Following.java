@@ -420,7 +420,7 @@ final class Following extends PeerRole {
     private void forward() {
         PeerSettings.Limits limits = context.settings.limits();
         RequestBlock block;
-        while ((block = context.submissions.nextBlock(limits.batchBytesMax(), limits.batchRecordsMax())) != null) {
+        while ((block = context.submissions.nextBlock(limits.packedBytesMax(), limits.batchRecordsMax())) != null) {
             context.send(leader, new Message.Forward(session, epoch, block));
         }
     }

@@ -31,6 +31,10 @@ final class GracefulShutdown {
         this.context = context;
     }
 
+    boolean hasBegun() {
+        return leaving;
+    }
+
     /** Starts the shutdown. Idempotent. */
     void begin() {
         if (leaving) {

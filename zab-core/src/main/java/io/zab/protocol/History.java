@@ -28,6 +28,9 @@ final class History {
     /** A submitted operation that is not yet durable. {@code end} is the durable position once it completes. */
     private record Pending(long operation, Zxid end, long bytes, long sinceNanos) {}
 
+    /** The cache keeps this much even if no reader needs it, for a follower that is slightly behind after a failover. */
+    private static final int CACHED_TAIL_BYTES = 1 << 20;
+
     private final Effects effects;
     private final PeerSettings.Limits limits;
     private final TreeMap<Long, Batch> cache = new TreeMap<>();
@@ -188,6 +191,20 @@ final class History {
         return cache.get(zxid.value());
     }
 
+    /**
+     * Drops cached batches up to {@code zxid}, which no reader needs any more. Every young collection would have to
+     * copy them.
+     */
+    void trimCache(Zxid zxid) {
+        while (cacheBytes > CACHED_TAIL_BYTES && cache.size() > 1 && cache.firstKey() < zxid.value()) {
+            evictOldest();
+        }
+    }
+
+    private void evictOldest() {
+        cacheBytes -= limits.weigh(cache.pollFirstEntry().getValue());
+    }
+
     void append(Batch batch, long now) {
         Invariant.check(
                 batch.previous().equals(last),
@@ -205,7 +222,7 @@ final class History {
         cacheBytes += limits.weigh(batch);
         appendedBytes += batch.lengthBytes();
         while (cacheBytes > limits.historyCacheBytes() && cache.size() > 1) {
-            cacheBytes -= limits.weigh(cache.pollFirstEntry().getValue());
+            evictOldest();
         }
         store(new StoreOp.Append(batch), limits.weigh(batch), now);
     }

@@ -75,7 +75,8 @@ final class LeaderBatcher {
             return null;
         }
         // A block that does not fit closes this batch and starts the next one. Skipping it could starve it.
-        int bytesLeft = builder.count() == 0 ? limits.batchBytesMax() : limits.batchBytesMax() - builder.lengthBytes();
+        int bytesLeft =
+                builder.count() == 0 ? limits.packedBytesMax() : limits.packedBytesMax() - builder.lengthBytes();
         RequestBlock block = take(next, builder, bytesLeft);
         if (block != null) {
             lastServed = next.peer;

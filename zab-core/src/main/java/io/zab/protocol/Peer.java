@@ -102,6 +102,7 @@ public final class Peer {
             snapshots.publishDurable();
         }
         context.feed.pump();
+        context.history.trimCache(Zxid.min(context.feed.cursor(), role.retainAfter()));
         if (context.now - linkPingAt >= 0) {
             linkPingAt = context.now + context.settings.timings().heartbeat().toNanos();
             Message.LinkPing ping = new Message.LinkPing(context.links.recentlyHeard(context.now));
@@ -305,6 +306,11 @@ public final class Peer {
             context.ownEntry = own;
             context.submissions.onApplied(zxid, own);
         }
+    }
+
+    /** Returns whether the next {@link #applied} is urgent. Otherwise the driver may delay it until the next round. */
+    public boolean isWaitingForApply() {
+        return !ready || context.feed.isBehind() || context.feed.isRestoring() || shutdown.hasBegun();
     }
 
     /**

@@ -54,7 +54,7 @@ public record PeerSettings(
             Duration handOver) {
         /** How long one call to the state machine may last before a leader transfers leadership. */
         public Duration applyStall() {
-            return diskStall.multipliedBy(3);
+            return Duration.ofNanos(3 * diskStall.toNanos());
         }
     }
 
@@ -62,7 +62,7 @@ public record PeerSettings(
      * Size limits. The cache, the two windows and the undurable and uncommitted tails count each batch at its
      * {@linkplain #weigh weight}. Credit counts encoded bytes only, because two peers must agree on it.
      *
-     * @param batchBytesMax the size at which a batch is closed; a larger record gets a batch of its own
+     * @param batchBytesMax the most bytes in a batch or a log read; a larger record gets a batch of its own
      * @param historyCacheBytes the size of the in-memory cache of recent batches
      * @param followerWindowBytes the most data sent to one follower and not yet acknowledged
      * @param applyWindowBytes the most data dispatched to the application and not yet applied
@@ -92,6 +92,7 @@ public record PeerSettings(
             long catchUpLogBytes) {
         private static final long COUNTERS_LEFT = 1 << 20;
         private static final int CATCH_UP_WINDOWS = 32;
+        private static final int PACKED_BYTES_MAX = 256 << 10;
 
         /** Creates limits that count no overhead and retain 32 follower windows of log for a lagging receiver. */
         public Limits(
@@ -118,6 +119,14 @@ public record PeerSettings(
                     epochRecordsMax,
                     0,
                     CATCH_UP_WINDOWS * followerWindowBytes);
+        }
+
+        /**
+         * Returns the size at which a block or batch is closed. G1 allocates arrays of 512 KiB and more in regions of
+         * their own, which starts extra collections.
+         */
+        int packedBytesMax() {
+            return Math.min(batchBytesMax, PACKED_BYTES_MAX);
         }
 
         /** Returns the bytes that {@code batch} counts against a limit. */

@@ -203,7 +203,7 @@ final class Submissions {
     @Nullable
     RequestBlock nextBlock(int bytesMax, int recordsMax) {
         int size = nextBytes();
-        if (size == 0 || size > bytesMax && bytesMax < context.settings.limits().batchBytesMax()) {
+        if (size == 0 || size > bytesMax && bytesMax < context.settings.limits().packedBytesMax()) {
             return null;
         }
         if (incarnation == null) {

@@ -52,7 +52,7 @@ final class ApplyThread implements Runnable {
     private final SnapshotWriter snapshots;
     private final StatusBoard board;
     private final Mailbox<List<ApplyWork>> work = new Mailbox<>();
-    private final Mailbox<Input> protocol;
+    private final RoundRunner protocol;
     private final FatalErrorHandler fatalErrors;
     private final Announcements announcements;
     private final ApplyProgress progress = new ApplyProgress();
@@ -73,7 +73,7 @@ final class ApplyThread implements Runnable {
             ReadRunner reads,
             SnapshotWriter snapshots,
             StatusBoard board,
-            Mailbox<Input> protocol,
+            RoundRunner protocol,
             FatalErrorHandler fatalErrors,
             Announcements announcements) {
         this.announcements = announcements;
@@ -212,7 +212,7 @@ final class ApplyThread implements Runnable {
         snapshots.onRestored();
         PeerEntry own = applier.own();
         completions.releaseApplied(own);
-        protocol.put(peer -> peer.restored(header.zxid(), own));
+        protocol.deliver(peer -> peer.restored(header.zxid(), own));
         runReads();
     }
 
@@ -225,7 +225,7 @@ final class ApplyThread implements Runnable {
         if (unreported) {
             unreported = false;
             Zxid applied = applier.applied();
-            protocol.put(peer -> peer.applied(applied, own));
+            protocol.deliverProgress(peer -> peer.applied(applied, own));
         }
     }
 

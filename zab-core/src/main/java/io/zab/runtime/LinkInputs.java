@@ -5,40 +5,48 @@ import io.zab.message.Message;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Turns transport events into protocol inputs. Runs on the transport's threads and never blocks. */
 final class LinkInputs implements LinkListener {
-    private final Mailbox<Input> mailbox;
+    private final RoundRunner rounds;
     private final PeerErrors peerErrors;
     private final MountEvents mountEvents;
     private final NodeLog log;
 
-    LinkInputs(Mailbox<Input> mailbox, PeerErrors peerErrors, MountEvents mountEvents, NodeLog log) {
+    LinkInputs(RoundRunner rounds, PeerErrors peerErrors, MountEvents mountEvents, NodeLog log) {
         this.mountEvents = mountEvents;
-        this.mailbox = mailbox;
+        this.rounds = rounds;
         this.peerErrors = peerErrors;
         this.log = log;
     }
-
-    // The result of put is ignored: once the mailbox is closed, these events no longer matter.
 
     @Override
     public void linkUp(long link, Hello hello) {
         mountEvents.onLinkUp(hello.peer());
         peerErrors.recordLinkUp(hello.peer());
         log.debug("link {} to peer {} is up", link, hello.peer());
-        mailbox.put(peer -> peer.linkUp(hello.peer(), link, hello.opening()));
+        rounds.deliver(peer -> peer.linkUp(hello.peer(), link, hello.opening()));
     }
 
     @Override
     public void message(PeerId from, long link, Message message) {
-        mailbox.put(peer -> peer.message(from, link, message));
+        rounds.deliver(peer -> peer.message(from, link, message));
+    }
+
+    @Override
+    public void messages(PeerId from, long link, List<Message> messages) {
+        rounds.deliverHere(peer -> {
+            for (Message message : messages) {
+                peer.message(from, link, message);
+            }
+        });
     }
 
     @Override
     public void heard(PeerId from, long link) {
-        mailbox.put(peer -> peer.heard(from, link));
+        rounds.deliver(peer -> peer.heard(from, link));
     }
 
     @Override
@@ -46,7 +54,7 @@ final class LinkInputs implements LinkListener {
         mountEvents.onLinkDown(from, loss);
         peerErrors.recordLinkDown(from, "the link broke: " + detail);
         log.debug("link {} to peer {} is down, {}: {}", link, from, loss, detail);
-        mailbox.put(peer -> peer.linkDown(from, link, loss + ": " + detail));
+        rounds.deliver(peer -> peer.linkDown(from, link, loss + ": " + detail));
     }
 
     @Override

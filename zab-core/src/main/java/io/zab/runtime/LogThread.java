@@ -21,7 +21,7 @@ final class LogThread implements Runnable {
 
     private final Store store;
     private final Mailbox<List<LogWork>> work = new Mailbox<>();
-    private final Mailbox<Input> protocol;
+    private final RoundRunner protocol;
     private final FatalErrorHandler fatalErrors;
     private final NodeLog log;
     private final StoreUsers users;
@@ -36,7 +36,7 @@ final class LogThread implements Runnable {
             Store store,
             StoreUsers users,
             DiskSpace space,
-            Mailbox<Input> protocol,
+            RoundRunner protocol,
             FatalErrorHandler fatalErrors,
             NodeLog log) {
         this.store = store;
@@ -127,16 +127,16 @@ final class LogThread implements Runnable {
                 } else if (next instanceof LogWork.Read read) {
                     // Answer before the sync: the data that is read need not be durable on this node.
                     ReadResult result = store.read(read.op());
-                    protocol.put(peer -> peer.read(read.id(), result));
+                    protocol.deliver(peer -> peer.read(read.id(), result));
                 }
             }
         }
         if (performed > 0) {
             NodeEvents.Span fsync = log.events().beginFsync();
             store.sync();
-            long durable = performed;
-            protocol.put(peer -> peer.stored(durable));
             fsync.end(null);
+            long durable = performed;
+            protocol.deliverHere(peer -> peer.stored(durable));
         }
     }
 

@@ -3,69 +3,91 @@ package io.zab.runtime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A multi-producer, single-consumer queue whose consumer takes all items at once. The consumer parks when it is empty,
- * and only the first item of a burst wakes it. It is unbounded; producers are limited by permits, flow-control windows
- * and one reply per request.
+ * A multi-producer queue whose consumer takes all items at once. The consumer parks when it is empty, and only the first
+ * item of a burst wakes it. It is unbounded; producers are limited by permits, flow-control windows and one reply per
+ * request.
  *
  * <p>It is a lock-free stack. A put is one compare-and-set of the head; a take swaps out the whole stack and reverses
- * it.
+ * it. Only one thread may wait. Other threads may {@link #poll} if a lock excludes concurrent calls.
  */
 final class Mailbox<T> {
-    /** A sentinel on top of the stack: the consumer is parked and must be woken, or the mailbox is closed. */
-    private enum Mark {
-        SLEEPING,
-        CLOSED
-    }
-
-    private record Node<T>(
-            @Nullable T item, @Nullable Mark mark, @Nullable Node<T> next) {}
+    /** A node without an item marks the mailbox as closed, and stays on top of the stack. */
+    private record Node<T>(@Nullable T item, @Nullable Node<T> next) {}
 
     private final AtomicReference<@Nullable Node<T>> head = new AtomicReference<>();
-    private final Node<T> sleeping = new Node<>(null, Mark.SLEEPING, null);
+    private final AtomicBoolean parked = new AtomicBoolean();
     private final ArrayList<T> taken = new ArrayList<>();
     private volatile @Nullable Thread consumer;
     private boolean ended;
 
     /**
-     * Adds an item without blocking.
+     * Adds an item without blocking, and wakes the consumer.
      *
      * @return false if the mailbox is closed and the item was not added
      */
     boolean put(T item) {
+        boolean added = push(item);
+        wake();
+        return added;
+    }
+
+    /** Like {@link #put}, but a parked consumer sees the item only when it wakes for another reason. */
+    boolean putWithoutWaking(T item) {
+        return push(item);
+    }
+
+    /** Rejects further items and wakes the consumer. Queued items can still be taken. Any thread; idempotent. */
+    void close() {
+        push(null);
+        wake();
+    }
+
+    private boolean push(@Nullable T item) {
         while (true) {
             Node<T> top = head.get();
-            if (top != null && top.mark == Mark.CLOSED) {
+            if (top != null && top.item == null) {
                 return false;
             }
-            boolean asleep = top != null && top.mark == Mark.SLEEPING;
-            if (head.compareAndSet(top, new Node<>(item, null, asleep ? null : top))) {
-                if (asleep) {
-                    LockSupport.unpark(consumer);
-                }
+            if (head.compareAndSet(top, new Node<>(item, top))) {
                 return true;
             }
         }
     }
 
-    /** Rejects further items and wakes the consumer. Queued items can still be taken. Any thread; idempotent. */
-    void close() {
-        while (true) {
-            Node<T> top = head.get();
-            if (top != null && top.mark == Mark.CLOSED) {
+    /** Wakes the consumer if it is parked. Any thread. */
+    void wake() {
+        if (parked.get() && parked.compareAndSet(true, false)) {
+            LockSupport.unpark(consumer);
+        }
+    }
+
+    /** Whether the mailbox is open and has no items. Any thread. */
+    boolean isEmpty() {
+        return head.get() == null;
+    }
+
+    /** Waits for an item or the close until {@code untilNanos}, a {@link System#nanoTime} value. Consumer only. */
+    void await(long untilNanos) {
+        consumer = Thread.currentThread();
+        while (isEmpty()) {
+            long left = untilNanos - System.nanoTime();
+            if (left <= 0) {
                 return;
             }
-            boolean asleep = top != null && top.mark == Mark.SLEEPING;
-            if (head.compareAndSet(top, new Node<>(null, Mark.CLOSED, asleep ? null : top))) {
-                if (asleep) {
-                    LockSupport.unpark(consumer);
-                }
-                return;
+            // Set the flag before the last check, so that a concurrent put either is seen or sees the flag.
+            parked.set(true);
+            if (isEmpty()) {
+                LockSupport.parkNanos(this, left);
+                // These threads ignore interrupts, and a pending one would keep the next park from blocking.
+                Thread.interrupted();
             }
+            parked.set(false);
         }
     }
 
@@ -75,48 +97,27 @@ final class Mailbox<T> {
      * only.
      */
     List<T> take(long untilNanos) {
-        consumer = Thread.currentThread();
-        while (true) {
-            List<T> all = poll();
-            if (!all.isEmpty() || ended) {
-                return all;
-            }
-            long left = untilNanos - System.nanoTime();
-            if (left <= 0) {
-                return all;
-            }
-            if (head.compareAndSet(null, sleeping)) {
-                LockSupport.parkNanos(this, left);
-                // Remove the sentinel after a timeout, interrupt or spurious wakeup. These threads ignore interrupts,
-                // and a pending one would keep the next park from blocking.
-                head.compareAndSet(sleeping, null);
-                Thread.interrupted();
-            }
-        }
+        taken.clear(); // Do not keep the previous items alive while waiting.
+        await(untilNanos);
+        return poll();
     }
 
     /** Like {@link #take(long)}, without a timeout. Consumer only. */
     List<T> take() {
-        while (true) {
-            List<T> all = take(System.nanoTime() + Long.MAX_VALUE / 2);
-            if (!all.isEmpty() || ended) {
-                return all;
-            }
-        }
+        return take(System.nanoTime() + Long.MAX_VALUE / 2);
     }
 
-    /** Like {@link #take(long)}, without waiting. Consumer only. */
+    /** Like {@link #take(long)}, without waiting. */
     List<T> poll() {
         taken.clear();
         Node<T> top = head.get();
-        while (top != null
-                && !head.compareAndSet(top, top.mark == Mark.CLOSED ? new Node<>(null, Mark.CLOSED, null) : null)) {
+        while (top != null && !head.compareAndSet(top, top.item == null ? new Node<>(null, null) : null)) {
             top = head.get();
         }
         for (Node<T> node = top; node != null; node = node.next) {
             if (node.item != null) {
                 taken.add(node.item);
-            } else if (node.mark == Mark.CLOSED) {
+            } else {
                 ended = true;
             }
         }

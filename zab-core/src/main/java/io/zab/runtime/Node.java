@@ -39,6 +39,7 @@ final class Node implements ZabNode, DriverControl {
 
     private final AtomicInteger pendingTransfers = new AtomicInteger();
     private final Mailbox<Input> mailbox;
+    private final RoundRunner rounds;
     private final RequestAdmission admission;
     private final Permits permits;
     private final StatusBoard board;
@@ -60,6 +61,7 @@ final class Node implements ZabNode, DriverControl {
     Node(
             NodeConfig config,
             Mailbox<Input> mailbox,
+            RoundRunner rounds,
             RequestAdmission admission,
             Permits permits,
             StatusBoard board,
@@ -77,6 +79,7 @@ final class Node implements ZabNode, DriverControl {
         this.mountEvents = mountEvents;
         this.hasStateMachine = config.stateMachine() != null;
         this.mailbox = mailbox;
+        this.rounds = rounds;
         this.admission = admission;
         this.permits = permits;
         this.board = board;
@@ -281,7 +284,7 @@ final class Node implements ZabNode, DriverControl {
 
     @Override
     public void runOnProtocolThread(Runnable task) {
-        mailbox.put(peer -> task.run());
+        rounds.runOnProtocolThread(task);
     }
 
     @Override

@@ -43,6 +43,7 @@ public final class NodeStarter {
     private final StatusBoard board;
     private final Mailbox<Input> mailbox = new Mailbox<>();
     private final StopSignal stop;
+    private final RoundRunner rounds;
     private final InflightProposals inflight;
     private final MountGate mounts;
     private final MountEvents mountEvents;
@@ -57,6 +58,7 @@ public final class NodeStarter {
         this.board = new StatusBoard(
                 config.cluster(), config.self(), permits, recovered.quarantineFolder(), beforeStart(recovered));
         this.stop = new StopSignal(mailbox, board.nodeLabel(), log);
+        this.rounds = new RoundRunner(mailbox, stop);
         int controlPermits =
                 config.mounts().isEmpty() ? 0 : MountHost.CONTROL_PERMITS + MountGate.reservedPermits(config);
         this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
@@ -99,7 +101,7 @@ public final class NodeStarter {
             log.debug("the JVM warm-up did not complete; the first leadership of this process will be slower to start");
         }
         Endpoint endpoint = config.transport()
-                .open(hello(), config.addresses(), new LinkInputs(mailbox, board.peerErrors(), mountEvents, log));
+                .open(hello(), config.addresses(), new LinkInputs(rounds, board.peerErrors(), mountEvents, log));
         try {
             return assemble(endpoint);
         } catch (Throwable t) {
@@ -117,7 +119,7 @@ public final class NodeStarter {
 
         StoreUsers users = new StoreUsers();
         DiskSpace space = new DiskSpace(store, config.diskReserveBytes(), board, mailbox, log);
-        LogThread logThread = new LogThread(store, users, space, mailbox, stop, log);
+        LogThread logThread = new LogThread(store, users, space, rounds, stop, log);
         FirstWrites firstWrites = new FirstWrites(mailbox);
         StateMachineRunner runner = new StateMachineRunner(
                 new MountTable(config.stateMachine(), config.mounts(), mounts::onActive),
@@ -134,7 +136,7 @@ public final class NodeStarter {
                 new ReadRunner(reads, callbacks, mailbox),
                 snapshots,
                 board,
-                mailbox,
+                rounds,
                 stop,
                 mounts);
 
@@ -154,6 +156,7 @@ public final class NodeStarter {
         ProtocolThread protocol = new ProtocolThread(
                 peer,
                 mailbox,
+                rounds,
                 effects,
                 inflight,
                 reads,
@@ -180,6 +183,7 @@ public final class NodeStarter {
         Node node = new Node(
                 config,
                 mailbox,
+                rounds,
                 admission,
                 permits,
                 board,

@@ -12,14 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Owns the peer. Each round takes the queued inputs, passes them to the peer and dispatches its effects. A round runs
- * for each burst of input, and at least every tenth of a heartbeat or every 5 ms, whichever is longer. The thread
- * blocks only on its mailbox, does no I/O and runs no application code.
+ * Drives the peer. Each round takes the queued inputs, passes them to the peer and dispatches its effects. A round runs
+ * for each burst of input, and at least every tenth of a heartbeat or every 5 ms, whichever is longer. It does no I/O
+ * and runs no application code. {@link RoundRunner} lets the log and network threads run rounds too; in this package,
+ * "the protocol thread" means the thread that is running one.
  *
  * <p>It also shuts the node down in order: the role and all requests, then the links, then the log and apply threads.
  */
 final class ProtocolThread implements Runnable {
-    private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
     /** The reason for not being ready is logged every second for a minute, then every minute. */
     private static final long MISSING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -28,6 +29,7 @@ final class ProtocolThread implements Runnable {
 
     private final Peer peer;
     private final Mailbox<Input> mailbox;
+    private final RoundRunner rounds;
     private final NodeEffects effects;
     private final InflightProposals inflight;
     private final OpenReads reads;
@@ -52,6 +54,7 @@ final class ProtocolThread implements Runnable {
     ProtocolThread(
             Peer peer,
             Mailbox<Input> mailbox,
+            RoundRunner rounds,
             NodeEffects effects,
             InflightProposals inflight,
             OpenReads reads,
@@ -71,6 +74,7 @@ final class ProtocolThread implements Runnable {
         this.mountEvents = mountEvents;
         this.peer = peer;
         this.mailbox = mailbox;
+        this.rounds = rounds;
         this.effects = effects;
         this.inflight = inflight;
         this.reads = reads;
@@ -92,9 +96,7 @@ final class ProtocolThread implements Runnable {
             peer.start(unreadyNanos);
             effects.flush();
             publishAndNotify(peer.status(), unreadyNanos);
-            while (stop.get() == null) {
-                round(mailbox.take(System.nanoTime() + roundNanos));
-            }
+            rounds.runUntilStopped(this::round, roundNanos);
         } catch (Throwable t) {
             stop.stop(Reason.INVARIANT_BROKEN, "the protocol thread failed: " + t, t);
         } finally {
@@ -102,7 +104,7 @@ final class ProtocolThread implements Runnable {
         }
     }
 
-    private void round(List<Input> inputs) {
+    private boolean round(List<Input> inputs) {
         long now = System.nanoTime();
         peer.tick(now, System.currentTimeMillis());
         // Register all requests first, so that they are still settled if the peer throws on an earlier input.
@@ -129,7 +131,7 @@ final class ProtocolThread implements Runnable {
         if (peer.hasLeft()) {
             stop.close();
         }
-        // Building a status is costly relative to a short round, so publish it at most once a millisecond under load.
+        // Building a status is costly relative to a short round, so publish it at most every 5 ms under load.
         // Role changes and failover steps are published immediately.
         if (effects.hasEvents() || inputs.isEmpty() || now - statusNanos >= STATUS_NANOS) {
             statusNanos = now;
@@ -137,6 +139,7 @@ final class ProtocolThread implements Runnable {
             board.replicas().update(peer, board.peer(), now);
             log.events().checkStalls(disk.isStalled(), stalls.isStalled());
         }
+        return peer.isWaitingForApply();
     }
 
     private void publish(PeerStatus status, long now) {

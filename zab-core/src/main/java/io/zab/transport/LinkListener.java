@@ -2,6 +2,7 @@ package io.zab.transport;
 
 import io.zab.PeerId;
 import io.zab.message.Message;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +17,19 @@ public interface LinkListener {
 
     /** Called for each received message. */
     void message(PeerId from, long link, Message message);
+
+    /**
+     * Delivers consecutive messages, such as those of one read from a socket. A transport may call this instead of
+     * {@link #message} to save a thread switch: the listener may process the messages on the calling thread and call
+     * {@link Endpoint#send} or {@link Endpoint#disconnect} from there. The transport must therefore hold no lock.
+     *
+     * @param messages the messages in order; the transport must not modify the list afterwards
+     */
+    default void messages(PeerId from, long link, List<Message> messages) {
+        for (Message message : messages) {
+            message(from, link, message);
+        }
+    }
 
     /**
      * Called when bytes arrive from a peer, which shows that it is alive, even in the middle of a large message.

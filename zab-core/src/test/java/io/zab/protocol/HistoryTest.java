@@ -71,6 +71,20 @@ class HistoryTest {
     }
 
     @Test
+    void trimmedCacheKeepsUnreadBatchesAndAShortTail() {
+        append(batch("0:0", "1:0"));
+        for (int i = 0; i < 30; i++) {
+            append(batch("1:" + i, "1:" + (i + 1), "x".repeat(100_000)));
+        }
+        history.trimCache(Zxid.of(1, 5));
+        assertThat(history.cachedAfter(Zxid.of(1, 4))).isNull();
+        assertThat(history.cachedAfter(Zxid.of(1, 5))).isNotNull();
+        history.trimCache(Zxid.of(1, 30));
+        assertThat(history.cachedAfter(Zxid.of(1, 19))).isNull();
+        assertThat(history.cachedAfter(Zxid.of(1, 20))).isNotNull();
+    }
+
+    @Test
     void nonContiguousBatchBreaksInvariant() {
         append(batch("0:0", "1:0"));
         assertThatThrownBy(() -> append(batch("1:1", "1:2", "x"))).isInstanceOf(InvariantBrokenException.class);

@@ -97,7 +97,7 @@ class ApplyThreadTest {
                     Long.MAX_VALUE,
                     Long.MAX_VALUE),
             board,
-            protocol,
+            new RoundRunner(protocol, new StopSignal(protocol, "test", log)),
             (reason, what, cause) -> failures.add(reason),
             new ApplyThread.Announcements() {});
 

@@ -34,7 +34,7 @@ class LogThreadTest {
                     new StatusBoard("test", PeerId.of(1), new Permits(1, 1), null, ApplyThreadTest.status()),
                     protocol,
                     nodeLog),
-            protocol,
+            new RoundRunner(protocol, new StopSignal(protocol, "test", nodeLog)),
             (reason, what, cause) -> failures.add(reason + ": " + what),
             nodeLog);
 
