@@ -128,6 +128,13 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         }
     }
 
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        if (!closed) {
+            phase.readComplete();
+        }
+    }
+
     private void readPreface(ByteBuf in) throws MalformedFrameException {
         int length = Math.min(in.readableBytes(), preface.length - prefaceFilled);
         in.readBytes(preface, prefaceFilled, length);

@@ -2,6 +2,7 @@ package io.zab.transport.netty;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.EventLoop;
 import io.zab.message.Message;
 import io.zab.transport.Hello;
@@ -67,6 +68,7 @@ final class Link implements Phase {
     // Confined to the event loop.
     private final OutboundLanes lanes = new OutboundLanes();
     private final List<PingCallback> pendingPings = new ArrayList<>();
+    private List<Message> received = new ArrayList<>();
     private boolean draining;
     private boolean pongOwed;
     private boolean down;
@@ -150,7 +152,8 @@ final class Link implements Phase {
                     pongOwed = false;
                     connection.send(PONG);
                 }
-                while (!down && channel.isWritable() && takeInbox()) {
+                // Flush after each buffer, so that the socket takes its bytes and it can be filled again.
+                if (!down && takeInbox()) {
                     writeSome();
                     written = true;
                 }
@@ -177,8 +180,7 @@ final class Link implements Phase {
 
     /** Fills and writes one buffer. Urgent messages that arrive meanwhile go ahead of the remaining pieces. */
     private void writeSome() {
-        int expected = (int) Math.min(queuedBytes.get(), OutboundLanes.PIECE_BYTES) + 2 * OutboundLanes.MESSAGE_BYTES;
-        ByteBuf out = channel.alloc().directBuffer(expected);
+        ByteBuf out = emptyBuffer();
         try {
             while (out.readableBytes() < OutboundLanes.PIECE_BYTES && takeInbox()) {
                 queuedBytes.addAndGet(-lanes.writeNext(out));
@@ -189,6 +191,16 @@ final class Link implements Phase {
         }
         // A write failure is reported through exceptionCaught.
         var unused = channel.write(out, channel.voidPromise());
+    }
+
+    /** A link with unsent bytes gets a buffer of the right size, so that it holds at most one of the loop's. */
+    private ByteBuf emptyBuffer() {
+        ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
+        if (unsent != null && unsent.totalPendingWriteBytes() == 0) {
+            return LoopBuffer.SEND.take(channel.alloc());
+        }
+        int expected = (int) Math.min(queuedBytes.get(), OutboundLanes.PIECE_BYTES) + 2 * OutboundLanes.MESSAGE_BYTES;
+        return channel.alloc().directBuffer(expected);
     }
 
     // ---- Reading
@@ -212,8 +224,17 @@ final class Link implements Phase {
             default -> {
                 Message message = MessageDecoder.decode(connector.peer, frame, raw);
                 progress();
-                connector.message(this, message);
+                received.add(message);
             }
+        }
+    }
+
+    @Override
+    public void readComplete() {
+        if (!received.isEmpty()) {
+            List<Message> messages = received;
+            received = new ArrayList<>();
+            connector.messages(this, messages);
         }
     }
 
@@ -324,6 +345,7 @@ final class Link implements Phase {
         if (!down) {
             down = true;
             inbox.clear();
+            readComplete();
             connector.linkDown(this, loss, reason);
             completePings(false);
         }

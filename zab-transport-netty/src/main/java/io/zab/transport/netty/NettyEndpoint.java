@@ -222,7 +222,11 @@ final class NettyEndpoint implements Endpoint {
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         channel.config().setAllocator(Buffers.pool());
-        channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(512, 8 << 10, 256 << 10));
+        channel.config()
+                .setRecvByteBufAllocator(
+                        tls == null
+                                ? LoopBuffer.forReceiving()
+                                : new AdaptiveRecvByteBufAllocator(512, 8 << 10, 256 << 10));
         channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(SOCKET_BYTES / 2, SOCKET_BYTES));
         if (transport.loops().epoll()) {
             // Otherwise the kernel buffers megabytes on a slow path, and urgent messages queue behind them.

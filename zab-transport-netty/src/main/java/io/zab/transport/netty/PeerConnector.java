@@ -6,6 +6,7 @@ import io.zab.PeerId;
 import io.zab.message.Message;
 import io.zab.transport.LinkLoss;
 import io.zab.transport.netty.wire.Wire;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -176,8 +177,8 @@ final class PeerConnector {
         endpoint.listener().heard(peer, from.number);
     }
 
-    void message(Link from, Message message) {
-        endpoint.listener().message(peer, from.number, message);
+    void messages(Link from, List<Message> messages) {
+        endpoint.listener().messages(peer, from.number, messages);
     }
 
     void linkDown(Link down, LinkLoss loss, String reason) {

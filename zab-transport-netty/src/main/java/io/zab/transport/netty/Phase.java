@@ -13,6 +13,9 @@ interface Phase {
     /** Called for each complete message. */
     void frame(Wire.Frame frame, byte[] raw) throws MalformedFrameException;
 
+    /** Called after the frames of one read from the socket. */
+    default void readComplete() {}
+
     /** Called when bytes of an incomplete message arrive. */
     void progress();
 

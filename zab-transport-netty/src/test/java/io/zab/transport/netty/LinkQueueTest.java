@@ -218,7 +218,7 @@ class LinkQueueTest {
 
         @Override
         protected ByteBuf newDirectBuffer(int initialCapacity, int maxCapacity) {
-            return new UnpooledDirectByteBuf(this, initialCapacity, maxCapacity) {
+            return new UnpooledDirectByteBuf(this, Math.min(initialCapacity, OutboundLanes.PIECE_BYTES), maxCapacity) {
                 @Override
                 public ByteBuf capacity(int newCapacity) {
                     throw new OutOfMemoryError("thrown by a test");
