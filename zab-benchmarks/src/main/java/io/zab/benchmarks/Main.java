@@ -16,7 +16,8 @@ import picocli.CommandLine.Option;
 /** The command line. Tables go to standard output and progress to standard error. */
 @Command(
         name = "zab-benchmarks",
-        description = "Measures zab's recipes beside Curator on ZooKeeper, and prints Markdown tables.",
+        description =
+                "Without a command, measures zab's recipes beside Curator on ZooKeeper and prints Markdown tables.",
         subcommands = ReplicationCommand.class,
         showDefaultValues = true,
         sortOptions = false,

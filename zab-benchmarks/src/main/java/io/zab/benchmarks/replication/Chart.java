@@ -9,11 +9,11 @@ import java.util.function.ToDoubleFunction;
 
 /** Draws results as an SVG bar chart with two columns. Each group of bars has its own scale, which starts at zero. */
 final class Chart {
-    private static final int WIDTH = 860;
+    private static final int WIDTH = 890;
     private static final int MARGIN = 16;
-    private static final int SYSTEM_RIGHT = 290;
-    private static final int LEFT_BARS = 300;
-    private static final int RIGHT_BARS = 600;
+    private static final int SYSTEM_RIGHT = 320;
+    private static final int LEFT_BARS = 330;
+    private static final int RIGHT_BARS = 625;
     private static final int BAR_LENGTH_MAX = 190;
     private static final int LINE = 17;
     private static final int GAP = 12;
@@ -56,9 +56,14 @@ final class Chart {
             }
         }
         chart.text("", MARGIN, "Each group of bars has its own scale, which starts at zero.");
+        if (rows.stream().flatMap(List::stream).anyMatch(Summary::isWeakerRead)) {
+            chart.top += LINE;
+            chart.text("", MARGIN, "* Not strictly linearizable.");
+        }
         int height = chart.top + LINE + MARGIN;
         return format(
-                        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\" viewBox=\"0 0 %1$d %2$d\" role=\"img\">",
+                        "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"%d\" height=\"%d\""
+                                + " viewBox=\"0 0 %1$d %2$d\" role=\"img\">",
                         WIDTH, height)
                 + "<title>Throughput, latency and failover time of zab and its peers</title>\n"
                 + STYLE
@@ -79,7 +84,7 @@ final class Chart {
                 format("<line x1=\"%d\" x2=\"%d\" y1=\"%d\" y2=\"%3$d\"/>", MARGIN, WIDTH - MARGIN, top - GAP / 2));
         text("heading", MARGIN, row.get(0).row().label());
         for (Summary summary : row) {
-            text("end", SYSTEM_RIGHT, summary.system().label());
+            text("end", SYSTEM_RIGHT, summary.system().label() + (summary.isWeakerRead() ? " *" : ""));
             bar(LEFT_BARS, summary, row, leftFigure);
             bar(RIGHT_BARS, summary, row, Summary::tailMillis);
             top += LINE;
@@ -105,6 +110,7 @@ final class Chart {
     private static String color(Product system) {
         return switch (system) {
             case ZAB -> "#2f81f7";
+            case ZAB_TLS -> "#79b8ff";
             case ZOOKEEPER -> "#d98b1a";
             case JGROUPS -> "#8b949e";
         };

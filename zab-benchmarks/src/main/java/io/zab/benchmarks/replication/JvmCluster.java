@@ -35,6 +35,7 @@ final class JvmCluster implements AutoCloseable {
             while (cluster.jvms.size() < (workload.hasJvmPerVoter() ? workload.voters() : 1)) {
                 cluster.jvms.add(new VoterJvm(jvmOptions));
             }
+            product.prepare(layout);
             for (int voter = 0; voter < workload.voters(); voter++) {
                 cluster.jvm(voter).start(voter, layout);
             }

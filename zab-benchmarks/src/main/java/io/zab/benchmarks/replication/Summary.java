@@ -40,6 +40,11 @@ record Summary(Workload row, Product system, List<Result> results) {
         return row == Workload.FAILOVER;
     }
 
+    /** Returns whether these are ZooKeeper's reads, which are not strictly linearizable. */
+    boolean isWeakerRead() {
+        return row == Workload.READS && system == Product.ZOOKEEPER;
+    }
+
     /** Counts the repetitions or kills that have a result. */
     int count() {
         return loads().size() + kills().size();

@@ -10,7 +10,8 @@ import java.util.OptionalDouble;
 /** Formats results as one Markdown table. */
 final class Table {
     private static final String HEADER = """
-            | Requests in flight | System | Per second (range) | p50, ms | p99.9, ms | CPU per request, us | Runs | Errors | Ratio to the best peer |
+            | Requests in flight | System | Per second (range) | p50, ms | p99.9, ms | \
+            CPU per request, &micro;s | Runs | Errors | Ratio to the best peer |
             |---|---|--:|--:|--:|--:|--:|--:|--:|
             """;
 
@@ -23,7 +24,7 @@ final class Table {
                 OptionalDouble ratio = summary.ratioToBestPeer(row);
                 List<String> cells = List.of(
                         summary.equals(row.get(0)) ? label(summary) : "",
-                        summary.system().label(),
+                        summary.system().label() + (summary.isWeakerRead() ? " (not strictly linearizable)" : ""),
                         figures(summary),
                         String.valueOf(summary.count()),
                         errors(summary),

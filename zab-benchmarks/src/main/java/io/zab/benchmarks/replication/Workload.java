@@ -2,7 +2,7 @@ package io.zab.benchmarks.replication;
 
 import java.util.Locale;
 
-/** The rows of the comparison. Unless its label says otherwise, a row has three voters in one JVM and uses the leader. */
+/** The rows of the comparison. By default, three voters share a JVM and the load is at the leader. */
 enum Workload {
     W1("1 x 1 KiB", 1, 1024),
     W16("16 x 1 KiB", 16, 1024),

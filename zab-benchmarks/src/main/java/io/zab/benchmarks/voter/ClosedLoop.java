@@ -53,6 +53,8 @@ final class ClosedLoop {
         long start = System.nanoTime();
         measuring = true;
         Thread.sleep(timing.measured().toMillis());
+        // A system that stalls throughout gets a low rate instead of no result.
+        Waits.until("a request succeeds (the last error was " + lastFailure + ")", () -> micros.getTotalCount() > 0);
         measuring = false;
         long elapsed = System.nanoTime() - start;
         Duration cpu = cpuTime.get().minus(cpuBefore);
@@ -61,9 +63,6 @@ final class ClosedLoop {
         boolean drained = permits.tryAcquire(inFlight, drain.toNanos(), TimeUnit.NANOSECONDS);
         long unanswered = drained ? 0 : inFlight - permits.availablePermits();
         long count = micros.getTotalCount();
-        if (count == 0) {
-            throw new IllegalStateException("No request succeeded in the measured time. Raise --seconds", lastFailure);
-        }
         Throwable failure = lastFailure;
         return new Throughput(
                 count * 1e9 / elapsed,

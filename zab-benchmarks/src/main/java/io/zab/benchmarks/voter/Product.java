@@ -1,11 +1,15 @@
 package io.zab.benchmarks.voter;
 
 import io.zab.transport.netty.NettyTransport;
+import io.zab.transport.netty.Tls;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Locale;
 
 /** The systems under test. */
 public enum Product {
     ZAB("zab"),
+    ZAB_TLS("zab with TLS"),
     ZOOKEEPER("ZooKeeper"),
     JGROUPS("JGroups-raft");
 
@@ -25,10 +29,28 @@ public enum Product {
         return this == ZOOKEEPER || this == JGROUPS;
     }
 
+    /** Creates the files that all voters of a new cluster share. */
+    public void prepare(Layout layout) throws IOException {
+        if (this == ZAB_TLS) {
+            Tls.createSharedKey(keyFile(layout));
+        }
+    }
+
+    private static Path keyFile(Layout layout) {
+        return layout.path().resolve("cluster.key");
+    }
+
     /** Starts the voter with this index, from 0. */
     Voter start(int index, Layout layout) throws Exception {
         return switch (this) {
             case ZAB -> new ZabVoter(index, layout, NettyTransport.plaintext());
+            case ZAB_TLS ->
+                new ZabVoter(
+                        index,
+                        layout,
+                        NettyTransport.builder()
+                                .tls(Tls.sharedKey(keyFile(layout)))
+                                .build());
             case ZOOKEEPER -> new ZooKeeperVoter(index, layout);
             case JGROUPS -> new JGroupsVoter(index, layout);
         };
