@@ -1,0 +1,156 @@
+package io.zab.benchmarks.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.benchmarks.voter.Product;
+import io.zab.benchmarks.voter.Throughput;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+class ReplicationCommandTest {
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void mergesFilesAndComparesMediansWithTheFasterPeer() throws Exception {
+        Path first = file("a", load(Product.ZAB, 900), load(Product.ZAB, 100), load(Product.ZOOKEEPER, 50));
+        Path second = file("b", load(Product.JGROUPS, 200), load(Product.ZAB, 300));
+
+        assertThat(run("--from", first + "," + second)).isZero();
+
+        assertThat(out.toString())
+                .contains("| 16 x 1 KiB | zab | 300 (100 to 900) | 2 | 30 | 40 | 3 | 3 | **1.50** |")
+                .contains("|  | JGroups-raft | 200 | 2 | 30 | 40 | 1 | 1 |  |");
+        String chartText = DocumentBuilderFactory.newInstance()
+                .newDocumentBuilder()
+                .parse(directory.resolve("chart.svg").toFile())
+                .getDocumentElement()
+                .getTextContent();
+        assertThat(chartText).containsSubsequence("16 x 1 KiB", "zab", "300", "ZooKeeper", "50", "JGroups-raft", "200");
+    }
+
+    @Test
+    void shorterFailoverGivesARatioAboveOne() throws Exception {
+        Path file = file(
+                "a",
+                kill(Product.ZAB, 40),
+                kill(Product.ZAB, 50),
+                kill(Product.ZAB, 90),
+                kill(Product.ZOOKEEPER, 500),
+                kill(Product.JGROUPS, 1_000));
+
+        assertThat(run("--from", file.toString())).isZero();
+
+        assertThat(out.toString()).contains("| zab | - | 50 | 90 | - | 3 | 0 | **10.00** |");
+    }
+
+    @Test
+    void failedMeasurementStaysInTheTableAndFailsTheCommand() throws Exception {
+        Result failed = new Result(Workload.W16, Product.JGROUPS, "setup", false, null, null, "no leader");
+
+        assertThat(run("--from", file("a", load(Product.ZAB, 100), failed).toString()))
+                .isEqualTo(1);
+
+        assertThat(out.toString()).contains("| JGroups-raft | - | - | - | - | 0 | 0; failed runs: 1 |");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"{\"row\":\"W16\",\"sys", "{}", "null", "{\"row\":\"W1\",\"system\":\"ZAB\",\"setup\":\"\"}"})
+    void namesTheLineOfAMalformedResult(String line) throws Exception {
+        Path file = Files.writeString(directory.resolve("a"), "\n" + line);
+
+        assertThat(run("--from", file.toString())).isEqualTo(2);
+
+        assertThat(err.toString()).contains(file.toString(), "Line 2 is not a result");
+    }
+
+    @Test
+    void chartNeverOverwritesRawResults() throws Exception {
+        Path file = file("chart.svg", load(Product.ZAB, 100));
+
+        assertThat(run("--from", file.toString())).isEqualTo(2);
+
+        assertThat(ResultFile.read(file)).containsExactly(load(Product.ZAB, 100));
+    }
+
+    @Test
+    void eachSystemGoesFirstOnce() {
+        List<Product> systems = List.of(Product.ZAB, Product.ZOOKEEPER);
+        Plan plan = new Plan(List.of(Workload.W1), systems, 2, 1, null, List.of());
+
+        assertThat(plan.measurements())
+                .extracting(Plan.Measurement::system)
+                .containsExactly(Product.ZAB, Product.ZOOKEEPER, Product.ZOOKEEPER, Product.ZAB);
+    }
+
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"ZAB, reads, 2", "ZAB_TLS, follower, 1", "ZOOKEEPER, reads, 1", "JGROUPS, reads, 2"})
+    void measuresLoadAndFailoverOfEachSystem(Product system, String row, int kills) throws Exception {
+        Path results = directory.resolve("results.jsonl");
+        // The system's temporary directory may be in memory, which the command rejects.
+        Path data = Path.of("target", "smoke-" + system);
+
+        int status = run(
+                "--systems=" + system,
+                "--rows=" + row + ",failover",
+                "--kills=" + kills,
+                "--repetitions=1",
+                "--warmup=0.1",
+                "--seconds=0.2",
+                "--jvm-option=-Xms64m",
+                "--jvm-option=-XX:TieredStopAtLevel=1",
+                "--dir=" + data,
+                "--results=" + results);
+
+        assertThat(status).as(err.toString()).isZero();
+        assertThat(Summary.byRow(ResultFile.read(results)))
+                .extracting(summaries -> summaries.get(0).count())
+                .containsExactly(1, kills);
+        assertThat(ProcessHandle.current().children()).isEmpty();
+    }
+
+    private int run(String... options) {
+        List<String> arguments = new ArrayList<>(List.of(options));
+        arguments.add("--chart=" + directory.resolve("chart.svg"));
+        return new CommandLine(new ReplicationCommand())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setOut(new PrintWriter(out, true))
+                .setErr(new PrintWriter(err, true))
+                .execute(arguments.toArray(String[]::new));
+    }
+
+    private Path file(String name, Result... results) throws IOException {
+        Path file = directory.resolve(name);
+        for (Result result : results) {
+            ResultFile.append(file, result);
+        }
+        return file;
+    }
+
+    private static Result load(Product system, double perSecond) {
+        return new Result(
+                Workload.W16, system, "setup", false, new Throughput(perSecond, 2, 30, 40, 1, null), null, null);
+    }
+
+    private static Result kill(Product system, double millis) {
+        return new Result(Workload.FAILOVER, system, "setup", false, null, new Result.Failover(millis, 0), null);
+    }
+}
