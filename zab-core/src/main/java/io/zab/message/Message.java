@@ -42,7 +42,7 @@ public sealed interface Message {
 
     /**
      * NOTIFICATION: the sender's state and, if it is looking, its vote. It is sent on every change, when a link comes
-     * up, and in reply to a looking peer by one that is not looking.
+     * up, and in reply to a looking peer by one that is not looking. A follower also repeats it as its log grows.
      *
      * @param state the sender's state
      * @param own the sender's credentials, based on durable records only

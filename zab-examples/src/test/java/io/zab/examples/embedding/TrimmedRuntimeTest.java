@@ -47,6 +47,18 @@ class TrimmedRuntimeTest {
                 .contains("received greeting", "JDK modules: [java.base, java.logging, jdk.unsupported]");
     }
 
+    @Test
+    void loadsOnlyOneFlightRecorderClassWithoutARecording() throws Exception {
+        String classPath = location(EmbeddingApplication.class) + File.pathSeparator + libraries();
+
+        assertThat(run("memory", "-verbose:class", "-cp", classPath).lines())
+                .noneMatch(line -> line.contains("JfrEvents"))
+                .filteredOn(line -> line.contains(" jdk.jfr."))
+                .singleElement()
+                .asString()
+                .contains(" jdk.jfr.FlightRecorder ");
+    }
+
     private String runAsModules(String transport, String modules) throws Exception {
         return run(
                 transport,

@@ -1,0 +1,125 @@
+package io.zab.examples.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.zab.NodeHealth;
+import io.zab.ZabNode;
+import io.zab.micrometer.RecipeMetrics;
+import io.zab.micrometer.TlsMetrics;
+import io.zab.micrometer.ZabMetrics;
+import io.zab.recipes.Coordination;
+import io.zab.testkit.cluster.TestCluster;
+import io.zab.transport.netty.NettyTransport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Runs the examples of the monitoring page, and compares its tables and alert rules with the registered meters. */
+@Timeout(120)
+class MonitorPageTest {
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(zab\\.[\\w.]+)` \\| (\\w+) \\|([^|]*)\\|");
+    private static final Pattern CODE = Pattern.compile("`(\\w+)`");
+    private static final Pattern SELECTOR = Pattern.compile("\\b(zab_\\w+)(?:\\{(\\w+)!?=(\"\\w+\")})?");
+
+    /** Tags whose values depend on the cluster or the application. */
+    private static final Set<String> OPEN_TAGS = Set.of("peer", "name");
+
+    private static final PrometheusMeterRegistry REGISTRY = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    private static TestCluster<Coordination> cluster;
+    private static NettyTransport transport;
+    private static String page;
+
+    @BeforeAll
+    static void start() throws IOException {
+        page = Files.readString(Path.of("..", "docs", "how-to", "monitor.md"));
+        transport = NettyTransport.plaintext();
+        cluster = TestCluster.start(3, builder -> {
+            Coordination zab = Coordination.create();
+            builder.mount(zab.mount());
+            return zab;
+        });
+        bind(cluster.node(1), cluster.get(1), REGISTRY);
+    }
+
+    private static void bind(ZabNode node, Coordination zab, MeterRegistry registry) {
+        new ZabMetrics(node).bindTo(registry);
+        new RecipeMetrics(node, zab, List.of("billing", "emails")).bindTo(registry);
+        new TlsMetrics(node, transport).bindTo(registry);
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+        transport.close();
+        REGISTRY.close();
+    }
+
+    @Test
+    void tablesListExactlyTheRegisteredMetersWithTheirTypesAndTags() {
+        Map<String, Set<String>> documented = new TreeMap<>();
+        for (MatchResult row : ROW.matcher(page).results().toList()) {
+            Set<String> words = new TreeSet<>(Set.of(row.group(2), "zab.cluster", "zab.node"));
+            CODE.matcher(row.group(3)).results().forEach(code -> words.add(code.group(1)));
+            documented.put(row.group(1), words);
+        }
+        Map<String, Set<String>> registered = new TreeMap<>();
+        for (Meter meter : REGISTRY.getMeters()) {
+            Set<String> words = registered.computeIfAbsent(meter.getId().getName(), name -> new TreeSet<>());
+            words.add(meter.getId().getType().name().toLowerCase(Locale.ROOT));
+            for (Tag tag : meter.getId().getTags()) {
+                words.add(tag.getKey());
+                if (!tag.getKey().startsWith("zab.") && !OPEN_TAGS.contains(tag.getKey())) {
+                    words.add(tag.getValue());
+                }
+            }
+        }
+
+        assertThat(documented).isEqualTo(registered);
+    }
+
+    @Test
+    void everyPrometheusNameAndLabelOnThePageIsScraped() {
+        List<String> samples = REGISTRY.scrape().lines().toList();
+
+        assertThat(SELECTOR.matcher(page).results().filter(name -> !name.group().equals("zab_cluster")))
+                .hasSizeGreaterThan(10)
+                .allSatisfy(selector -> {
+                    String label = selector.group(2) == null ? "" : selector.group(2) + "=" + selector.group(3);
+                    assertThat(samples)
+                            .as(selector.group())
+                            .anyMatch(sample -> sample.startsWith(selector.group(1) + "{")
+                                    && sample.contains(label)
+                                    && sample.contains("zab_cluster="));
+                });
+    }
+
+    @Test
+    void healthyNodeIsSafeToRestart() {
+        cluster.await(() ->
+                respond(cluster.node(1)).equals("200 a restart leaves 2 of 3 nodes up to date, and a quorum needs 2"));
+    }
+
+    private static String respond(ZabNode node) {
+        NodeHealth.Check check = node.health().safeToRestart();
+        int httpStatus = check.ok() ? 200 : 503;
+        String body = check.reason();
+        return httpStatus + " " + body;
+    }
+}
