@@ -70,7 +70,7 @@ class FlightRecordingTest {
 
                 machine.open.acquire();
                 try {
-                    var blocked = node.propose(bytes("x"), Duration.ofMinutes(1));
+                    var unused = node.propose(bytes("x"), Duration.ofMinutes(1));
                     cluster.await("a stall event", () -> events.containsKey("io.zab.Stall"));
                 } finally {
                     machine.open.release();
