@@ -5,6 +5,7 @@ import io.zab.examples.kv.KvClient;
 import io.zab.examples.kv.KvClient.Answer;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -180,6 +181,17 @@ abstract class ClientCommand extends Command {
             throw misused("\"" + text + "\" contains characters that this locale cannot decode; set LC_ALL=C.UTF-8");
         }
         return text;
+    }
+
+    /** Returns the bytes of a value argument, which is {@code -} for stdin. Stops reading just past the limit. */
+    final byte[] value(String argument, int bytesMax) throws IOException {
+        byte[] bytes = argument.equals("-")
+                ? System.in.readNBytes(bytesMax + 1)
+                : readable(argument).getBytes(StandardCharsets.UTF_8);
+        if (bytes.length > bytesMax) {
+            throw misused("The value is too large; it may have at most " + bytesMax + " bytes");
+        }
+        return bytes;
     }
 
     /** Returns the key if it is valid, and reports a usage error otherwise. */

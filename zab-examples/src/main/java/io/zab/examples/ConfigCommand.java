@@ -1,6 +1,7 @@
 package io.zab.examples;
 
 import io.zab.examples.kv.KvClient.Answer;
+import io.zab.recipes.Limits;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -82,7 +83,7 @@ final class ConfigCommand extends CommandGroup {
 
         @Override
         int run() throws Exception {
-            Answer answer = change("PUT", path("keys") + condition(), value(value));
+            Answer answer = change("PUT", path("keys") + condition(), value(value, Limits.VALUE_BYTES));
             return print(answer, answer.json().get("revision"));
         }
     }

@@ -15,6 +15,7 @@ import io.zab.examples.kv.SecureStatus;
 import io.zab.examples.recipes.OwnershipLog;
 import io.zab.examples.recipes.RecipeRoutes;
 import io.zab.examples.web.NodePage;
+import io.zab.micrometer.TlsMetrics;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.transport.netty.NettyTransport;
@@ -155,12 +156,11 @@ final class NodeCommand extends Command {
             closing.last("the recipe routes", Duration.ofMillis(50), recipes::close);
             NodePage page = new NodePage(node, zab);
             closing.last("the live page", Duration.ofMillis(20), page::close);
-            serve(
-                    server,
-                    node,
-                    store,
-                    SecureStatus.route(node, transport).or(recipes).or(page.routes()),
-                    address);
+            Routes routes = SecureStatus.route(node, transport)
+                    .or(recipes)
+                    .or(page.routes())
+                    .or(new MetricsRoute(node, zab, server, new TlsMetrics(node, transport)));
+            serve(server, node, store, routes, address);
             printAddress(server.address());
             if (untilStdinCloses) {
                 endWithStdin();

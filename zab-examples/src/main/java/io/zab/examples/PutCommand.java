@@ -1,7 +1,7 @@
 package io.zab.examples;
 
 import io.zab.examples.kv.KvClient.Answer;
-import java.nio.charset.StandardCharsets;
+import io.zab.examples.kv.KvCommand;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -41,8 +41,7 @@ final class PutCommand extends ClientCommand {
                 ? new String[] {"If-Match", ifMatch}
                 : ifAbsent ? new String[] {"If-None-Match", "*"} : new String[0];
         String checked = checked(key);
-        byte[] bytes =
-                value.equals("-") ? System.in.readAllBytes() : readable(value).getBytes(StandardCharsets.UTF_8);
+        byte[] bytes = value(value, KvCommand.VALUE_BYTES_MAX);
         Answer answer =
                 expect(write((client, server, timeout) -> client.put(server, checked, bytes, timeout, headers)));
         terminal.out().println(json ? answer.text().trim() : answer.json().get("zxid"));

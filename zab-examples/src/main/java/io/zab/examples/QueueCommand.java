@@ -1,6 +1,7 @@
 package io.zab.examples;
 
 import io.zab.examples.kv.KvClient.Answer;
+import io.zab.examples.recipes.RecipeRoutes;
 import io.zab.recipes.Limits;
 import java.time.Duration;
 import java.util.Map;
@@ -39,6 +40,53 @@ final class QueueCommand extends CommandGroup {
         }
     }
 
+    private abstract static class OnReceipt extends OnQueue {
+        @CommandLine.Parameters(index = "1", paramLabel = "RECEIPT", description = "From take --no-ack.")
+        @SuppressWarnings("NullAway.Init") // picocli sets it
+        private String receipt;
+
+        OnReceipt(Terminal terminal) {
+            super(terminal);
+        }
+
+        final int post(String operation, String query) throws InterruptedException {
+            String path = path() + "/" + operation + "/" + encoded("receipt", receipt) + query;
+            return print(change("POST", path, NO_BODY), "");
+        }
+    }
+
+    private abstract static class OnDeadLetter extends OnQueue {
+        @CommandLine.Parameters(index = "1", paramLabel = "ID", description = "The id of a dead letter.")
+        private long id;
+
+        OnDeadLetter(Terminal terminal) {
+            super(terminal);
+        }
+
+        final int send(String method) throws InterruptedException {
+            return print(change(method, path() + "/dead/" + id, NO_BODY), "");
+        }
+    }
+
+    private static final class Delay {
+        @CommandLine.Option(
+                names = "--delay",
+                paramLabel = "MS",
+                defaultValue = "0",
+                description = "Deliver the message no earlier than this. Default: ${DEFAULT-VALUE}")
+        private long millis;
+    }
+
+    private static final class Lease {
+        @CommandLine.Option(
+                names = "--lease",
+                paramLabel = "MS",
+                defaultValue = "30000",
+                description = "The message is delivered again unless it is acknowledged within this time."
+                        + " Default: ${DEFAULT-VALUE}")
+        private long millis;
+    }
+
     @CommandLine.Command(name = "offer", description = "Add a message. Prints its id.")
     private static final class Offer extends OnQueue {
         @CommandLine.Parameters(
@@ -55,12 +103,8 @@ final class QueueCommand extends CommandGroup {
                 description = "Higher priorities are delivered first. Default: ${DEFAULT-VALUE}")
         private int priority;
 
-        @CommandLine.Option(
-                names = "--delay",
-                paramLabel = "MS",
-                defaultValue = "0",
-                description = "Deliver the message no earlier than this. Default: ${DEFAULT-VALUE}")
-        private long delayMillis;
+        @CommandLine.Mixin
+        private final Delay delay = new Delay();
 
         Offer(Terminal terminal) {
             super(terminal);
@@ -68,7 +112,10 @@ final class QueueCommand extends CommandGroup {
 
         @Override
         int run() throws Exception {
-            Answer answer = change("POST", path() + "?priority=" + priority + "&delay=" + delayMillis, value(value));
+            Answer answer = change(
+                    "POST",
+                    path() + "?priority=" + priority + "&delay=" + delay.millis,
+                    value(value, RecipeRoutes.MESSAGE_BYTES_MAX));
             return print(answer, answer.json().get("id"));
         }
     }
@@ -84,13 +131,8 @@ final class QueueCommand extends CommandGroup {
                 description = "How long to wait for a message. Default: ${DEFAULT-VALUE}")
         private long waitMillis;
 
-        @CommandLine.Option(
-                names = "--lease",
-                paramLabel = "MS",
-                defaultValue = "30000",
-                description =
-                        "The message is delivered again unless it is acknowledged within this time. Default: ${DEFAULT-VALUE}")
-        private long leaseMillis;
+        @CommandLine.Mixin
+        private final Lease lease = new Lease();
 
         @CommandLine.Option(
                 names = "--no-ack",
@@ -134,7 +176,7 @@ final class QueueCommand extends CommandGroup {
                             .toNanos();
             do {
                 Duration wait = Duration.ofNanos(Math.max(0, Math.min(POLL.toNanos(), end - System.nanoTime())));
-                String take = path() + "/take?lease=" + leaseMillis + "&wait=" + wait.toMillis();
+                String take = path() + "/take?lease=" + lease.millis + "&wait=" + wait.toMillis();
                 // A take is safe to repeat: a message whose response was lost returns after its lease.
                 Answer answer = successful(read(attempt("POST", take, NO_BODY, wait)));
                 if (answer.json().get("id") != null) {
@@ -156,33 +198,21 @@ final class QueueCommand extends CommandGroup {
     }
 
     @CommandLine.Command(name = "ack", description = "Remove a taken message from the queue.")
-    private static final class Ack extends OnQueue {
-        @CommandLine.Parameters(index = "1", paramLabel = "RECEIPT", description = "From take --no-ack.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
-        private String receipt;
-
+    private static final class Ack extends OnReceipt {
         Ack(Terminal terminal) {
             super(terminal);
         }
 
         @Override
         int run() throws Exception {
-            return print(change("POST", path() + "/ack/" + encoded("receipt", receipt), NO_BODY), "");
+            return post("ack", "");
         }
     }
 
     @CommandLine.Command(name = "nack", description = "Return a taken message to the queue.")
-    private static final class Nack extends OnQueue {
-        @CommandLine.Parameters(index = "1", paramLabel = "RECEIPT", description = "From take --no-ack.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
-        private String receipt;
-
-        @CommandLine.Option(
-                names = "--delay",
-                paramLabel = "MS",
-                defaultValue = "0",
-                description = "Deliver the message no earlier than this. Default: ${DEFAULT-VALUE}")
-        private long delayMillis;
+    private static final class Nack extends OnReceipt {
+        @CommandLine.Mixin
+        private final Delay delay = new Delay();
 
         Nack(Terminal terminal) {
             super(terminal);
@@ -190,24 +220,14 @@ final class QueueCommand extends CommandGroup {
 
         @Override
         int run() throws Exception {
-            String nack = path() + "/nack/" + encoded("receipt", receipt) + "?delay=" + delayMillis;
-            return print(change("POST", nack, NO_BODY), "");
+            return post("nack", "?delay=" + delay.millis);
         }
     }
 
     @CommandLine.Command(name = "extend", description = "Give a taken message a new lease.")
-    private static final class Extend extends OnQueue {
-        @CommandLine.Parameters(index = "1", paramLabel = "RECEIPT", description = "From take --no-ack.")
-        @SuppressWarnings("NullAway.Init") // picocli sets it
-        private String receipt;
-
-        @CommandLine.Option(
-                names = "--lease",
-                paramLabel = "MS",
-                defaultValue = "30000",
-                description =
-                        "The message is delivered again unless it is acknowledged within this time. Default: ${DEFAULT-VALUE}")
-        private long leaseMillis;
+    private static final class Extend extends OnReceipt {
+        @CommandLine.Mixin
+        private final Lease lease = new Lease();
 
         Extend(Terminal terminal) {
             super(terminal);
@@ -215,8 +235,7 @@ final class QueueCommand extends CommandGroup {
 
         @Override
         int run() throws Exception {
-            String extend = path() + "/extend/" + encoded("receipt", receipt) + "?lease=" + leaseMillis;
-            return print(change("POST", extend, NO_BODY), "");
+            return post("extend", "?lease=" + lease.millis);
         }
     }
 
@@ -250,32 +269,26 @@ final class QueueCommand extends CommandGroup {
     }
 
     @CommandLine.Command(name = "redrive", description = "Return a dead letter to the queue.")
-    private static final class Redrive extends OnQueue {
-        @CommandLine.Parameters(index = "1", paramLabel = "ID", description = "The id of a dead letter.")
-        private long id;
-
+    private static final class Redrive extends OnDeadLetter {
         Redrive(Terminal terminal) {
             super(terminal);
         }
 
         @Override
         int run() throws Exception {
-            return print(change("POST", path() + "/dead/" + id, NO_BODY), "");
+            return send("POST");
         }
     }
 
     @CommandLine.Command(name = "discard", description = "Delete a dead letter.")
-    private static final class Discard extends OnQueue {
-        @CommandLine.Parameters(index = "1", paramLabel = "ID", description = "The id of a dead letter.")
-        private long id;
-
+    private static final class Discard extends OnDeadLetter {
         Discard(Terminal terminal) {
             super(terminal);
         }
 
         @Override
         int run() throws Exception {
-            return print(change("DELETE", path() + "/dead/" + id, NO_BODY), "");
+            return send("DELETE");
         }
     }
 }

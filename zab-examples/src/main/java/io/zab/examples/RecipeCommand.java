@@ -3,10 +3,7 @@ package io.zab.examples;
 import io.zab.examples.json.Json;
 import io.zab.examples.kv.Keys;
 import io.zab.examples.kv.KvClient.Answer;
-import io.zab.recipes.Limits;
-import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -77,17 +74,6 @@ abstract class RecipeCommand extends ClientCommand {
     /** Validates a name and percent-encodes it. */
     final String encoded(String what, String name) {
         return Keys.encode(checked(what, name));
-    }
-
-    /** Returns the bytes of a value argument, which is {@code -} for stdin. */
-    final byte[] value(String argument) throws IOException {
-        byte[] bytes = argument.equals("-")
-                ? System.in.readNBytes(Limits.VALUE_BYTES + 1)
-                : readable(argument).getBytes(StandardCharsets.UTF_8);
-        if (bytes.length > Limits.VALUE_BYTES) {
-            throw misused("The value is too large; it may have at most " + Limits.VALUE_BYTES + " bytes");
-        }
-        return bytes;
     }
 
     /** Prints the response with {@code --json}, and otherwise the text, unless that is empty. */

@@ -9,8 +9,10 @@ import io.zab.examples.json.JsonReader;
 import io.zab.examples.kv.FakeNode;
 import io.zab.examples.kv.KvServer;
 import io.zab.examples.kv.KvStore;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -68,6 +70,23 @@ class MainTest {
                 .contains("Usage: java -jar zab-examples.jar " + command)
                 .contains("--json");
         assertThat(err()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"put key -, 1048576", "config put key -, 262144", "queue offer mail -, 262140"})
+    void stopsReadingStdinAtTheValueLimit(String command, int limit) {
+        ByteArrayInputStream input = new ByteArrayInputStream(new byte[4 << 20]);
+        InputStream before = System.in;
+        System.setIn(input);
+        try {
+            assertThat(run((command + " --server " + url).split(" "))).isEqualTo(2);
+        } finally {
+            System.setIn(before);
+        }
+
+        assertThat((4 << 20) - input.available()).isEqualTo(limit + 1);
+        assertThat(err()).contains("at most " + limit + " bytes");
+        assertThat(node.proposals()).isZero();
     }
 
     @Test

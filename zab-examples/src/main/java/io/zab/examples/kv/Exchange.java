@@ -155,8 +155,9 @@ final class Exchange {
         if (transfer.holds(bytes)) {
             return CompletableFuture.completedFuture(reply);
         }
-        // The margin lets the repeated response be a little longer.
-        CompletableFuture<Void> reserved = reserve(budget, bytes + Bounds.UNCOUNTED_BYTES);
+        // The margin lets a repeated status or scrape be a little longer.
+        long margin = bytes <= Bounds.SMALL_BYTES ? Bounds.UNCOUNTED_BYTES : 0;
+        CompletableFuture<Void> reserved = reserve(budget, bytes + margin);
         if (isRead()) {
             return reserved.thenCompose(granted -> exchanges.route(head.with(NO_BODY, waited)))
                     .thenCompose(this::admit);

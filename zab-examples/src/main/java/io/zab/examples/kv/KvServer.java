@@ -71,7 +71,7 @@ public final class KvServer implements AutoCloseable {
      * @throws IOException if the port has been taken since {@link #at}
      */
     public void serve(ZabNode node, KvStore store, Routes further) throws IOException {
-        serve(further.or(new KvApi(node, store)));
+        serve(further.or(HealthRoutes.of(node)).or(new KvApi(node, store)));
     }
 
     /**
@@ -90,17 +90,17 @@ public final class KvServer implements AutoCloseable {
     }
 
     /** Returns the number of requests not yet answered. */
-    int inFlight() {
+    public int inFlight() {
         return exchanges.count();
     }
 
     /** Returns the number of open connections. */
-    int connections() {
+    public int connections() {
         return jetty.join().connections();
     }
 
     /** Returns the bytes reserved for request and response bodies. */
-    long bytesInFlight() {
+    public long bytesInFlight() {
         return exchanges.reservedBytes();
     }
 

@@ -23,9 +23,6 @@ final class QueueRoutes {
     /** A delivery keeps its value in memory, so this allows 64 MiB. */
     private static final int RECEIPTS_MAX = 256;
 
-    /** The codec puts a length before the bytes. */
-    static final int MESSAGE_BYTES_MAX = Limits.VALUE_BYTES - Integer.BYTES;
-
     /** The JSON of a longer message, which can be seven times as large, is built when there is memory for it. */
     private static final int EAGER_BYTES_MAX = 4 * 1024;
 

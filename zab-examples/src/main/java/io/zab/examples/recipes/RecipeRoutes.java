@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
  * receipts and workers) that HTTP clients no longer renew. Thread-safe.
  */
 public final class RecipeRoutes implements Routes, AutoCloseable {
+    /** The longest queue message, in bytes. The codec puts a length before it. */
+    public static final int MESSAGE_BYTES_MAX = Limits.VALUE_BYTES - Integer.BYTES;
+
     private static final Logger LOG = LoggerFactory.getLogger(RecipeRoutes.class);
     private static final long SWEEP_MILLIS = 100;
 
@@ -88,7 +91,7 @@ public final class RecipeRoutes implements Routes, AutoCloseable {
     @Override
     public int bodyBytesMax(String path) {
         if (path.startsWith("/queues/")) {
-            return QueueRoutes.MESSAGE_BYTES_MAX;
+            return MESSAGE_BYTES_MAX;
         }
         return path.startsWith("/config/") ? Limits.VALUE_BYTES : Routes.super.bodyBytesMax(path);
     }

@@ -13,7 +13,9 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,8 @@ public final class FakeNode implements ZabNode {
     private volatile Duration lastDeadline = Duration.ZERO;
     private volatile int proposals;
     private volatile int reads;
+    private final Queue<KvCommand> rivals = new ConcurrentLinkedQueue<>();
+    private volatile CompletableFuture<Void> quorum = CompletableFuture.completedFuture(null);
 
     public FakeNode(KvStore store) {
         this.store = store;
@@ -39,6 +43,17 @@ public final class FakeNode implements ZabNode {
     /** Sets the free disk space that the status reports. The reserve is 1,000 bytes. */
     public void fillDiskUpTo(long usableBytes) {
         diskUsableBytes = usableBytes;
+    }
+
+    /** Applies one of these commands just before each later proposal, as if another node had won a race. */
+    void interleave(KvCommand... commands) {
+        rivals.addAll(List.of(commands));
+    }
+
+    /** Delays the results of later proposals until the returned future is completed. */
+    CompletableFuture<Void> withholdResults() {
+        quorum = new CompletableFuture<>();
+        return quorum;
     }
 
     Duration lastDeadline() {
@@ -66,9 +81,15 @@ public final class FakeNode implements ZabNode {
         if (failure != null) {
             return CompletableFuture.failedFuture(failure);
         }
+        KvCommand rival = rivals.poll();
+        if (rival != null) {
+            last = last.plus(1);
+            store.apply(transaction(last, rival.encode()));
+        }
         last = last.plus(1);
         byte[] result = store.apply(transaction(last, payload));
-        return CompletableFuture.completedFuture(new Applied(last, result));
+        Applied applied = new Applied(last, result);
+        return quorum.thenApply(answered -> applied);
     }
 
     static Transaction transaction(Zxid zxid, byte[] payload) {

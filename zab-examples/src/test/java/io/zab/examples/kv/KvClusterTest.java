@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +65,35 @@ class KvClusterTest {
             assertThat(got.text()).isEqualTo("value " + i);
             assertThat(got.etag()).isEqualTo(zxid);
         }
+    }
+
+    @Test
+    void onlyOneOfConcurrentWritesWithTheSameListSucceeds() throws Exception {
+        String list = zxid(put(1, "a", "first")) + ", " + zxid(put(1, "a", "second"));
+
+        assertThat(concurrentPuts(list)).containsOnly(200, 412).containsOnlyOnce(200);
+    }
+
+    @Test
+    void allConcurrentWritesWithIfMatchAnySucceed() throws Exception {
+        zxid(put(1, "a", "first"));
+
+        assertThat(concurrentPuts("*")).containsOnly(200);
+    }
+
+    private List<Integer> concurrentPuts(String ifMatch) throws Exception {
+        List<FutureTask<Integer>> puts = new ArrayList<>();
+        for (int i = 0; i < 9; i++) {
+            int node = 1 + i % 3;
+            puts.add(new FutureTask<>(
+                    () -> put(node, "a", "by " + node, "If-Match", ifMatch).status()));
+        }
+        puts.forEach(put -> new Thread(put).start());
+        List<Integer> statuses = new ArrayList<>();
+        for (FutureTask<Integer> put : puts) {
+            statuses.add(put.get());
+        }
+        return statuses;
     }
 
     @Test

@@ -266,12 +266,8 @@ class KvServerTest {
                         """);
     }
 
-    /**
-     * Takes about ten seconds, until the JDK's server aborts the stalled requests. The server checks about once a
-     * second, and the client retries if its own request is aborted too.
-     */
     @Test
-    void stalledRequestsDoNotBlockOtherClientsForever() throws Exception {
+    void stalledRequestsDoNotBlockOtherClients() throws Exception {
         List<Socket> vanished = new ArrayList<>();
         try {
             for (int i = 0; i < 40; i++) {

@@ -26,9 +26,22 @@ final class ChildJvm {
     /** @param readOutput whether the caller reads standard output; otherwise it goes to the log */
     ChildJvm(String classPath, String mainClass, List<String> arguments, Path log, boolean readOutput)
             throws IOException {
+        this(List.of(), classPath, mainClass, arguments, log, readOutput);
+    }
+
+    /** @param flags options of the JVM, which override the defaults */
+    ChildJvm(
+            List<String> flags,
+            String classPath,
+            String mainClass,
+            List<String> arguments,
+            Path log,
+            boolean readOutput)
+            throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(CHEAP_FLAGS);
+        command.addAll(flags);
         // The JVM's own warnings go to standard output by default.
         command.addAll(List.of(
                 "-XX:+DisplayVMOutputToStderr",

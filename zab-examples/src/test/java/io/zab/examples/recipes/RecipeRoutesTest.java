@@ -198,6 +198,16 @@ class RecipeRoutesTest {
     }
 
     @Test
+    void carriesTheLongestMessageAndRejectsALongerOne() throws Exception {
+        String longest = "\u0001".repeat(RecipeRoutes.MESSAGE_BYTES_MAX);
+
+        assertThat(cluster.send(1, "POST /queues/escaped", longest + "x").error())
+                .contains("at most 262140 bytes");
+        assertThat(cluster.send(1, "POST /queues/escaped", longest).status()).isEqualTo(200);
+        assertThat(ok(2, "POST /queues/escaped/take?wait=50000").get("value")).isEqualTo(longest);
+    }
+
+    @Test
     void itemsMoveWhenAWorkerIsDrainedOrNotRenewed() throws Exception {
         Object first = ok(1, "POST /work/moving/workers?ttl=600000").get("worker");
         ok(3, "PUT /work/moving/items/a%2Fb?weight=3");

@@ -1,0 +1,24 @@
+package io.zab.examples.kv;
+
+import io.zab.NodeHealth;
+import io.zab.ZabNode;
+import io.zab.examples.json.Json;
+import java.util.function.Function;
+
+/** The routes under {@code /health}. They need no quorum. */
+final class HealthRoutes {
+    private HealthRoutes() {}
+
+    static Routes of(ZabNode node) {
+        return route(node, "/health/live", NodeHealth::live)
+                .or(route(node, "/health/ready", NodeHealth::ready))
+                .or(route(node, "/health/safe-to-restart", NodeHealth::safeToRestart));
+    }
+
+    private static Routes route(ZabNode node, String path, Function<NodeHealth, NodeHealth.Check> select) {
+        return Routes.get(path, request -> {
+            NodeHealth.Check check = select.apply(node.health());
+            return KvReply.json(check.ok() ? 200 : 503, Json.object("ok", check.ok(), "reason", check.reason()));
+        });
+    }
+}
