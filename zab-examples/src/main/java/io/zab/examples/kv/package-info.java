@@ -9,6 +9,9 @@
  *
  * <p>Start at {@link io.zab.examples.kv.KvStore}, then {@link io.zab.examples.kv.KvServer}. Only the apply thread
  * changes the store. The HTTP threads read immutable views of it.
+ *
+ * <p>The server runs on Jetty. An {@code Exchange} carries one request from the connection to the {@link
+ * io.zab.examples.kv.Routes} and back, within the {@code Bounds}. Routes do not see Jetty's types.
  */
 @NullMarked
 package io.zab.examples.kv;
