@@ -21,7 +21,7 @@ final class EndpointTls {
     static final long HANDSHAKE_MILLIS_MIN = 3_000;
 
     private final PeerId self;
-    private final String cluster;
+    private final Supplier<Hello> hello;
     private final PeerIdentity identity;
     private final boolean allowPlaintext;
     private final Executor loop;
@@ -33,9 +33,8 @@ final class EndpointTls {
 
     /** Loads and tests the keys, and throws a {@link io.zab.StartException} if they are unusable. */
     EndpointTls(Tls tls, boolean allowPlaintext, long reloadMillis, Supplier<Hello> hello, Executor loop) {
-        Hello own = hello.get();
-        this.self = own.peer();
-        this.cluster = own.cluster();
+        this.self = hello.get().peer();
+        this.hello = hello;
         this.identity = tls.identity();
         this.allowPlaintext = allowPlaintext;
         this.loop = loop;
@@ -108,13 +107,13 @@ final class EndpointTls {
     /** Returns why the holder of {@code chain} cannot be {@code peer}, as far as the certificate shows, or null. */
     @Nullable
     String whyNot(PeerChain chain, PeerId peer) {
-        return identity.whyNot(chain.leaf(), cluster, peer);
+        return identity.whyNot(chain.leaf(), hello.get().cluster(), peer);
     }
 
-    /** Returns why the holder of {@code chain} may not send {@code hello}, or null. */
+    /** Returns why the holder of {@code chain} may not send {@code theirs}, or null. */
     @Nullable
-    String whyNot(PeerChain chain, Hello hello) {
-        return identity.whyNot(chain.leaf(), cluster, hello);
+    String whyNot(PeerChain chain, Hello theirs) {
+        return identity.whyNot(chain.leaf(), hello.get().cluster(), theirs);
     }
 
     /** Closes the connections that depend on a removed certificate, and handshakes that may still use the old keys. */

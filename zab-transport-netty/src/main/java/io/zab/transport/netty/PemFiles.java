@@ -119,7 +119,7 @@ final class PemFiles {
             blocks.add(new Block(label, text.substring(start, marker.start())));
             end = marker.end();
         }
-        if (text.indexOf("-----BEGIN", end) >= 0) {
+        if (text.indexOf("-----B", end) >= 0) {
             throw file.error("is incomplete: it ends within a BEGIN line. Copy the whole file again");
         }
         return blocks;

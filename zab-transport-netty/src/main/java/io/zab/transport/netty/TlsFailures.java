@@ -69,6 +69,9 @@ final class TlsFailures {
             // Netty's message would quote the bytes.
             return "it sent bytes that are not TLS. Check the address, and any proxy between the nodes";
         }
+        if (lower.contains("protocol_version") || (lower.contains("protocol") && lower.contains("tlsv1"))) {
+            return "it does not offer TLS 1.3, which this node requires (" + message + ")";
+        }
         if (lower.contains("received fatal alert")) {
             return lower.contains("certificate") || lower.contains("unknown_ca")
                     ? "it rejected this node's certificate (" + message + "). See its log"
@@ -76,9 +79,6 @@ final class TlsFailures {
         }
         if (lower.contains("empty") && lower.contains("certificate chain")) {
             return "it presented no certificate. Give it a key and a certificate from an authority that this node trusts";
-        }
-        if (lower.contains("protocol") && lower.contains("tlsv1")) {
-            return "it does not offer TLS 1.3, which this node requires (" + message + ")";
         }
         return "TLS failed: " + message;
     }

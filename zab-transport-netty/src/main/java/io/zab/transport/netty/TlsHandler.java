@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
+import java.io.IOException;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
@@ -51,13 +52,16 @@ final class TlsHandler extends SslHandler {
     public void handlerAdded(ChannelHandlerContext context) throws Exception {
         super.handlerAdded(context);
         handshakeFuture().addListener(done -> {
-            // A failure is handled later, after the superclass has sent its alert.
+            // A TLS failure is handled later, after the superclass has sent its alert.
             if (done.isSuccess()) {
                 try {
                     connection.onHandshake(PeerChain.of(engine()));
                 } catch (SSLPeerUnverifiedException e) {
                     connection.fail(TlsFailures.onConnection(e));
                 }
+            } else if (done.cause() instanceof IOException && !TlsFailures.isTlsFailure(done.cause())) {
+                // The socket failed. Close now, or the superclass would still deliver a hello that it has buffered.
+                context.fireExceptionCaught(done.cause());
             }
         });
     }

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 
 /** A scripted socket client that sends exactly the bytes that a test gives it and never responds on its own. */
 final class RawPeer implements AutoCloseable {
-    private final Socket socket = new Socket();
+    private final Socket socket;
     private final DataInputStream in;
     private final OutputStream out;
 
@@ -21,11 +21,22 @@ final class RawPeer implements AutoCloseable {
     }
 
     RawPeer(PeerAddress to, int receiveBytes) throws IOException {
-        socket.setReceiveBufferSize(receiveBytes);
+        this(connect(to, receiveBytes));
+    }
+
+    /** Uses a connected socket, which may be a TLS socket. */
+    RawPeer(Socket connected) throws IOException {
+        socket = connected;
         socket.setSoTimeout(20_000);
-        socket.connect(new InetSocketAddress(to.host(), to.port()), 20_000);
         in = new DataInputStream(socket.getInputStream());
         out = socket.getOutputStream();
+    }
+
+    static Socket connect(PeerAddress to, int receiveBytes) throws IOException {
+        Socket socket = new Socket();
+        socket.setReceiveBufferSize(receiveBytes);
+        socket.connect(new InetSocketAddress(to.host(), to.port()), 20_000);
+        return socket;
     }
 
     RawPeer send(byte[] bytes) throws IOException {

@@ -3,23 +3,78 @@ package io.zab.transport.netty;
 import io.zab.testkit.transport.TransportConformance;
 import io.zab.transport.Transport;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the conformance suite over TLS with a shared key and the platform's default I/O. */
+/** Runs the conformance suite over TLS with each source of keys. Peer 2 uses NIO; the others use epoll on Linux. */
+@Tag("long")
 @ExtendWith(NoLeaks.class)
-class TlsConformanceTest extends TransportConformance {
-    private static final TestKey KEY = TestAuthority.selfSigned();
+class TlsConformanceTest {
+    private static final TestAuthority AUTHORITY = new TestAuthority("authority");
 
-    @TempDir
-    Path directory;
+    /** One test changes a peer's cluster, so the certificate is valid in both. */
+    private static TestKey key(int id) {
+        return AUTHORITY
+                .requestFor(id)
+                .uris("zab://test/" + id, "zab://other/" + id)
+                .issue();
+    }
 
-    @Override
-    protected Transport transport(int id) {
-        Path file = TestKey.write(directory.resolve("cluster.key"), KEY.keyPem() + KEY.chainPem());
-        return NettyTransport.builder()
-                .tls(Tls.sharedKey(file))
-                .handshakeMillis(20_000)
-                .build();
+    abstract static class OverTls extends TransportConformance {
+        @TempDir
+        Path directory;
+
+        abstract Tls tls(int id, Path own);
+
+        @Override
+        protected Transport transport(int id) {
+            return NettyTransport.builder()
+                    .tls(tls(id, directory.resolve("peer-" + id)))
+                    .epoll(id != 2)
+                    .handshakeMillis(20_000)
+                    .build();
+        }
+    }
+
+    @Nested
+    class WithSharedKey extends OverTls {
+        private final TestKey key = TestAuthority.selfSigned();
+
+        @Override
+        Tls tls(int id, Path own) {
+            return Tls.sharedKey(TestKey.write(own, key.keyPem() + key.chainPem()));
+        }
+    }
+
+    @Nested
+    class WithPem extends OverTls {
+        @Override
+        Tls tls(int id, Path own) {
+            return key(id).writePem(own, AUTHORITY);
+        }
+    }
+
+    @Nested
+    class WithPkcs12 extends OverTls {
+        private final Map<Integer, Tls> written = new HashMap<>();
+
+        @Override
+        Tls tls(int id, Path own) {
+            return written.computeIfAbsent(id, any -> key(id).writePkcs12(own, AUTHORITY));
+        }
+    }
+
+    @Nested
+    class WithContext extends OverTls {
+        @Override
+        Tls tls(int id, Path own) {
+            SSLContext context = key(id).context(AUTHORITY);
+            return Tls.context(() -> context);
+        }
     }
 }
