@@ -7,10 +7,9 @@ import io.netty.buffer.PooledByteBufAllocator;
 final class Buffers {
     /**
      * A pool of two direct arenas that grow in chunks of 512 KiB and have no thread caches. Netty's default allocator
-     * takes megabytes at a time, so that a leader of five nodes could exhaust 10 MiB of direct memory. Only TLS uses the
-     * two heap arenas.
+     * takes megabytes at a time, so that a leader of five nodes could exhaust 10 MiB of direct memory.
      */
-    private static final ByteBufAllocator POOL = new PooledByteBufAllocator(true, 2, 2, 8 << 10, 6, 0, 0, false);
+    private static final ByteBufAllocator POOL = new PooledByteBufAllocator(true, 0, 2, 8 << 10, 6, 0, 0, false);
 
     private Buffers() {}
 

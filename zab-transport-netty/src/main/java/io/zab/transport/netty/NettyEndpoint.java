@@ -2,7 +2,6 @@ package io.zab.transport.netty;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -11,10 +10,8 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.util.concurrent.Future;
-import io.netty.util.concurrent.Promise;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
-import io.zab.StartException;
 import io.zab.message.Message;
 import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;
@@ -127,48 +124,9 @@ final class NettyEndpoint implements Endpoint {
                         accept(channel);
                     }
                 });
-        // Bind on the event loop. Netty leaves thread-local state on the binding thread, and the caller's thread may
-        // outlive the application.
-        Promise<Channel> bound = loop.newPromise();
+        Channel bound = PortBinder.bind(bootstrap, bind, this, transport, loop);
         execute(() -> {
-            ChannelFuture binding;
-            try {
-                binding = bootstrap.bind(bind);
-            } catch (RuntimeException | LinkageError e) {
-                bound.setFailure(e);
-                return;
-            }
-            if (binding.isDone() && !binding.isSuccess()) {
-                // A channel without a socket has no event loop, so adding a listener would start Netty's global
-                // executor thread.
-                bound.setFailure(binding.cause());
-                return;
-            }
-            binding.addListener(done -> {
-                if (done.isSuccess()) {
-                    bound.setSuccess(binding.channel());
-                } else {
-                    bound.setFailure(done.cause());
-                }
-            });
-        });
-        long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(transport.bindMillis());
-        if (!Waiting.uninterruptibly(until, left -> bound.await(left, TimeUnit.NANOSECONDS))) {
-            bound.addListener(late -> {
-                if (late.isSuccess()) {
-                    var unused = bound.getNow().close();
-                }
-            });
-            throw new StartException("Peer " + self + " cannot listen on port " + bind.getPort() + " of "
-                    + bind.getAddress() + ": the threads of its transport did not respond within "
-                    + transport.bindMillis() + " ms; "
-                    + transport.loops().stackTraces());
-        }
-        if (bound.cause() != null) {
-            throw cannotListen(bind, bound.cause());
-        }
-        execute(() -> {
-            server = bound.getNow();
+            server = bound;
             if (closed) {
                 // The transport was closed while this task was queued.
                 var unused = server.close();
@@ -177,25 +135,6 @@ final class NettyEndpoint implements Endpoint {
             LOG.info("Peer {}: listening on {}", self, server.localAddress());
             connectors.values().forEach(PeerConnector::dial);
         });
-    }
-
-    private StartException cannotListen(InetSocketAddress bind, Throwable cause) {
-        if (cause instanceof LinkageError || cause.getCause() instanceof LinkageError) {
-            return Libraries.unusableNetty(cause);
-        }
-        String at = "Peer " + self + " cannot listen on port " + bind.getPort() + " of " + bind.getAddress();
-        String message = String.valueOf(cause.getMessage());
-        if (message.contains("in use")) {
-            return new StartException(
-                    at + ": port " + bind.getPort() + " is in use. Stop the process that uses it, or give peer " + self
-                            + " another port in peers(...)",
-                    cause);
-        }
-        return new StartException(
-                at + ": " + message
-                        + ". If the other peers reach this host at an address that is not local, set the listen address"
-                        + " with NettyTransport.builder().bindHost(\"0.0.0.0\")",
-                cause);
     }
 
     private void accept(Channel channel) {
@@ -222,11 +161,7 @@ final class NettyEndpoint implements Endpoint {
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
         channel.config().setAllocator(Buffers.pool());
-        channel.config()
-                .setRecvByteBufAllocator(
-                        tls == null
-                                ? LoopBuffer.forReceiving()
-                                : new AdaptiveRecvByteBufAllocator(512, 8 << 10, 256 << 10));
+        channel.config().setRecvByteBufAllocator(LoopBuffer.forReceiving());
         channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(SOCKET_BYTES / 2, SOCKET_BYTES));
         if (transport.loops().epoll()) {
             // Otherwise the kernel buffers megabytes on a slow path, and urgent messages queue behind them.

@@ -1,7 +1,6 @@
 package io.zab.transport.netty;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.handler.ssl.SslHandler;
@@ -22,6 +21,9 @@ final class TlsHandler extends SslHandler {
     /** What the JDK fits into one record: 16 KiB less 17 bytes of padding. More would leave a remainder to copy. */
     private static final int RECORD_BYTES = (16 << 10) - 17;
 
+    /** A large read is decrypted in slices, which keeps the connection's buffer small and in the processor's cache. */
+    private static final int SLICE_BYTES = 32 << 10;
+
     private final TlsConnection connection;
     private long unidentifiedBytes;
 
@@ -30,26 +32,13 @@ final class TlsHandler extends SslHandler {
         this.connection = connection;
         setHandshakeTimeoutMillis(0); // The connection's phase has the timeout.
         setWrapDataSize(RECORD_BYTES);
-        setCumulator(TlsHandler::cumulateOnHeap);
-    }
-
-    /** Collects received bytes on the heap. The JDK decrypts in place, and its fast AES-GCM code needs arrays. */
-    private static ByteBuf cumulateOnHeap(ByteBufAllocator allocator, ByteBuf earlier, ByteBuf in) {
-        try {
-            if (earlier.hasArray() && earlier.isWritable(in.readableBytes()) && earlier.refCnt() == 1) {
-                return earlier.writeBytes(in);
-            }
-            ByteBuf all = allocator.heapBuffer(2 * earlier.readableBytes() + in.readableBytes());
-            all.writeBytes(earlier).writeBytes(in);
-            earlier.release();
-            return all;
-        } finally {
-            in.release();
-        }
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) throws Exception {
+        TlsBuffers buffers = new TlsBuffers(context.alloc());
+        context.channel().config().setAllocator(buffers);
+        setCumulator((allocator, earlier, in) -> buffers.cumulate(in));
         super.handlerAdded(context);
         handshakeFuture().addListener(done -> {
             // A TLS failure is handled later, after the superclass has sent its alert.
@@ -68,16 +57,22 @@ final class TlsHandler extends SslHandler {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
-        if (!connection.isIdentified()) {
-            ByteBuf in = (ByteBuf) message;
-            unidentifiedBytes += in.readableBytes();
-            if (unidentifiedBytes > UNIDENTIFIED_BYTES_MAX) {
-                in.release();
-                connection.fail("it sent more than " + UNIDENTIFIED_BYTES_MAX + " bytes before it was authenticated");
-                return;
-            }
+        ByteBuf in = (ByteBuf) message;
+        try {
+            // After a task, the superclass passes an empty buffer to continue with the bytes that it has.
+            do {
+                int length = Math.min(in.readableBytes(), SLICE_BYTES);
+                unidentifiedBytes += connection.isIdentified() ? 0 : length;
+                if (unidentifiedBytes > UNIDENTIFIED_BYTES_MAX) {
+                    connection.fail(
+                            "it sent more than " + UNIDENTIFIED_BYTES_MAX + " bytes before it was authenticated");
+                    return;
+                }
+                super.channelRead(context, in.readRetainedSlice(length));
+            } while (in.isReadable() && context.channel().isOpen());
+        } finally {
+            in.release();
         }
-        super.channelRead(context, message);
     }
 
     @Override

@@ -1,5 +1,6 @@
 /**
- * The TCP transport, built on Netty. Applications need only {@link io.zab.transport.netty.NettyTransport}.
+ * The TCP transport, built on Netty. Applications need only {@link io.zab.transport.netty.NettyTransport} and
+ * {@link io.zab.transport.netty.Tls}.
  *
  * <pre>
  *   NettyTransport ──▶ NettyEndpoint ──▶ PeerConnector ──▶ OutboundHandshake ─┐
@@ -11,6 +12,14 @@
  * <p>Start at {@link io.zab.transport.netty.PeerConnector}, which reduces simultaneous connection attempts to one
  * connection. Then read {@link io.zab.transport.netty.Link}, which carries the messages. {@code wire.proto} defines the
  * messages and their framing.
+ *
+ * <p>TLS sits below the framing. Start at {@link io.zab.transport.netty.EndpointTls}, which joins two groups of classes:
+ *
+ * <ul>
+ *   <li>Connections: {@code TlsConnection}, {@code TlsHandler}, {@code HandshakeWorker} and {@code PeerIdentity}.
+ *   <li>Keys: {@code KeySources} reads the files, {@code TlsKeys} holds the result, {@code TlsSelfTest} checks it, and
+ *       {@code KeyReloader} replaces it.
+ * </ul>
  *
  * <p>Each endpoint runs on one event loop and never blocks it. Methods that other threads may call are documented as
  * such.
