@@ -8,12 +8,16 @@ import io.zab.recipes.queue.WorkQueue;
 import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.Transport;
 import io.zab.transport.netty.NettyTransport;
+import io.zab.transport.netty.Tls;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Starts three nodes and passes a message between two of them. Arguments: "tcp" or "memory", a folder, the peers. */
+/**
+ * Starts three nodes and passes a message between two of them. Arguments: "tcp", "tls" or "memory", a folder, the
+ * peers. For TLS, the folder must hold cluster.key.
+ */
 public final class EmbeddingApplication {
     private static final Duration MINUTE = Duration.ofMinutes(1);
 
@@ -31,7 +35,7 @@ public final class EmbeddingApplication {
                         .id(id)
                         .peers(args[2])
                         .dataDir(Path.of(args[1], "node-" + id))
-                        .transport(args[0].equals("tcp") ? Tcp.transport() : network.transport(id))
+                        .transport(args[0].equals("memory") ? network.transport(id) : Tcp.transport(args))
                         .proposeTimeout(MINUTE)
                         .mount(zab.mount())
                         .start());
@@ -63,8 +67,12 @@ public final class EmbeddingApplication {
 
     /** A class of its own, so that the application also loads without the transport's module. */
     private static final class Tcp {
-        static Transport transport() {
-            return NettyTransport.plaintext();
+        static Transport transport(String[] args) {
+            return args[0].equals("tls")
+                    ? NettyTransport.builder()
+                            .tls(Tls.sharedKey(Path.of(args[1], "cluster.key")))
+                            .build()
+                    : NettyTransport.plaintext();
         }
     }
 }

@@ -6,6 +6,7 @@ import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
 import io.zab.testkit.transport.FreePorts;
 import io.zab.transport.netty.NettyTransport;
+import io.zab.transport.netty.Tls;
 import java.io.File;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -37,6 +38,15 @@ class TrimmedRuntimeTest {
                         "received greeting",
                         "core module: io.zab",
                         "JDK modules: [java.base, java.logging, jdk.unsupported]");
+    }
+
+    @Test
+    void tlsRunsAsAModuleWithTheJdksEllipticCurves() throws Exception {
+        Tls.createSharedKey(directory.resolve("cluster.key"));
+        String curves = Runtime.version().feature() < 22 ? ",jdk.crypto.ec" : "";
+
+        assertThat(runAsModules("tls", "io.zab.recipes,io.zab.transport.netty" + curves))
+                .contains("received greeting", "core module: io.zab");
     }
 
     @Test

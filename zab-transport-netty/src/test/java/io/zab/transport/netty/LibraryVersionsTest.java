@@ -48,6 +48,25 @@ class LibraryVersionsTest {
     }
 
     @Test
+    void tlsWorksOnNetty41() throws Exception {
+        replace("netty-", "oldest");
+
+        assertThat(run(
+                        SuiteRunner.class,
+                        TlsConformanceTest.WithPem.class.getName(),
+                        TlsLinkTest.class.getName(),
+                        TlsLimitsTest.class.getName()))
+                .contains("netty-transport=4.1.");
+    }
+
+    @Test
+    void plaintextNeedsNoTlsHandler() throws Exception {
+        classPath.removeIf(jar -> hasPrefix(jar, "netty-handler-"));
+
+        assertThat(run(LinkProbe.class)).contains("linked with");
+    }
+
+    @Test
     void usesEpollAndLeavesNoThreadsOnNetty41() throws Exception {
         replace("netty-", "oldest");
 
