@@ -58,7 +58,7 @@ final class Chart {
         chart.text("", MARGIN, "Each group of bars has its own scale, which starts at zero.");
         if (rows.stream().flatMap(List::stream).anyMatch(Summary::isWeakerRead)) {
             chart.top += LINE;
-            chart.text("", MARGIN, "* Not strictly linearizable.");
+            chart.text("", MARGIN, "* Not strictly linearizable: the leader answers without a quorum.");
         }
         int height = chart.top + LINE + MARGIN;
         return format(

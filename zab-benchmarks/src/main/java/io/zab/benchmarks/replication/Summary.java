@@ -40,9 +40,9 @@ record Summary(Workload row, Product system, List<Result> results) {
         return row == Workload.FAILOVER;
     }
 
-    /** Returns whether these are ZooKeeper's reads, which are not strictly linearizable. */
+    /** Returns whether these are a peer's reads, which its leader answers without a quorum. */
     boolean isWeakerRead() {
-        return row == Workload.READS && system == Product.ZOOKEEPER;
+        return row == Workload.READS && system.isPeer();
     }
 
     /** Counts the repetitions or kills that have a result. */

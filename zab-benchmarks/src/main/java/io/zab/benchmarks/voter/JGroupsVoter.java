@@ -51,6 +51,7 @@ final class JGroupsVoter implements Voter {
 
         TCP tcp = new TCP();
         tcp.setBindAddress(loopback).setBindPort(addresses.get(index).getPort()).setPortRange(0);
+        tcp.setClientBindAddr(loopback);
         RAFT raft = new RAFT()
                 .members(names)
                 .raftId(names.get(index))
@@ -105,6 +106,7 @@ final class JGroupsVoter implements Voter {
         reply.completeWith(handle.setAsync(payload, 0, payload.length), term);
     }
 
+    /** In version 1.1.4, a leader that has only reads to process answers them without waiting for a quorum. */
     @Override
     public void read(Reply reply) throws Exception {
         reply.completeWith(handle.getAsync(EMPTY, 0, 0), 0);

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,28 @@ class ReplicationCommandTest {
         assertThat(run("--from", file.toString())).isZero();
 
         assertThat(out.toString()).contains("| zab | - | 50 | 90 | - | 3 | 0 | **10.00** |");
+    }
+
+    @Test
+    void marksTheReadsOfBothPeersAsWeaker() throws Exception {
+        Result[] reads = Stream.of(Product.values())
+                .map(system -> new Result(
+                        Workload.READS,
+                        system,
+                        "setup",
+                        false,
+                        load(system, 100).throughput(),
+                        null,
+                        null))
+                .toArray(Result[]::new);
+
+        assertThat(run("--from", file("a", reads).toString())).isZero();
+
+        assertThat(out.toString())
+                .contains(
+                        "| zab |",
+                        "| ZooKeeper (not strictly linearizable) |",
+                        "| JGroups-raft (not strictly linearizable) |");
     }
 
     @Test
