@@ -104,6 +104,7 @@ public final class Peer {
             snapshots.publishDurable();
         }
         context.feed.pump();
+        context.history.trimCache(Zxid.min(context.feed.cursor(), role.retainAfter()));
         for (Links.Link silent : linkMonitor.ping()) {
             linkMonitor.disconnect(silent);
             linkDown(silent.peer, silent.number, "silent");
@@ -309,6 +310,11 @@ public final class Peer {
             context.ownEntry = own;
             context.submissions.onApplied(zxid, own);
         }
+    }
+
+    /** Returns whether the next {@link #applied} is urgent. Otherwise the driver may delay it until the next round. */
+    public boolean isWaitingForApply() {
+        return !ready || context.feed.isBehind() || context.feed.isRestoring() || shutdown.hasBegun();
     }
 
     /**

@@ -9,8 +9,10 @@ import io.zab.examples.json.JsonReader;
 import io.zab.examples.kv.FakeNode;
 import io.zab.examples.kv.KvServer;
 import io.zab.examples.kv.KvStore;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -59,13 +61,32 @@ class MainTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"demo", "node", "put", "get", "delete", "status", "lock", "verify", "bench", "simulate"})
+    @ValueSource(
+            strings = {"demo", "node", "keygen", "put", "get", "delete", "status", "lock", "verify", "bench", "simulate"
+            })
     void everyCommandPrintsHelp(String command) {
         assertThat(run(command, "--help")).isZero();
         assertThat(out())
                 .contains("Usage: java -jar zab-examples.jar " + command)
                 .contains("--json");
         assertThat(err()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"put key -, 1048576", "config put key -, 262144", "queue offer mail -, 262140"})
+    void stopsReadingStdinAtTheValueLimit(String command, int limit) {
+        ByteArrayInputStream input = new ByteArrayInputStream(new byte[4 << 20]);
+        InputStream before = System.in;
+        System.setIn(input);
+        try {
+            assertThat(run((command + " --server " + url).split(" "))).isEqualTo(2);
+        } finally {
+            System.setIn(before);
+        }
+
+        assertThat((4 << 20) - input.available()).isEqualTo(limit + 1);
+        assertThat(err()).contains("at most " + limit + " bytes");
+        assertThat(node.proposals()).isZero();
     }
 
     @Test
@@ -101,6 +122,10 @@ class MainTest {
                 "work put a",
                 "demo --nodes 2",
                 "demo --kills -1",
+                "demo --port 8080",
+                "demo --web --kills 1",
+                "demo --web --port 70000",
+                "demo --web --seconds 0",
                 "demo --pauses -1",
                 "demo --pauses 1 --rolling-restarts 1",
                 "bench --outstanding 0",

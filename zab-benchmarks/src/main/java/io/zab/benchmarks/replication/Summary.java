@@ -40,6 +40,11 @@ record Summary(Workload row, Product system, List<Result> results) {
         return row == Workload.FAILOVER;
     }
 
+    /** Returns whether these are a peer's reads, which its leader answers without a quorum. */
+    boolean isWeakerRead() {
+        return row == Workload.READS && system.isPeer();
+    }
+
     /** Counts the repetitions or kills that have a result. */
     int count() {
         return loads().size() + kills().size();

@@ -6,6 +6,7 @@ import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
 import io.zab.testkit.transport.FreePorts;
 import io.zab.transport.netty.NettyTransport;
+import io.zab.transport.netty.Tls;
 import java.io.File;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -40,11 +41,32 @@ class TrimmedRuntimeTest {
     }
 
     @Test
+    void tlsRunsAsAModuleWithTheJdksEllipticCurves() throws Exception {
+        Tls.createSharedKey(directory.resolve("cluster.key"));
+        String curves = Runtime.version().feature() < 22 ? ",jdk.crypto.ec" : "";
+
+        assertThat(runAsModules("tls", "io.zab.recipes,io.zab.transport.netty" + curves))
+                .contains("received greeting", "core module: io.zab");
+    }
+
+    @Test
     void runsOnTheClassPathWithTheSameJdkModules() throws Exception {
         String classPath = location(EmbeddingApplication.class) + File.pathSeparator + libraries();
 
         assertThat(run("tcp", "--limit-modules", "java.logging,jdk.unsupported", "-cp", classPath))
                 .contains("received greeting", "JDK modules: [java.base, java.logging, jdk.unsupported]");
+    }
+
+    @Test
+    void loadsOnlyOneFlightRecorderClassWithoutARecording() throws Exception {
+        String classPath = location(EmbeddingApplication.class) + File.pathSeparator + libraries();
+
+        assertThat(run("memory", "-verbose:class", "-cp", classPath).lines())
+                .noneMatch(line -> line.contains("JfrEvents"))
+                .filteredOn(line -> line.contains(" jdk.jfr."))
+                .singleElement()
+                .asString()
+                .contains(" jdk.jfr.FlightRecorder ");
     }
 
     private String runAsModules(String transport, String modules) throws Exception {
