@@ -3,7 +3,6 @@ package io.zab.examples.kv;
 import io.zab.examples.json.Json;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +30,6 @@ final class Exchange {
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
     private static final byte[] NO_BODY = {};
     private static final String NO_MEMORY = "This node has too many bytes in flight. Retry, or use another node";
-    private static final Duration MEMORY_WAIT_MAX = Duration.ofSeconds(10);
 
     /** What a body of unknown length holds at a time: a line of {@code /entries}, or a queue message as JSON. */
     private static final long STREAM_BYTES = 2 << 20;
@@ -188,7 +186,7 @@ final class Exchange {
 
     private Duration memoryWaitMax() {
         try {
-            return Collections.min(List.of(head.timeout(), MEMORY_WAIT_MAX));
+            return head.timeout();
         } catch (IllegalArgumentException e) {
             // The route reports the invalid timeout.
             return Duration.ofMillis(KvRequest.TIMEOUT_DEFAULT_MILLIS);

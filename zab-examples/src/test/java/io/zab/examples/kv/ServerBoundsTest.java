@@ -13,6 +13,7 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +47,9 @@ class ServerBoundsTest {
 
     @AfterEach
     void nothingRemainsAfterTheClientsLeave() throws IOException {
+        if (server == null) {
+            return;
+        }
         try {
             for (RawClient client : clients) {
                 client.close();
@@ -128,6 +132,14 @@ class ServerBoundsTest {
 
         assertThat(connect().put("/kv/b?timeout=60000", "x".repeat(30_000)).status())
                 .isEqualTo(200);
+    }
+
+    @Test
+    void waitForMemoryShortensTheTimeout() {
+        KvRequest request = new KvRequest("PUT", "/kv/a", Map.of("timeout", "500"), null, null, new byte[0]);
+
+        assertThat(request.with(new byte[0], Duration.ofMillis(200)).timeout()).isEqualTo(Duration.ofMillis(300));
+        assertThat(request.with(new byte[0], Duration.ofMillis(900)).timeout()).isEqualTo(Duration.ofMillis(1));
     }
 
     private void stallUploads() throws IOException {
