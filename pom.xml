@@ -9,7 +9,7 @@
   <packaging>pom</packaging>
 
   <name>zab</name>
-  <description>An embeddable coordination library: ZooKeeper's core as one dependency.</description>
+  <description>An embeddable coordination library: locks, elections, queues and a replicated log without separate servers.</description>
   <inceptionYear>2026</inceptionYear>
   <licenses>
     <license>
@@ -19,6 +19,7 @@
   </licenses>
 
   <modules>
+    <module>zab-bom</module>
     <module>zab-core</module>
     <module>zab-transport-netty</module>
     <module>zab-testkit</module>
@@ -245,6 +246,12 @@
           <version>3.4.0</version>
         </plugin>
         <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <!-- 1.8.0 is the last version that runs on Maven 3.8.7. -->
+          <version>1.8.0</version>
+        </plugin>
+        <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <!-- 3.10.2 is the last version that runs on Maven 3.8.7. -->
@@ -397,6 +404,28 @@
             <id>sources</id>
             <goals>
               <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!--
+          Installs and deploys POMs without a parent, managed versions or test dependencies, so that this build's
+          choices do not reach applications. It runs after "package", which therefore does not download it.
+        -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <configuration>
+          <flattenMode>oss</flattenMode>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+          <flattenedPomFilename>published-pom.xml</flattenedPomFilename>
+        </configuration>
+        <executions>
+          <execution>
+            <id>published-pom</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
             </goals>
           </execution>
         </executions>
