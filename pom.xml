@@ -26,6 +26,7 @@
     <module>zab-recipes</module>
     <module>zab-micrometer</module>
     <module>zab-examples</module>
+    <module>zab-spring-boot-starter</module>
   </modules>
 
   <properties>
@@ -356,6 +357,7 @@
               <includes>
                 <include>src/*/java/**/*.java</include>
                 <include>zab-*/src/*/java/**/*.java</include>
+                <include>zab-*/src/test/consumer/**/*.java</include>
                 <include>compatibility/*.java</include>
               </includes>
               <!-- Also sorts imports and removes unused ones. -->

@@ -16,6 +16,7 @@
   <properties>
     <!-- A program, not a library. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>

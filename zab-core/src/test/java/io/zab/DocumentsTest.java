@@ -196,6 +196,7 @@ class DocumentsTest {
                 "zab-testkit",
                 "zab-recipes",
                 "zab-micrometer",
+                "zab-spring-boot-starter",
                 "zab-examples",
                 "zab-benchmarks")) {
             if (!Files.isDirectory(ROOT.resolve(module).resolve(folder))) {

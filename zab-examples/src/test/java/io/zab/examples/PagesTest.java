@@ -25,7 +25,8 @@ class PagesTest {
 
     @Test
     void everyJavaExampleIsAnExcerptOfACompiledSource() {
-        List<String> sources = files(ROOT.resolve("zab-examples/src"), ".java")
+        List<String> sources = Stream.of("zab-examples/src", "zab-spring-boot-starter/src/test")
+                .flatMap(folder -> files(ROOT.resolve(folder), ".java"))
                 .map(PagesTest::read)
                 .toList();
         List<String> shown = new ArrayList<>();

@@ -1,0 +1,65 @@
+package io.zab.spring;
+
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslBundles;
+
+/**
+ * Supplies the context of an SSL bundle, and a new one after Spring Boot has reloaded the bundle.
+ *
+ * <p>The context is built when the transport polls. If an update is unusable, the transport reports the error and keeps
+ * its keys, and the bundle's other users still receive the update.
+ */
+final class BundleContext implements Supplier<SSLContext> {
+    private final String name;
+    private SslBundle bundle;
+    private @Nullable SSLContext context;
+
+    private BundleContext(String name, SslBundle bundle) {
+        this.name = name;
+        this.bundle = bundle;
+    }
+
+    static BundleContext of(String name, @Nullable SslBundles bundles) {
+        List<String> defined = bundles == null ? List.of() : bundles.getBundleNames();
+        if (bundles == null || !defined.contains(name)) {
+            throw new PropertyException("zab.tls.bundle is \"" + name + "\", but the SSL bundles are " + defined
+                    + ". Define it under spring.ssl.bundle");
+        }
+        BundleContext source = new BundleContext(name, bundles.getBundle(name));
+        bundles.addBundleUpdateHandler(name, source::update);
+        SSLContext unused = source.get(); // Fails the start before the data directory is opened.
+        return source;
+    }
+
+    private synchronized void update(SslBundle updated) {
+        bundle = updated;
+        context = null;
+    }
+
+    @Override
+    public synchronized SSLContext get() {
+        if (context == null) {
+            context = create();
+        }
+        return context;
+    }
+
+    private SSLContext create() {
+        try {
+            if (bundle.getStores().getKeyStore() == null) {
+                throw new IllegalStateException("it has no keystore. Add this node's certificate and private key");
+            }
+            // Spring Boot would fall back to the JVM's trust store, and so admit certificates of any public CA.
+            if (bundle.getStores().getTrustStore() == null) {
+                throw new IllegalStateException("it has no truststore. Add the certificate of the cluster's CA");
+            }
+            return bundle.createSslContext();
+        } catch (RuntimeException e) {
+            throw new PropertyException("zab.tls.bundle \"" + name + "\" cannot be used: " + e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.zab.spring;
+
+import io.zab.StartException;
+import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
+import io.zab.recipes.Coordination;
+import io.zab.transport.Transport;
+import java.time.Duration;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The running node, its recipes and its transport. The public beans derive from this one.
+ *
+ * <p>The node's life is that of this bean, not a lifecycle phase. Spring creates a bean before its dependents and
+ * destroys it after them, so they can use the node in their constructors and destroy methods. Spring destroys beans
+ * only after the web server has finished its requests.
+ */
+record ManagedNode(ZabNode node, Coordination coordination, Transport transport) implements AutoCloseable {
+    /** Starts the node. If that fails, nothing is left running. */
+    static ManagedNode start(
+            ZabProperties properties, ZabNodeBuilder builder, Coordination coordination, Transport transport)
+            throws InterruptedException {
+        ZabNode node = null;
+        try {
+            node = builder.transport(transport).mount(coordination.mount()).start();
+            awaitReady(node, properties.startupTimeout());
+            return new ManagedNode(node, coordination, transport);
+        } catch (InterruptedException | RuntimeException e) {
+            if (node != null) {
+                node.close();
+            }
+            transport.close();
+            if (node == null && e instanceof StartException failure) {
+                throw PropertyException.translate(failure, properties);
+            }
+            throw e;
+        }
+    }
+
+    private static void awaitReady(ZabNode node, Duration timeout) throws InterruptedException {
+        if (timeout.isZero()) {
+            return;
+        }
+        try {
+            node.awaitMountsActive(timeout);
+        } catch (TimeoutException e) {
+            throw new PropertyException(
+                    "zab.startup-timeout of " + timeout.toMillis() + " ms has passed: " + e.getMessage()
+                            + "\nStart the other nodes at the same time, or remove the property to start without waiting",
+                    e);
+        }
+    }
+
+    @Override
+    public void close() {
+        try {
+            node.close();
+        } finally {
+            transport.close();
+        }
+    }
+}

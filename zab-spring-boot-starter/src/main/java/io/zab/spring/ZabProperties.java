@@ -1,0 +1,126 @@
+package io.zab.spring;
+
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.util.unit.DataSize;
+
+/**
+ * The {@code zab.*} properties. A null value leaves the library's default in place. IDEs show the parameter
+ * descriptions as plain text, so they contain no Javadoc tags.
+ *
+ * @param enabled Whether to start a zab node.
+ * @param id Id of this node. It must appear in zab.peers. Required.
+ * @param peers All nodes of the cluster, including this one, as id=host:port. Required.
+ * @param dataDir Directory on a local disk that only this node uses. It is created if it is missing. Required.
+ * @param cluster Name of the cluster, which must be the same on every node. The default is "default".
+ * @param startupTimeout How long start-up waits for the node to become ready before it fails. With zero, start-up does
+ *     not wait.
+ * @param priority Election priority among nodes with equally recent logs. The default is 0.
+ * @param proposeTimeout Deadline of proposals and reads that do not pass their own. The default is 10s.
+ * @param payloadMax Largest payload. It is fixed at the cluster's first start. The default is 1MB.
+ * @param memoryBudget Most heap that the node uses for requests and log records. The default is half of the heap.
+ * @param waitForRoom Whether a request over zab.outstanding-max blocks instead of failing.
+ * @param segmentSize Size at which the node starts a new log file. The default is 64MB.
+ * @param diskReserve Free disk space below which the node rejects proposals. The default is 64MB.
+ */
+@ConfigurationProperties(prefix = "zab", ignoreUnknownFields = false)
+record ZabProperties(
+        @DefaultValue("true") boolean enabled,
+        @Nullable Integer id,
+        @Nullable List<String> peers,
+        @Nullable String dataDir,
+        @Nullable String cluster,
+        @DefaultValue("0s") Duration startupTimeout,
+        @Nullable Integer priority,
+        @Nullable Duration proposeTimeout,
+        @Nullable DataSize payloadMax,
+        @Nullable DataSize memoryBudget,
+        @DefaultValue("false") boolean waitForRoom,
+        @Nullable DataSize segmentSize,
+        @Nullable DataSize diskReserve,
+        @DefaultValue Tls tls,
+        @DefaultValue Transport transport,
+        @DefaultValue Timeouts timeouts,
+        @DefaultValue OutstandingMax outstandingMax,
+        @DefaultValue SnapshotEvery snapshotEvery,
+        @DefaultValue Recipes recipes,
+        @DefaultValue Metrics metrics) {
+
+    /**
+     * The security of the links between nodes.
+     *
+     * @param enabled Whether links are encrypted and authenticated. If true, set zab.tls.bundle or zab.tls.shared-key.
+     * @param bundle Name of the SSL bundle with this node's certificate and the trusted certificates.
+     * @param sharedKey Path of the key file that all nodes share.
+     * @param allowPlaintext Whether to accept plaintext links too, while a running cluster migrates to TLS.
+     */
+    record Tls(
+            @DefaultValue("true") boolean enabled,
+            @Nullable String bundle,
+            @Nullable String sharedKey,
+            @DefaultValue("false") boolean allowPlaintext) {}
+
+    /**
+     * The options of the TCP transport.
+     *
+     * @param bindHost Address to listen on, such as 0.0.0.0. The default is this node's host in zab.peers.
+     * @param bindPort Port to listen on. The default is this node's port in zab.peers.
+     * @param queueMax Limit of the send queue to each peer. The default is 32MB.
+     * @param threads Number of network threads. The default is 2, or 1 on a single processor.
+     */
+    record Transport(
+            @Nullable String bindHost,
+            @Nullable Integer bindPort,
+            @Nullable DataSize queueMax,
+            @Nullable Integer threads) {}
+
+    /**
+     * The timeouts that detect a silent failure.
+     *
+     * @param heartbeat Interval between the leader's heartbeats. The default is 100ms.
+     * @param follower Silence of the leader after which a follower starts an election. The default is 1s.
+     * @param leader Silence of the quorum after which the leader steps down. The default is 900ms.
+     */
+    record Timeouts(
+            @Nullable Duration heartbeat,
+            @Nullable Duration follower,
+            @Nullable Duration leader) {}
+
+    /**
+     * The limits of the requests in flight.
+     *
+     * @param requests Most requests in flight. Set it together with zab.outstanding-max.size.
+     * @param size Largest total size of the requests in flight. Set it together with zab.outstanding-max.requests.
+     */
+    record OutstandingMax(
+            @Nullable Integer requests, @Nullable DataSize size) {}
+
+    /**
+     * The thresholds that trigger a snapshot.
+     *
+     * @param transactions Transactions between snapshots. Set it together with zab.snapshot-every.log-size.
+     * @param logSize Log growth between snapshots. Set it together with zab.snapshot-every.transactions.
+     */
+    record SnapshotEvery(
+            @Nullable Long transactions, @Nullable DataSize logSize) {}
+
+    /**
+     * The options of the recipes.
+     *
+     * @param lease How long this node's holds stay valid without a quorum. The default is three follower timeouts.
+     * @param releaseOnDisconnect Whether the leader frees this node's holds as soon as its port refuses connections.
+     *     Enable it only if your resources check fencing tokens.
+     */
+    record Recipes(
+            @Nullable Duration lease, @DefaultValue("false") boolean releaseOnDisconnect) {}
+
+    /**
+     * The options of the metrics.
+     *
+     * @param recipeNames Names of the locks, queues and work groups that get their own time series. All others are summed.
+     */
+    record Metrics(@DefaultValue List<String> recipeNames) {}
+}

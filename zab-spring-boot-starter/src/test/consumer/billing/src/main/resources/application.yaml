@@ -1,0 +1,26 @@
+spring:
+  ssl:
+    bundle:
+      pem:
+        cluster:
+          reload-on-update: true
+          keystore:
+            certificate: file:tls/node.crt
+            private-key: file:tls/node.key
+          truststore:
+            certificate: file:tls/ca.crt
+zab:
+  cluster: billing
+  tls:
+    bundle: cluster
+---
+management:
+  endpoint:
+    health:
+      probes:
+        enabled: true
+      group:
+        liveness:
+          include: livenessState,zabLiveness
+        readiness:
+          include: readinessState,zab

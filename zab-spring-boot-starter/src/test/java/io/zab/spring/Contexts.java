@@ -1,0 +1,58 @@
+package io.zab.spring;
+
+import io.zab.testkit.transport.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** Application contexts with real nodes, and waits for them. */
+public final class Contexts {
+    public static final Duration DEADLINE = Duration.ofMinutes(2);
+
+    private Contexts() {}
+
+    static ApplicationContextRunner unconfigured() {
+        return new ApplicationContextRunner()
+                // The module compiles against the health types of both versions, but these tests run on Spring Boot
+                // 3.5.
+                .withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
+                .withConfiguration(AutoConfigurations.of(ZabAutoConfiguration.class, SslAutoConfiguration.class));
+    }
+
+    static ApplicationContextRunner singleNode(Path directory) {
+        return node(1, peers(1), directory);
+    }
+
+    static ApplicationContextRunner node(int id, String peers, Path directory) {
+        return unconfigured()
+                .withPropertyValues(
+                        "zab.id=" + id,
+                        "zab.peers=" + peers,
+                        "zab.data-dir=" + directory.resolve("node-" + id),
+                        "zab.tls.enabled=false")
+                // The node must keep its session on a loaded machine.
+                .withPropertyValues("zab.propose-timeout=1m", "zab.recipes.lease=1m");
+    }
+
+    public static String peers(int count) {
+        return FreePorts.addresses(count).values().stream()
+                .map(address -> address.peer() + "=" + address.host() + ":" + address.port())
+                .collect(Collectors.joining(","));
+    }
+
+    public static void await(String what, Callable<Boolean> condition) throws Exception {
+        long until = System.nanoTime() + DEADLINE.toNanos();
+        while (!condition.call()) {
+            if (System.nanoTime() - until > 0) {
+                throw new AssertionError("Timed out waiting until " + what);
+            }
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+        }
+    }
+}

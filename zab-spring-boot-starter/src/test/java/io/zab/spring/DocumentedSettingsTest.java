@@ -1,0 +1,172 @@
+package io.zab.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.StandardEnvironment;
+import org.springframework.core.io.ByteArrayResource;
+import org.yaml.snakeyaml.Yaml;
+
+/** Checks the settings on the Spring Boot and Kubernetes pages, and the metadata for IDEs. */
+class DocumentedSettingsTest {
+    private static final Pattern YAML = Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL);
+    private static final Pattern PROPERTY = Pattern.compile("`(zab\\.[a-z.-]+)`");
+
+    @Test
+    void firstExampleSetsExactlyTheFourRequiredProperties() throws IOException {
+        byte[] example = matches(YAML, page("spring-boot.md")).get(0).getBytes(UTF_8);
+        var source = new YamlPropertySourceLoader()
+                .load("page", new ByteArrayResource(example))
+                .get(0);
+
+        ZabProperties properties = new Binder(ConfigurationPropertySources.from(source))
+                .bindOrCreate(
+                        "zab", Bindable.of(ZabProperties.class), new NoUnboundElementsBindHandler(BindHandler.DEFAULT));
+
+        NodeOptions.requireComplete(properties, false);
+        assertThat((Map<?, ?>) source.getSource()).hasSize(4);
+    }
+
+    @Test
+    void otherExamplesAreTheSettingsOfTheConsumerApplication() throws IOException {
+        List<String> examples = matches(YAML, page("spring-boot.md"));
+
+        assertThat(Path.of("src/test/consumer/billing/src/main/resources/application.yaml"))
+                .content(UTF_8)
+                .contains(examples.subList(1, examples.size()));
+    }
+
+    @Test
+    void metadataDescribesExactlyThePropertiesThatThePageLists() throws IOException {
+        Object metadata = new Yaml()
+                .load(Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")));
+        List<?> properties = (List<?>) at(metadata, "properties");
+        String page = page("spring-boot.md");
+
+        assertThat(properties)
+                .allSatisfy(property ->
+                        assertThat((String) at(property, "description")).endsWith("."));
+        assertThat(properties.stream().map(property -> (String) at(property, "name")))
+                .filteredOn(name -> name.startsWith("zab."))
+                .hasSameElementsAs(matches(PROPERTY, page.substring(page.indexOf("\n## Properties"))));
+    }
+
+    @Test
+    void everyPodOfTheManifestGetsValidSettings() throws IOException {
+        Object set = at(manifest().get("StatefulSet"), "spec");
+        Object container = at(set, "template.spec.containers.0");
+        int first = (int) at(set, "ordinals.start");
+        List<Integer> ordinals = IntStream.range(first, first + (int) at(set, "replicas"))
+                .boxed()
+                .toList();
+        List<String> peers = ordinals.stream()
+                .map(ordinal -> "%d=%s-%d.%s:%s"
+                        .formatted(
+                                ordinal,
+                                at(manifest().get("StatefulSet"), "metadata.name"),
+                                ordinal,
+                                at(set, "serviceName"),
+                                at(container, "ports.1.containerPort")))
+                .toList();
+
+        assertThat(first).isPositive();
+        for (int ordinal : ordinals) {
+            StandardEnvironment environment = environment(container, ordinal);
+            ZabProperties properties = Binder.get(environment).bindOrCreate("zab", ZabProperties.class);
+
+            NodeOptions.requireComplete(properties, false);
+            assertThat(IgnoredVariables.in(environment)).isEmpty();
+            assertThat(properties.id()).isEqualTo(ordinal);
+            assertThat(properties.peers()).isEqualTo(peers);
+            assertThat(properties.transport().bindHost()).isEqualTo("0.0.0.0");
+            assertThat(properties.dataDir()).startsWith(at(container, "volumeMounts.0.mountPath") + "/");
+            assertThat(properties.tls().sharedKey()).startsWith(at(container, "volumeMounts.1.mountPath") + "/");
+        }
+    }
+
+    @Test
+    void manifestLetsAllPodsStartAndFindEachOtherBeforeTheyAreReady() {
+        Map<Object, Object> manifest = manifest();
+        Object set = at(manifest.get("StatefulSet"), "spec");
+        Object service = manifest.get("Service");
+
+        assertThat(at(set, "podManagementPolicy")).isEqualTo("Parallel");
+        assertThat(at(service, "metadata.name")).isEqualTo(at(set, "serviceName"));
+        assertThat(at(service, "spec.clusterIP")).isEqualTo("None");
+        assertThat(at(service, "spec.publishNotReadyAddresses")).isEqualTo(true);
+        assertThat(List.of(
+                        at(service, "spec.selector"),
+                        at(set, "selector.matchLabels"),
+                        at(manifest.get("PodDisruptionBudget"), "spec.selector.matchLabels")))
+                .containsOnly(at(set, "template.metadata.labels"));
+        assertThat(at(set, "template.spec.containers.0.volumeMounts.0.name"))
+                .isEqualTo(at(set, "volumeClaimTemplates.0.metadata.name"));
+    }
+
+    private static StandardEnvironment environment(Object container, int ordinal) {
+        Map<String, Object> variables = new HashMap<>();
+        for (Object variable : (List<?>) at(container, "env")) {
+            Object value = ((Map<?, ?>) variable).get("value");
+            if (value == null) {
+                assertThat(at(variable, "valueFrom.fieldRef.fieldPath"))
+                        .isEqualTo("metadata.labels['apps.kubernetes.io/pod-index']");
+                value = String.valueOf(ordinal);
+            }
+            // Kubernetes accepts only strings here.
+            variables.put((String) at(variable, "name"), (String) value);
+        }
+        return new StandardEnvironment() {
+            @Override
+            public Map<String, Object> getSystemEnvironment() {
+                return variables;
+            }
+
+            @Override
+            public Map<String, Object> getSystemProperties() {
+                return Map.of();
+            }
+        };
+    }
+
+    /** Returns the objects of the manifest by kind. */
+    private static Map<Object, Object> manifest() {
+        Map<Object, Object> objects = new HashMap<>();
+        new Yaml()
+                .loadAll(matches(YAML, page("kubernetes.md")).get(0))
+                .forEach(each -> objects.put(at(each, "kind"), each));
+        return objects;
+    }
+
+    private static Object at(Object root, String path) {
+        Object node = root;
+        for (String step : path.split("\\.")) {
+            node = node instanceof List<?> list ? list.get(Integer.parseInt(step)) : ((Map<?, ?>) node).get(step);
+            assertThat(node).as("%s in %s", path, root).isNotNull();
+        }
+        return node;
+    }
+
+    private static List<String> matches(Pattern pattern, String text) {
+        return pattern.matcher(text).results().map(match -> match.group(1)).toList();
+    }
+
+    private static String page(String name) {
+        return contentOf(Path.of("../docs/how-to", name).toFile(), UTF_8);
+    }
+}

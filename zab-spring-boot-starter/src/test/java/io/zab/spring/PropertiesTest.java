@@ -1,0 +1,215 @@
+package io.zab.spring;
+
+import static io.zab.spring.Contexts.singleNode;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.Timeouts;
+import io.zab.ZabNode;
+import io.zab.recipes.CoordinationOptions;
+import io.zab.transport.Transport;
+import io.zab.transport.netty.NettyTransport;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.core.env.StandardEnvironment;
+
+class PropertiesTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void startWithoutPropertiesListsTheFourRequiredOnes() {
+        assertThat(failureOf(Contexts.unconfigured()).lines())
+                .map(line -> line.substring(0, line.indexOf(" is missing")))
+                .containsExactly("zab.id", "zab.peers", "zab.data-dir", "zab.tls.shared-key or zab.tls.bundle");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            zab.enabled=off                      | zab.enabled must be true or false
+            zab.id=0                             | zab.id=0 is outside
+            zab.id=2                             | zab.id=2 is not in zab.peers
+            zab.peers=localhost:7400             | zab.peers: "localhost:7400"
+            zab.peers=${UNDEFINED_PEERS}         | zab.peers
+            zab.data-dir=                        | zab.data-dir is missing
+            zab.data-dir=${UNDEFINED_DIR}/zab    | zab.data-dir is "${UNDEFINED_DIR}/zab"
+            zab.data-dir=file:zab                | zab.data-dir is "file:zab"
+            zab.cluster=a/b                      | zab.cluster="a/b" is not a valid name
+            zab.startup-timeout=-1s              | zab.startup-timeout is
+            zab.propose-timeout=0s               | zab.propose-timeout=PT0S must be positive
+            zab.payload-max=17MB                 | zab.payload-max is 17825792
+            zab.payload-max=4097MB               | zab.payload-max is 4296015872B
+            zab.memory-budget=1MB                | zab.memory-budget is 1048576
+            zab.segment-size=1KB                 | zab.segment-size is 1024
+            zab.disk-reserve=-1                  | zab.disk-reserve is -1
+            zab.timeouts.heartbeat=1ms           | zab.timeouts.heartbeat is 1 ms
+            zab.timeouts.follower=10ms           | zab.timeouts.follower is 10 ms
+            zab.timeouts.leader=2s               | zab.timeouts.leader is 2000 ms; it must not exceed zab.timeouts.follower
+            zab.timeouts.leader=2h               | zab.timeouts: PT2H is out of range
+            zab.outstanding-max.requests=5       | zab.outstanding-max.size
+            zab.outstanding-max.requests=0 zab.outstanding-max.size=1MB        | zab.outstanding-max.requests is 0
+            zab.outstanding-max.size=1KB zab.outstanding-max.requests=1        | zab.outstanding-max.size is 1024
+            zab.snapshot-every.log-size=1MB      | zab.snapshot-every.transactions
+            zab.snapshot-every.transactions=0 zab.snapshot-every.log-size=1MB  | zab.snapshot-every.transactions is 0
+            zab.snapshot-every.log-size=0 zab.snapshot-every.transactions=1    | zab.snapshot-every.log-size is 0
+            zab.recipes.lease=0s                 | zab.recipes.lease is invalid
+            zab.recipes.lease=10                 | zab.recipes.lease is 10 ms
+            zab.metrics.recipe-names=(other)     | zab.metrics.recipe-names is invalid
+            zab.transport.bind-port=70000        | zab.transport.bind-port is invalid
+            zab.transport.queue-max=1MB          | zab.transport.queue-max is invalid
+            zab.transport.threads=0              | zab.transport.threads is invalid
+            zab.tls.bundle=a zab.tls.shared-key=b zab.tls.enabled=true         | zab.tls.bundle are both set
+            zab.tls.bundle=absent zab.tls.enabled=true                         | zab.tls.bundle is "absent"
+            zab.tls.shared-key=absent.pem zab.tls.enabled=true                 | zab.tls.shared-key
+            zab.tls.shared-key= zab.tls.enabled=true                           | zab.tls.shared-key
+            """)
+    void wrongValueFailsTheStartAndNamesTheProperty(String properties, String expected) {
+        assertThat(failureOf(singleNode(directory).withPropertyValues(properties.split(" "))))
+                .contains(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"zab.id,one", "zab.data-directory,x", "zab.tls.sharedkeys,x", "zab.timeouts,1s", "zab.enabled,maybe"})
+    void unknownOrUnconvertiblePropertyFailsTheStartAndIsNamed(String name, String value) {
+        singleNode(directory)
+                .withPropertyValues(name + "=" + value)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(name));
+    }
+
+    @Test
+    void dataDirectoryThatIsAFileNamesTheProperty() throws IOException {
+        Files.createFile(directory.resolve("node-1"));
+
+        assertThat(failureOf(singleNode(directory))).startsWith("zab.data-dir cannot be used");
+    }
+
+    @Test
+    void changedPayloadLimitNamesThePropertyAndTheValueToRestore() {
+        var runner = singleNode(directory).withPropertyValues("zab.startup-timeout=1m");
+        runner.run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(failureOf(runner.withPropertyValues("zab.payload-max=2MB"))).contains("zab.payload-max=1048576B");
+    }
+
+    @Test
+    void occupiedPortNamesThePropertyThatChoseIt() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            int port = taken.getLocalPort();
+
+            assertThat(failureOf(Contexts.node(1, "1=127.0.0.1:" + port, directory)))
+                    .contains("is in use", "zab.peers");
+            assertThat(failureOf(singleNode(directory).withPropertyValues("zab.transport.bind-port=" + port)))
+                    .contains("is in use", "zab.transport.bind-port");
+        }
+    }
+
+    @Test
+    void keysAreNotSilentlyIgnoredBesideATransportBean() {
+        var runner = singleNode(directory)
+                .withPropertyValues("zab.tls.enabled=true", "zab.tls.shared-key=key.pem")
+                .withBean(Transport.class, NettyTransport::plaintext);
+
+        assertThat(failureOf(runner)).startsWith("zab.tls.shared-key cannot apply");
+    }
+
+    @Test
+    void everyNodePropertyReachesItsOption() {
+        ZabProperties properties = bind("""
+                zab.id=2
+                zab.peers[0]=1=a:1
+                zab.peers[1]=2=b:2
+                zab.data-dir=data
+                zab.cluster=billing
+                zab.priority=3
+                zab.propose-timeout=4s
+                zab.payload-max=5KB
+                zab.memory-budget=60MB
+                zab.wait-for-room=true
+                zab.segment-size=7MB
+                zab.disk-reserve=8MB
+                zab.timeouts.follower=9s
+                zab.timeouts.leader=8s
+                zab.outstanding-max.requests=10
+                zab.outstanding-max.size=11MB
+                zab.snapshot-every.transactions=12
+                zab.snapshot-every.log-size=13MB
+                zab.recipes.lease=30s
+                zab.recipes.release-on-disconnect=true
+                """);
+
+        assertThat(NodeOptions.builder(properties))
+                .usingRecursiveComparison()
+                .isEqualTo(ZabNode.builder()
+                        .id(2)
+                        .peers("1=a:1,2=b:2")
+                        .dataDir(Path.of("data"))
+                        .cluster("billing")
+                        .priority(3)
+                        .proposeTimeout(Duration.ofSeconds(4))
+                        .payloadBytesMax(5 << 10)
+                        .memoryBudget(60 << 20)
+                        .waitForRoom(true)
+                        .segmentBytes(7 << 20)
+                        .diskReserve(8 << 20)
+                        .timeouts(new Timeouts(
+                                Timeouts.defaults().heartbeat(), Duration.ofSeconds(9), Duration.ofSeconds(8)))
+                        .outstandingMax(10, 11 << 20)
+                        .snapshotEvery(12, 13 << 20));
+        assertThat(NodeOptions.recipes(properties.recipes()))
+                .usingRecursiveComparison()
+                .isEqualTo(CoordinationOptions.defaults()
+                        .lease(Duration.ofSeconds(30))
+                        .releaseOnDisconnect(true));
+    }
+
+    @Test
+    void misspeltVariablesAndSystemPropertiesAreReported() {
+        StandardEnvironment environment = new StandardEnvironment() {
+            @Override
+            public Map<String, Object> getSystemEnvironment() {
+                return Map.of(
+                        "ZAB_DATA_DIR", "", "ZAB_TLS_SHAREDKEY", "", "ZAB_PEERS_0_", "", "ZAB_LEASE", "", "ZABBIX", "");
+            }
+
+            @Override
+            public Map<String, Object> getSystemProperties() {
+                return Map.of("zab.recipes.lease", "", "zab.recipe.lease", "");
+            }
+        };
+
+        assertThat(IgnoredVariables.in(environment)).containsExactly("ZAB_LEASE", "zab.recipe.lease");
+    }
+
+    private static ZabProperties bind(String lines) {
+        Map<String, String> values = new HashMap<>();
+        lines.lines().map(line -> line.split("=", 2)).forEach(pair -> values.put(pair[0], pair[1]));
+        return new Binder(List.of(new MapConfigurationPropertySource(values))).bindOrCreate("zab", ZabProperties.class);
+    }
+
+    /** Returns the description that Spring Boot prints for the failed start. */
+    static String failureOf(ApplicationContextRunner runner) {
+        StringBuilder description = new StringBuilder();
+        runner.run(context -> {
+            assertThat(context).hasFailed();
+            var analysis = new PropertyFailureAnalyzer().analyze(context.getStartupFailure());
+            assertThat(analysis)
+                    .as("the analysis of %s", context.getStartupFailure())
+                    .isNotNull();
+            description.append(analysis.getDescription());
+        });
+        return description.toString();
+    }
+}

@@ -1,0 +1,108 @@
+package io.zab.spring;
+
+import static io.zab.spring.Contexts.node;
+import static io.zab.spring.Contexts.peers;
+import static io.zab.spring.PropertiesTest.failureOf;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.ZabNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.ssl.DefaultSslBundleRegistry;
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+class TlsTest {
+    private static final String BUNDLE = "spring.ssl.bundle.pem.cluster.";
+
+    private static TestIdentity identity;
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void createIdentity(@TempDir Path keys) throws Exception {
+        identity = TestIdentity.create(keys, 1, 365);
+    }
+
+    @Test
+    void sharedKeyAdmitsANodeWithTheKeyButNoPlaintextNode() throws Exception {
+        Path key = Files.writeString(directory.resolve("zab.key"), identity.key() + identity.certificate());
+        String[] secured = {"zab.tls.enabled=true", "zab.tls.shared-key=" + key};
+        String peers = peers(2);
+
+        node(1, peers, directory).withPropertyValues(secured).run(first -> {
+            ZabNode node = first.getBean(ZabNode.class);
+            node(2, peers, directory).run(plaintext -> {
+                Contexts.await(
+                        "the plaintext node is refused",
+                        () -> String.valueOf(node.status().peers().get(0).trouble())
+                                .contains("TLS"));
+                assertThat(node.status().peers().get(0).connected()).isFalse();
+            });
+            node(2, peers, directory)
+                    .withPropertyValues(secured)
+                    .withPropertyValues("zab.startup-timeout=1m")
+                    .run(second -> assertThat(second).hasNotFailed());
+        });
+    }
+
+    @Test
+    void allowPlaintextAdmitsANodeThatHasNotMigrated() throws Exception {
+        Path key = Files.writeString(directory.resolve("zab.key"), identity.key() + identity.certificate());
+        String peers = peers(2);
+
+        node(1, peers, directory)
+                .withPropertyValues("zab.tls.enabled=true", "zab.tls.shared-key=" + key, "zab.tls.allow-plaintext=true")
+                .run(first -> node(2, peers, directory)
+                        .withPropertyValues("zab.startup-timeout=1m")
+                        .run(second -> assertThat(second).hasNotFailed()));
+    }
+
+    @Test
+    void bundleIsAcceptedOnlyIfItsCertificateNamesThisNode() {
+        var runner = withKeystore().withPropertyValues(BUNDLE + "truststore.certificate=" + identity.certificate());
+
+        runner.withPropertyValues("zab.cluster=billing")
+                .run(context -> assertThat(context).hasNotFailed());
+        assertThat(failureOf(runner.withPropertyValues("zab.cluster=other", "zab.data-dir=" + directory.resolve("b"))))
+                .contains("zab.tls.bundle", "zab://other/1");
+    }
+
+    @Test
+    void bundleWithoutATruststoreDoesNotFallBackToTheJvms() {
+        assertThat(failureOf(withKeystore())).contains("zab.tls.bundle", "no truststore");
+    }
+
+    @Test
+    void updatedBundleGivesANewContextAndAnUnusableOneIsReportedWhenPolled() {
+        PemSslStoreDetails trusted = PemSslStoreDetails.forCertificate(identity.certificate());
+        PemSslStoreDetails keys = trusted.withPrivateKey(identity.key());
+        var bundles = new DefaultSslBundleRegistry("cluster", SslBundle.of(new PemSslStoreBundle(keys, trusted)));
+        BundleContext source = BundleContext.of("cluster", bundles);
+        SSLContext first = source.get();
+        assertThat(source.get()).isSameAs(first);
+
+        bundles.updateBundle("cluster", SslBundle.of(new PemSslStoreBundle(keys, null)));
+        assertThatThrownBy(source::get).hasMessageContaining("no truststore");
+
+        bundles.updateBundle("cluster", SslBundle.of(new PemSslStoreBundle(keys, trusted)));
+        assertThat(source.get()).isNotSameAs(first);
+    }
+
+    private ApplicationContextRunner withKeystore() {
+        return Contexts.singleNode(directory)
+                .withPropertyValues(
+                        "zab.tls.enabled=true",
+                        "zab.tls.bundle=cluster",
+                        BUNDLE + "keystore.certificate=" + identity.certificate(),
+                        BUNDLE + "keystore.private-key=" + identity.key());
+    }
+}

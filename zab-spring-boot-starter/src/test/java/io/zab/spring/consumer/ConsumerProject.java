@@ -1,0 +1,164 @@
+package io.zab.spring.consumer;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.xml.xpath.XPathExpressionException;
+import javax.xml.xpath.XPathFactory;
+import org.xml.sax.InputSource;
+
+/** Installs zab into a temporary Maven repository, and builds the applications in src/test/consumer against it. */
+final class ConsumerProject {
+    static final List<String> LIBRARIES = List.of(
+            "zab-core",
+            "zab-transport-netty",
+            "zab-recipes",
+            "zab-testkit",
+            "zab-micrometer",
+            "zab-spring-boot-starter");
+
+    private static final Path MODULE = Path.of("").toAbsolutePath();
+    private static final Path ROOT = MODULE.getParent();
+
+    private final Path directory;
+    private final Path repository;
+    private final String version;
+
+    ConsumerProject(Path directory) throws Exception {
+        this.directory = directory;
+        this.repository = directory.resolve("repository");
+        this.version = read(ROOT.resolve("pom.xml"), "version");
+        linkRepository();
+        install();
+        buildApplications();
+    }
+
+    static List<String> bootVersions() throws XPathExpressionException {
+        Path pom = MODULE.resolve("pom.xml");
+        return List.of(read(pom, "spring-boot.version"), read(pom, "spring-boot-4.version"));
+    }
+
+    /** Returns an installed file. The suffix is {@code .pom} or {@code -sources.jar}, for example. */
+    Path installed(String artifact, String suffix) {
+        return repository.resolve(Path.of("io", "zab", artifact, version, artifact + "-" + version + suffix));
+    }
+
+    Path target(String application) {
+        return directory.resolve(Path.of("consumer", application, "target"));
+    }
+
+    /** Links everything but zab from the outer build's repository, so that nothing is downloaded twice. */
+    private void linkRepository() throws IOException {
+        // Surefire sets the property.
+        Path outer =
+                Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
+        linkChildren(outer, repository, "io");
+        linkChildren(outer.resolve("io"), repository.resolve("io"), "zab");
+    }
+
+    /** Removes the links before JUnit deletes the directory, because it warns about each of them. */
+    void unlinkRepository() throws IOException {
+        try (Stream<Path> files = Files.walk(repository, 2)) {
+            for (Path link : files.filter(Files::isSymbolicLink).toList()) {
+                Files.delete(link);
+            }
+        }
+    }
+
+    private static void linkChildren(Path from, Path to, String except) throws IOException {
+        Files.createDirectories(to);
+        for (Path child : list(from)) {
+            if (!child.endsWith(except)) {
+                Files.createSymbolicLink(to.resolve(child.getFileName()), child.toAbsolutePath());
+            }
+        }
+    }
+
+    /**
+     * Runs the release build on a copy of the checkout, because the outer build is still using the original. The copy
+     * includes the classes that the outer build has just compiled, which saves compiling them again.
+     */
+    private void install() throws Exception {
+        Path copy = directory.resolve("zab");
+        copy(ROOT.resolve("pom.xml"), copy.resolve("pom.xml"));
+        for (Path module : list(ROOT)) {
+            String name = module.getFileName().toString();
+            if (Files.exists(module.resolve("pom.xml"))) {
+                for (String part : LIBRARIES.contains(name)
+                        ? List.of("pom.xml", "src/main", "target/classes")
+                        : List.of("pom.xml")) {
+                    copy(module.resolve(part), copy.resolve(name).resolve(part));
+                }
+            }
+        }
+        ChildProcess.maven(
+                copy,
+                repository,
+                "-Prelease",
+                "-Dquick",
+                "-Dmaven.main.skip",
+                "-Dmaven.test.skip",
+                "-Djapicmp.skip",
+                "--projects=zab-bom," + String.join(",", LIBRARIES),
+                "install");
+    }
+
+    private void buildApplications() throws Exception {
+        List<String> modules = new ArrayList<>(List.of(copyApplication("plain", "")));
+        for (String boot : bootVersions()) {
+            modules.add(copyApplication("minimal", boot));
+            modules.add(copyApplication("billing", boot));
+        }
+        Path consumer = directory.resolve("consumer");
+        Files.writeString(consumer.resolve("pom.xml"), """
+                <project>
+                  <modelVersion>4.0.0</modelVersion>
+                  <groupId>example</groupId>
+                  <artifactId>applications</artifactId>
+                  <version>1</version>
+                  <packaging>pom</packaging>
+                  <modules>%s</modules>
+                </project>
+                """.formatted(
+                        modules.stream().collect(Collectors.joining("</module><module>", "<module>", "</module>"))));
+        ChildProcess.maven(consumer, repository, "package");
+    }
+
+    private String copyApplication(String name, String boot) throws IOException {
+        String module = boot.isEmpty() ? name : name + "-" + boot;
+        Path pom = directory.resolve(Path.of("consumer", module, "pom.xml"));
+        copy(MODULE.resolve("src/test/consumer").resolve(name), pom.getParent());
+        Files.writeString(
+                pom, Files.readString(pom).replace("@zab.version@", version).replace("@boot.version@", boot));
+        return module;
+    }
+
+    private static String read(Path pom, String element) throws XPathExpressionException {
+        return XPathFactory.newInstance()
+                .newXPath()
+                .evaluate(
+                        "(//*[local-name()='" + element + "'])[1]",
+                        new InputSource(pom.toUri().toString()));
+    }
+
+    static List<Path> list(Path folder) throws IOException {
+        try (Stream<Path> children = Files.list(folder)) {
+            return children.toList();
+        }
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        if (Files.isDirectory(from)) {
+            for (Path child : list(from)) {
+                copy(child, to.resolve(child.getFileName()));
+            }
+        } else {
+            Files.createDirectories(to.getParent());
+            Files.copy(from, to);
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package io.zab.spring.consumer;
+
+import static io.zab.spring.Contexts.DEADLINE;
+import static io.zab.spring.Contexts.await;
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.recipes.Coordination;
+import io.zab.spring.Contexts;
+import io.zab.spring.TestIdentity;
+import java.io.File;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Uses the installed artifacts as an application does: through the BOM, outside the checkout, without overrides. */
+@Tag("long")
+class ConsumerProjectTest {
+    private static final String BOOT_VERSIONS = "io.zab.spring.consumer.ConsumerProject#bootVersions";
+    private static final int SIGTERM_STATUS = 143;
+
+    private static ConsumerProject project;
+
+    /** Those of nodes 1 to 3, and a renewed one of node 1. */
+    private static List<TestIdentity> identities;
+
+    @TempDir
+    Path directory;
+
+    @BeforeAll
+    static void build(@TempDir Path shared) throws Exception {
+        project = new ConsumerProject(shared);
+        identities = List.of(
+                TestIdentity.create(shared, 1, 100),
+                TestIdentity.create(shared, 2, 100),
+                TestIdentity.create(shared, 3, 100),
+                TestIdentity.create(shared, 1, 200));
+    }
+
+    @AfterAll
+    static void unlink() throws IOException {
+        if (project != null) {
+            project.unlinkRepository();
+        }
+    }
+
+    @Test
+    void everyLibraryHasSourcesJavadocAndASelfContainedPom() throws IOException {
+        for (String library : ConsumerProject.LIBRARIES) {
+            assertThat(entries(project.installed(library, "-sources.jar"))).anyMatch(name -> name.endsWith(".java"));
+            assertThat(entries(project.installed(library, "-javadoc.jar")))
+                    .anyMatch(name -> name.endsWith("package-summary.html"))
+                    .noneMatch(name -> name.contains("/internal/"));
+            assertThat(project.installed(library, ".pom"))
+                    .content()
+                    .contains("<name>", "<description>", "<license>")
+                    .doesNotContain("<parent>", "<dependencyManagement>", "<scope>test</scope>");
+        }
+    }
+
+    @Test
+    void bomManagesExactlyTheLibraries() throws IOException {
+        String bom = Files.readString(project.installed("zab-bom", ".pom"));
+
+        assertThat(bom).doesNotContain("<parent>");
+        assertThat(Pattern.compile("<artifactId>(.*)</").matcher(bom).results().map(match -> match.group(1)))
+                .filteredOn(artifact -> !artifact.equals("zab-bom"))
+                .containsExactlyInAnyOrderElementsOf(ConsumerProject.LIBRARIES);
+    }
+
+    @Test
+    void plainApplicationRunsAndGetsNoTestLibraryOrLogger() throws Exception {
+        Path target = project.target("plain");
+        assertThat(ConsumerProject.list(target.resolve("dependency")))
+                .map(jar -> jar.getFileName().toString())
+                .allMatch(jar -> jar.matches("(zab|netty|protobuf-java|slf4j-api|jspecify)-.*"));
+
+        String classPath = target.resolve("classes") + File.pathSeparator + target.resolve("dependency/*");
+        try (ChildProcess plain = ChildProcess.java(directory, "-cp", classPath, "example.plain.PlainApplication")) {
+            assertThat(plain.awaitExit(0)).contains("Node 1 holds the lock");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOOT_VERSIONS)
+    void dependencyAndFourPropertiesAreEnough(String boot) throws Exception {
+        assertThat(entries(jar("minimal", boot)))
+                .contains("BOOT-INF/lib/spring-boot-" + boot + ".jar")
+                .anyMatch(name -> name.contains("/netty-common-" + (boot.startsWith("3.") ? "4.1." : "4.2.")))
+                .noneMatch(name -> name.matches(
+                        ".*/(junit|assertj|micrometer-core|spring-integration|spring-boot-(health|actuator)).*"));
+
+        try (ChildProcess minimal = startMinimal(boot, "--zab.id=1")) {
+            assertThat(minimal.awaitExit(0)).contains("Migrated with token").doesNotContain(" ERROR ");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOOT_VERSIONS)
+    void wrongOrMisspeltPropertyIsNamedWithoutAStackTrace(String boot) throws Exception {
+        try (ChildProcess wrong = startMinimal(boot, "--zab.id=4");
+                ChildProcess misspelt = startMinimal(boot, "--zab.node-id=1")) {
+            assertThat(wrong.awaitExit(1))
+                    .contains("APPLICATION FAILED TO START", "zab.id=4 is not in zab.peers")
+                    .doesNotContain("\tat ");
+            assertThat(misspelt.awaitExit(1))
+                    .contains("APPLICATION FAILED TO START", "Property: zab.node-id")
+                    .doesNotContain("\tat ");
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOOT_VERSIONS)
+    void webApplicationJoinsServesReloadsItsKeysAndShutsDownInOrder(String boot) throws Exception {
+        try (BillingCluster cluster = new BillingCluster(jar("billing", boot), directory, identities)) {
+            // The web server runs before the other nodes exist.
+            assertThat(cluster.send("GET", "/actuator/health/liveness").statusCode())
+                    .isEqualTo(200);
+            assertThat(cluster.send("GET", "/actuator/health/readiness").statusCode())
+                    .isEqualTo(503);
+            assertThat(cluster.send("GET", "/actuator/health/zab").body()).contains("OUT_OF_SERVICE", "\"reason\"");
+            double expiry = cluster.metric("zab.tls.certificate.expiry");
+            cluster.writeApplicationKeys(identities.get(3));
+
+            Coordination other = cluster.startNode(2, identities.get(1));
+            cluster.startNode(3, identities.get(2));
+            await(
+                    "it is ready",
+                    () -> cluster.send("GET", "/actuator/health/readiness").statusCode() == 200);
+            assertThat(cluster.send("POST", "/invoices").body()).startsWith("Created with fencing token");
+            assertThat(cluster.metric("zab.epoch")).isPositive();
+
+            await(
+                    "it uses the new certificate",
+                    () -> cluster.metric("zab.tls.certificate.expiry")
+                            > expiry + Duration.ofDays(99).toSeconds());
+
+            long epoch = cluster.letApplicationLead();
+            uploadDuringShutdown(cluster, other);
+            assertThat(cluster.application.awaitExit(SIGTERM_STATUS))
+                    .contains("This node no longer leads epoch " + epoch)
+                    .doesNotContain(" ERROR ");
+            assertThat(other.config().get("report").get().orElseThrow().value())
+                    .asString(US_ASCII)
+                    .isEqualTo("ok");
+            assertThat(other.lock("reports").tryAcquire(DEADLINE).get()).isPresent();
+        }
+    }
+
+    /** Sends the body of a request only after the shutdown has begun. The application stores the body in zab. */
+    private static void uploadDuringShutdown(BillingCluster cluster, Coordination other) throws Exception {
+        try (Socket socket = new Socket("127.0.0.1", cluster.port())) {
+            socket.setSoTimeout((int) DEADLINE.toMillis());
+            socket.getOutputStream()
+                    .write("POST /reports HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 2\r\n\r\n"
+                            .getBytes(US_ASCII));
+            cluster.application.awaitOutput("Reading the report");
+
+            cluster.application.terminate();
+            cluster.application.awaitOutput("Commencing graceful shutdown");
+            assertThat(other.lock("reports").tryAcquire(Duration.ZERO).get()).isEmpty();
+            socket.getOutputStream().write("ok".getBytes(US_ASCII));
+
+            assertThat(socket.getInputStream().readAllBytes())
+                    .asString(US_ASCII)
+                    .startsWith("HTTP/1.1 200")
+                    .contains("Stored");
+        }
+    }
+
+    private ChildProcess startMinimal(String boot, String id) throws IOException {
+        Path home = Files.createTempDirectory(directory, "minimal");
+        Files.writeString(
+                home.resolve("zab.key"),
+                identities.get(0).key() + identities.get(0).certificate());
+        return ChildProcess.java(
+                home,
+                "-jar",
+                jar("minimal", boot).toString(),
+                id,
+                "--zab.peers=" + Contexts.peers(1),
+                "--zab.data-dir=data",
+                "--zab.tls.shared-key=zab.key");
+    }
+
+    private static Path jar(String application, String boot) {
+        return project.target(application + "-" + boot).resolve("application.jar");
+    }
+
+    private static List<String> entries(Path jar) throws IOException {
+        try (ZipFile zip = new ZipFile(jar.toFile())) {
+            return zip.stream().map(ZipEntry::getName).toList();
+        }
+    }
+}
