@@ -47,7 +47,7 @@ public enum Mark {
     READ_FROM_DISK,
     /** A learner caught up with the leader. */
     LEARNER_SYNCED,
-    /** A leader committed and sealed its own promotion of a learner. */
+    /** A leader committed and sealed its own promotion of a learner, or its own voter change. */
     PROMOTED,
     /** A leader sealed a configuration that an earlier leader had left unsealed. */
     PROMOTION_INHERITED,

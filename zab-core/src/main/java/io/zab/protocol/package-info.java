@@ -24,6 +24,7 @@
  *   <li>{@code PeerSettings}, {@code PeerStatus}: the settings and the observable state. {@code FormedWith} checks the
  *       settings against the log.
  *   <li>{@code Request}, {@code Barrier}, {@code Transfer}: an application's write, read and leadership transfer.
+ *   <li>{@code ChangeRequest}, {@code ChangeOutcome}, {@code PeerMembers}: a voter change, its outcome and the members.
  *   <li>{@code Outcome}, {@code Dropped}, {@code Mark}: request outcomes, drop reasons and coverage marks.
  *   <li>{@code Applier}, {@code PendingReads}: decide which records take effect and when a read may run. The driver
  *       calls them on its apply thread.
@@ -57,6 +58,8 @@
  *   <li>{@code ReadRounds}: confirms leadership for linearizable reads.
  *   <li>{@code LeaderTransfer}: transfers leadership to a follower that has caught up.
  *   <li>{@code LearnerPromotion}, {@code LeaderRecords}: register a peer's new data directory as a voting member.
+ *   <li>{@code LeaderChanges}, {@code ChangeGuards}, {@code LeaderRemoval}: add and remove voters.
+ *   <li>{@code ObserverAdmission}, {@code ObserverSnapshots}: admit observers and limit their snapshot transfers.
  * </ul>
  *
  * <h2>History</h2>
@@ -76,7 +79,7 @@
  * <ul>
  *   <li>{@code PeerContext}: the accepted epoch, the clocks and references to the shared state.
  *   <li>{@code Membership}: the voting members; decides every quorum.
- *   <li>{@code Links}: the live links and each peer's latest notification.
+ *   <li>{@code Links}, {@code LinkMonitor}: the live links, each peer's latest notification, and pings.
  *   <li>{@code DurableGate}: holds back acknowledgements until the log is durable.
  *   <li>{@code Submissions}, {@code ReadBarriers}, {@code TransferWaiters}: the application's unfinished writes, reads
  *       and transfer requests.
@@ -90,7 +93,8 @@
  * in {@code docs/internals/decisions} explain the differences from the paper: the current epoch is a log record (1),
  * the durable gate is a type (2), elections have no rounds (3), bootstrap needs all voters (5), submission is exactly
  * once (6), one cursor serves synchronisation and broadcast (7), timeouts use protocol time (8), a leader can name its
- * successor (17), and reads are confirmed by heartbeats (18).
+ * successor (17), reads are confirmed by heartbeats (18), a voter change ends with a seal (32), and observers are not
+ * configured (33).
  */
 @NullMarked
 package io.zab.protocol;
