@@ -211,6 +211,16 @@ public interface ZabNode extends AutoCloseable {
     }
 
     /**
+     * Returns the operations that list the members, change the voters and write a backup.
+     *
+     * @throws UnsupportedOperationException if this node is not one that {@link ZabNodeBuilder#start()} returned, and
+     *     does not override this method
+     */
+    default ClusterAdmin admin() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement admin()");
+    }
+
+    /**
      * Starts reporting this node's measurements to {@code listener}. Adding a listener twice has no further effect.
      * Proposals that are already in flight may go unreported.
      */

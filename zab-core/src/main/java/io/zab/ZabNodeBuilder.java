@@ -1,23 +1,13 @@
 package io.zab;
 
-import io.zab.runtime.MemoryBudget;
-import io.zab.runtime.MountSpec;
-import io.zab.runtime.NodeConfig;
 import io.zab.runtime.NodeStarter;
 import io.zab.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Configures and starts a {@link ZabNode}. Not thread-safe.
@@ -27,42 +17,7 @@ import org.jspecify.annotations.Nullable;
  * history are detected when the data directory is opened.
  */
 public final class ZabNodeBuilder {
-    private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
-
-    // A payload is sent as one frame and must not block a link for longer than a timeout.
-    private static final int PAYLOAD_BYTES_LIMIT = 16 << 20;
-    private static final int MOUNT_PAYLOAD_BYTES_MIN = 128;
-    private static final int OUTSTANDING_LIMIT = 1 << 20;
-    private static final long SEGMENT_BYTES_MIN = 64 << 10;
-    private static final long SEGMENT_BYTES_LIMIT = 1L << 30;
-
-    private String cluster = "default";
-    private @Nullable Integer id;
-    private @Nullable String peers;
-    private @Nullable List<PeerAddress> peerAddresses;
-    private @Nullable Path directory;
-    private @Nullable Storage storage;
-    private @Nullable Transport transport;
-    private @Nullable StateMachine stateMachine;
-    /** The state machine of the most recently started node. */
-    private @Nullable StateMachine started;
-
-    private final List<Mount<?, ?, ?>> mounts = new ArrayList<>();
-    private int priority;
-    private Timeouts timeouts = Timeouts.defaults();
-    private Duration proposeTimeout = Duration.ofSeconds(10);
-    private int payloadBytesMax = 1 << 20;
-    private boolean outstandingMaxSet;
-    private int outstandingRequestsMax;
-    private long outstandingBytesMax;
-    private @Nullable Long memoryBudget;
-    private boolean waitForRoom;
-    private long snapshotTransactions = 100_000;
-    private long snapshotLogBytes = 256L << 20;
-    private long segmentBytes = 64L << 20;
-    private long diskReserveBytes = 64L << 20;
-    private @Nullable Executor callbackExecutor;
-    private NodeListener listener = new NodeListener() {};
+    private final NodeOptions options = new NodeOptions();
 
     ZabNodeBuilder() {}
 
@@ -73,26 +28,27 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder cluster(String name) {
-        this.cluster = Objects.requireNonNull(name, "name");
+        options.cluster = Objects.requireNonNull(name, "name");
         return this;
     }
 
     /**
-     * Sets this node's id. Required.
+     * Sets this node's id. Required, except on an {@link #observer()}.
      *
-     * @param id one of the ids in {@link #peers(String)}, from 1 to {@value PeerId#MAX}
+     * @param id from 1 to {@value PeerId#MAX}; one of the ids in {@link #peers(String)}, or on an observer any other
      * @return this builder
      */
     public ZabNodeBuilder id(int id) {
-        this.id = id;
+        options.id = id;
         return this;
     }
 
     /**
-     * Sets the members of the cluster, including this node. Required.
+     * Sets the voters of the cluster, including this node unless it is an {@link #observer()}. Required.
      *
-     * <p>The ids must be the same on every node and cannot change after the cluster is bootstrapped. Hosts and ports
-     * may change. A cluster of two nodes tolerates no failure, so each of them logs a warning when it starts.
+     * <p>The ids must be the same on every node, and only {@link #dynamicMembership()} lets them change after the
+     * cluster is bootstrapped. Hosts and ports may change. A cluster of two nodes tolerates no failure, so each of them
+     * logs a warning when it starts.
      *
      * <p>Commas, semicolons, spaces or line breaks separate the entries, and {@code id@host:port} is also accepted.
      * Quotes, brackets around the list, a trailing separator and invisible characters such as a byte order mark are
@@ -102,8 +58,8 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder peers(String peers) {
-        this.peers = Objects.requireNonNull(peers, "peers");
-        this.peerAddresses = null;
+        options.peers = Objects.requireNonNull(peers, "peers");
+        options.peerAddresses = null;
         return this;
     }
 
@@ -114,7 +70,37 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder peers(Collection<PeerAddress> peers) {
-        this.peerAddresses = List.copyOf(Objects.requireNonNull(peers, "peers"));
+        options.peerAddresses = List.copyOf(Objects.requireNonNull(peers, "peers"));
+        return this;
+    }
+
+    /**
+     * Enables {@linkplain #observer() observers} and {@linkplain ClusterAdmin#change voter changes}, which is feature
+     * level 2. Every voter needs this setting before either can be used. To add it to a running cluster, restart one
+     * node at a time with {@code peers(...)} unchanged.
+     *
+     * <p>The log then decides which nodes vote. {@code peers(...)} names the voters only for the bootstrap of a new
+     * cluster. After that it is this node's address book, and a list that differs from the voters causes a warning.
+     *
+     * @return this builder
+     */
+    public ZabNodeBuilder dynamicMembership() {
+        options.dynamicMembership = true;
+        return this;
+    }
+
+    /**
+     * Makes this node an observer, which proposes, reads and uses mounts like any other node but never votes or leads.
+     * The voters must run with {@link #dynamicMembership()}. A cluster admits 128 observers.
+     *
+     * <p>An observer opens no port and is not in {@code peers(...)}. Without {@link #id}, it chooses an id from 32768 to
+     * 65535 at random and keeps it in its data directory, so all instances of a service can use the same settings. A
+     * later observer may reuse that id. The data directory may be deleted whenever the observer is stopped.
+     *
+     * @return this builder
+     */
+    public ZabNodeBuilder observer() {
+        options.observer = true;
         return this;
     }
 
@@ -125,7 +111,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder dataDir(Path directory) {
-        this.directory = Objects.requireNonNull(directory, "directory");
+        options.directory = Objects.requireNonNull(directory, "directory");
         return this;
     }
 
@@ -136,7 +122,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder storage(Storage storage) {
-        this.storage = Objects.requireNonNull(storage, "storage");
+        options.storage = Objects.requireNonNull(storage, "storage");
         return this;
     }
 
@@ -147,7 +133,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder transport(Transport transport) {
-        this.transport = Objects.requireNonNull(transport, "transport");
+        options.transport = Objects.requireNonNull(transport, "transport");
         return this;
     }
 
@@ -159,7 +145,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder stateMachine(StateMachine stateMachine) {
-        this.stateMachine = Objects.requireNonNull(stateMachine, "stateMachine");
+        options.stateMachine = Objects.requireNonNull(stateMachine, "stateMachine");
         return this;
     }
 
@@ -173,7 +159,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder mount(Mount<?, ?, ?> mount) {
-        mounts.add(Objects.requireNonNull(mount, "mount"));
+        options.mounts.add(Objects.requireNonNull(mount, "mount"));
         return this;
     }
 
@@ -187,7 +173,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder priority(int priority) {
-        this.priority = priority;
+        options.priority = priority;
         return this;
     }
 
@@ -198,7 +184,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder timeouts(Timeouts timeouts) {
-        this.timeouts = Objects.requireNonNull(timeouts, "timeouts");
+        options.timeouts = Objects.requireNonNull(timeouts, "timeouts");
         return this;
     }
 
@@ -209,7 +195,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder proposeTimeout(Duration timeout) {
-        this.proposeTimeout = Objects.requireNonNull(timeout, "timeout");
+        options.proposeTimeout = Objects.requireNonNull(timeout, "timeout");
         return this;
     }
 
@@ -222,7 +208,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder payloadBytesMax(int bytes) {
-        this.payloadBytesMax = bytes;
+        options.payloadBytesMax = bytes;
         return this;
     }
 
@@ -232,14 +218,15 @@ public final class ZabNodeBuilder {
      *
      * <p>The node shrinks its buffers and the default {@link #outstandingMax} until their worst case fits. It never
      * grows them beyond their full size. The budget does not cover state machines, their results or their snapshots.
-     * Nodes of one cluster may have different budgets.
+     * Nor does it cover observers, each of which can take up to 8 MiB more on the leader with the default limits. Nodes
+     * of one cluster may have different budgets.
      *
      * @param bytes the budget. Its minimum depends on {@link #payloadBytesMax} and the number of peers, and
      *     {@link #start()} reports it if the budget is too small
      * @return this builder
      */
     public ZabNodeBuilder memoryBudget(long bytes) {
-        this.memoryBudget = bytes;
+        options.memoryBudget = bytes;
         return this;
     }
 
@@ -258,9 +245,9 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder outstandingMax(int requests, long bytes) {
-        this.outstandingMaxSet = true;
-        this.outstandingRequestsMax = requests;
-        this.outstandingBytesMax = bytes;
+        options.outstandingMaxSet = true;
+        options.outstandingRequestsMax = requests;
+        options.outstandingBytesMax = bytes;
         return this;
     }
 
@@ -278,7 +265,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder waitForRoom(boolean wait) {
-        this.waitForRoom = wait;
+        options.waitForRoom = wait;
         return this;
     }
 
@@ -294,8 +281,8 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder snapshotEvery(long transactions, long logBytes) {
-        this.snapshotTransactions = transactions;
-        this.snapshotLogBytes = logBytes;
+        options.snapshotTransactions = transactions;
+        options.snapshotLogBytes = logBytes;
         return this;
     }
 
@@ -306,7 +293,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder segmentBytes(long bytes) {
-        this.segmentBytes = bytes;
+        options.segmentBytes = bytes;
         return this;
     }
 
@@ -320,7 +307,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder diskReserve(long bytes) {
-        this.diskReserveBytes = bytes;
+        options.diskReserveBytes = bytes;
         return this;
     }
 
@@ -347,7 +334,7 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder callbackExecutor(Executor executor) {
-        this.callbackExecutor = Objects.requireNonNull(executor, "executor");
+        options.callbackExecutor = Objects.requireNonNull(executor, "executor");
         return this;
     }
 
@@ -358,13 +345,14 @@ public final class ZabNodeBuilder {
      * @return this builder
      */
     public ZabNodeBuilder listener(NodeListener listener) {
-        this.listener = Objects.requireNonNull(listener, "listener");
+        options.listener = Objects.requireNonNull(listener, "listener");
         return this;
     }
 
     /**
      * Opens the data directory, starts the node's threads and begins connecting to the other nodes. It does not wait
-     * for them; use {@link ZabNode#awaitReady} for that.
+     * for them; use {@link ZabNode#awaitReady} for that. Only an observer without {@link #id} waits, for at most two
+     * seconds, until a voter has accepted the id that it chose.
      *
      * <p>This method first reads and verifies the log and snapshot, which takes a while if they are large. The listener
      * and state machine may be called before it returns. If they need the node, pass it to them through a future.
@@ -377,156 +365,8 @@ public final class ZabNodeBuilder {
      * @throws DataDirectoryException if the data directory cannot be used
      */
     public ZabNode start() {
-        List<String> problems = new ArrayList<>();
-        SortedMap<PeerId, PeerAddress> addresses = checkPeers(problems);
-        checkParts(problems);
-        int before = problems.size();
-        checkNumbers(problems);
-        MemoryBudget.Outstanding explicit =
-                outstandingMaxSet ? new MemoryBudget.Outstanding(outstandingRequestsMax, outstandingBytesMax) : null;
-        int peerCount = Math.max(1, addresses.size());
-        MemoryBudget memory = memoryBudget == null
-                ? MemoryBudget.fit(Runtime.getRuntime().maxMemory() / 2, payloadBytesMax, peerCount, null)
-                : MemoryBudget.fit(memoryBudget, payloadBytesMax, peerCount, explicit);
-        if (memoryBudget != null && problems.size() == before) {
-            memory.check(problems);
-        }
-        Integer self = id;
-        Transport network = transport;
-        StateMachine application = stateMachine;
-        if (application != null && application == started) {
-            problems.add("stateMachine(...) was already used by an earlier node, so the log would be applied to it"
-                    + " a second time: give each node a new one");
-        }
-        Storage data = storage != null || directory == null ? storage : Storage.directory(directory);
-        if (!problems.isEmpty() || self == null || network == null || data == null) {
-            throw startException(problems);
-        }
-        MemoryBudget.Outstanding outstanding = explicit != null ? explicit : memory.outstanding();
-        List<MountSpec> specs = new ArrayList<>();
-        for (Mount<?, ?, ?> mount : mounts) {
-            specs.add(new MountSpec(
-                    mount.id(),
-                    mount.name(),
-                    mount.version(),
-                    mount.codec(),
-                    mount.machine(),
-                    mount.listener(),
-                    mount::attach));
-        }
-        ZabNode node = NodeStarter.start(new NodeConfig(
-                cluster,
-                PeerId.of(self),
-                addresses,
-                data.disk(),
-                network,
-                application,
-                priority,
-                timeouts,
-                proposeTimeout,
-                payloadBytesMax,
-                outstanding.requests(),
-                outstanding.bytes(),
-                memory,
-                waitForRoom,
-                snapshotTransactions,
-                snapshotLogBytes,
-                segmentBytes,
-                diskReserveBytes,
-                callbackExecutor,
-                listener,
-                specs));
-        started = application;
+        ZabNode node = NodeStarter.start(options.toConfig());
+        options.started = options.stateMachine;
         return node;
-    }
-
-    private SortedMap<PeerId, PeerAddress> checkPeers(List<String> problems) {
-        if (!CLUSTER.matcher(cluster).matches()) {
-            problems.add("cluster(\"" + cluster
-                    + "\") is not a valid name: use 1 to 64 letters, digits, dots, dashes or underscores");
-        }
-        SortedMap<PeerId, PeerAddress> addresses = new TreeMap<>();
-        int before = problems.size();
-        if (peerAddresses != null) {
-            addresses = PeerList.check(peerAddresses, problems);
-        } else if (peers == null) {
-            problems.add("peers(...) is missing: list all peers, including this one, as"
-                    + " 1=host:port,2=host:port,3=host:port");
-        } else {
-            addresses = PeerList.parse(peers, problems);
-        }
-        if (id == null) {
-            problems.add("id(...) is missing: give this peer one of the ids in peers(...)");
-        } else if (id < 1 || id > PeerId.MAX) {
-            problems.add("id(" + id + ") is outside 1.." + PeerId.MAX);
-        } else if (problems.size() == before && !addresses.containsKey(PeerId.of(id))) {
-            // Check this only if the list was valid, to avoid reporting a follow-on error.
-            problems.add("id(" + id + ") is not in peers(...), which lists " + addresses.keySet() + ". Add " + id
-                    + " to peers(...) on every peer, or set id(...) to one of them");
-        }
-        return addresses;
-    }
-
-    private void checkParts(List<String> problems) {
-        if (directory == null && storage == null) {
-            problems.add("dataDir(...) is missing: give this node its own directory on a local disk");
-        } else if (directory != null && storage != null) {
-            problems.add("dataDir(" + directory + ") and storage(...) are both set: use only one of them");
-        }
-        if (transport == null) {
-            problems.add("transport(...) is missing: use NettyTransport.plaintext(), for example, or an"
-                    + " InMemoryNetwork transport in a test");
-        }
-        if (stateMachine == null && mounts.isEmpty()) {
-            problems.add("stateMachine(...) is missing: give the node a state machine, or at least one mount(...)");
-        }
-        Set<Integer> ids = new HashSet<>();
-        for (Mount<?, ?, ?> mount : mounts) {
-            if (!ids.add(mount.id())) {
-                problems.add(mount + " has the same id as another mount: give each mount its own id");
-            } else if (mount.isAttached()) {
-                problems.add(mount + " belongs to an earlier node and has its state: create a new one for each start");
-            }
-        }
-        if (!mounts.isEmpty() && payloadBytesMax < MOUNT_PAYLOAD_BYTES_MIN) {
-            problems.add("payloadBytesMax is " + payloadBytesMax + "; a node with mounts needs at least "
-                    + MOUNT_PAYLOAD_BYTES_MIN);
-        }
-    }
-
-    private void checkNumbers(List<String> problems) {
-        timeouts.problems().forEach(problem -> problems.add("timeouts(...): " + problem));
-        if (proposeTimeout.isNegative() || proposeTimeout.isZero()) {
-            problems.add("proposeTimeout(" + proposeTimeout + ") must be positive");
-        }
-        check(problems, "payloadBytesMax", payloadBytesMax, 1, PAYLOAD_BYTES_LIMIT);
-        if (outstandingMaxSet) {
-            check(problems, "outstandingMax: requests", outstandingRequestsMax, 1, OUTSTANDING_LIMIT);
-            if (outstandingBytesMax < payloadBytesMax) {
-                problems.add(
-                        "outstandingMax: bytes is " + outstandingBytesMax + "; it must be at least payloadBytesMax, "
-                                + payloadBytesMax + ", or the largest payload could never be proposed");
-            }
-        }
-        check(problems, "snapshotEvery: transactions", snapshotTransactions, 1, Long.MAX_VALUE);
-        check(problems, "snapshotEvery: logBytes", snapshotLogBytes, 1, Long.MAX_VALUE);
-        check(problems, "segmentBytes", segmentBytes, SEGMENT_BYTES_MIN, SEGMENT_BYTES_LIMIT);
-        check(problems, "diskReserve", diskReserveBytes, 0, Long.MAX_VALUE / 2);
-    }
-
-    private static void check(List<String> problems, String name, long value, long min, long max) {
-        if (value < min) {
-            problems.add(name + " is " + value + "; it must be at least " + min);
-        } else if (value > max) {
-            problems.add(name + " is " + value + "; it must be at most " + max);
-        }
-    }
-
-    private StartException startException(List<String> problems) {
-        String prefix = "Cannot start peer " + (id == null ? "?" : id) + " of cluster \"" + cluster + "\": ";
-        return new StartException(
-                problems.size() == 1
-                        ? prefix + problems.get(0)
-                        : prefix + problems.size() + " errors\n- " + String.join("\n- ", problems));
     }
 }

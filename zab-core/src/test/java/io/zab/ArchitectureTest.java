@@ -247,7 +247,8 @@ class ArchitectureTest {
     }
 
     private static boolean isFromBuilderStart(Dependency dependency) {
-        return dependency.getDescription().startsWith("Method <io.zab.ZabNodeBuilder.start()>");
+        return dependency.getDescription().startsWith("Method <io.zab.ZabNodeBuilder.start()>")
+                || dependency.getDescription().startsWith("Method <io.zab.NodeOptions.toConfig()>");
     }
 
     private static boolean isFromStorageToDisk(Dependency dependency) {

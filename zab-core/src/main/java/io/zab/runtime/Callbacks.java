@@ -208,7 +208,8 @@ final class Callbacks {
         }
     }
 
-    private void post(Runnable task) {
+    /** Runs a task after all earlier ones. Any thread. */
+    void post(Runnable task) {
         tasks.add(task);
         if (waiting.getAndIncrement() == 0 && !schedule()) {
             runTasks();

@@ -24,10 +24,15 @@ final class LinkInputs implements LinkListener {
 
     @Override
     public void linkUp(long link, Hello hello) {
+        linkUp(link, hello, 1);
+    }
+
+    @Override
+    public void linkUp(long link, Hello hello, int level) {
         mountEvents.onLinkUp(hello.peer());
         peerErrors.recordLinkUp(hello.peer());
         log.debug("link {} to peer {} is up", link, hello.peer());
-        rounds.deliver(peer -> peer.linkUp(hello.peer(), link, hello.opening()));
+        rounds.deliver(peer -> peer.linkUp(hello.peer(), link, hello.opening(), level, hello.voters()));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.zab.runtime;
 
 import io.zab.Applied;
+import io.zab.ClusterAdmin;
 import io.zab.MetricsListener;
 import io.zab.MountHost.Lane;
 import io.zab.MountListener;
@@ -54,6 +55,7 @@ final class Node implements ZabNode, DriverControl {
     private final MountGate mounts;
     private final MountEvents mountEvents;
     private final NodeEvents events;
+    private final ClusterAdmin admin;
     private final HealthChecks health;
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch mountsClosing = new CountDownLatch(1);
@@ -72,7 +74,9 @@ final class Node implements ZabNode, DriverControl {
             Store store,
             MountGate mounts,
             MountEvents mountEvents,
-            NodeEvents events) {
+            NodeEvents events,
+            ClusterAdmin admin) {
+        this.admin = admin;
         this.events = events;
         this.health = new HealthChecks(config.timeouts());
         this.mounts = mounts;
@@ -217,6 +221,11 @@ final class Node implements ZabNode, DriverControl {
     @Override
     public NodeHealth health() {
         return health.check(status(), board.age(), board.replicas().progress(), closing.get());
+    }
+
+    @Override
+    public ClusterAdmin admin() {
+        return admin;
     }
 
     @Override

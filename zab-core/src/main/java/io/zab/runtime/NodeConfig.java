@@ -8,9 +8,11 @@ import io.zab.Timeouts;
 import io.zab.message.BootId;
 import io.zab.protocol.PeerSettings;
 import io.zab.transport.Transport;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param disk the {@code io.zab.storage.Disk}, typed loosely so that the API does not depend on that interface
  * @param callbackExecutor the application's executor, or null to use a thread of the node
+ * @param level the feature level, 1 or 2
+ * @param idDrawn whether {@code self} was chosen at random, so that the data directory's id takes precedence
  */
 public record NodeConfig(
         String cluster,
@@ -43,7 +47,10 @@ public record NodeConfig(
         long diskReserveBytes,
         @Nullable Executor callbackExecutor,
         NodeListener listener,
-        List<MountSpec> mounts) {
+        List<MountSpec> mounts,
+        int level,
+        boolean idDrawn) {
+    private static final int OBSERVER_ID_MIN = 32_768;
     private static final Duration DISCOVERY = Duration.ofSeconds(1);
     private static final Duration SYNC = Duration.ofSeconds(1);
     private static final Duration FINALIZE_WAIT = Duration.ofMillis(25);
@@ -56,6 +63,17 @@ public record NodeConfig(
      */
     private static final int BYTES_PER_MILLI = 4_000;
 
+    /** Chooses an observer's id at random. */
+    public static PeerId drawObserverId(Set<PeerId> listed) {
+        SecureRandom random = new SecureRandom();
+        while (true) {
+            PeerId id = PeerId.of(random.nextInt(OBSERVER_ID_MIN, PeerId.MAX + 1));
+            if (!listed.contains(id)) {
+                return id;
+            }
+        }
+    }
+
     PeerSettings peerSettings(BootId boot) {
         return new PeerSettings(
                 self,
@@ -64,7 +82,8 @@ public record NodeConfig(
                 boot,
                 payloadBytesMax,
                 timings(),
-                memory.limits());
+                memory.limits(),
+                level);
     }
 
     private PeerSettings.Timings timings() {

@@ -13,6 +13,8 @@ import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Barrier;
+import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Dropped;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Mark;
@@ -43,6 +45,7 @@ final class NodeEffects implements Effects {
     private final StatusBoard board;
     private final RequestExceptions exceptions;
     private final LoadShedder shedder;
+    private final VoterChanges changes;
     private final StopSignal stop;
     private final NodeLog log;
 
@@ -66,6 +69,7 @@ final class NodeEffects implements Effects {
             StatusBoard board,
             RequestExceptions exceptions,
             LoadShedder shedder,
+            VoterChanges changes,
             StopSignal stop,
             NodeLog log) {
         this.endpoint = endpoint;
@@ -77,6 +81,7 @@ final class NodeEffects implements Effects {
         this.board = board;
         this.exceptions = exceptions;
         this.shedder = shedder;
+        this.changes = changes;
         this.stop = stop;
         this.log = log;
     }
@@ -105,15 +110,16 @@ final class NodeEffects implements Effects {
         }
     }
 
-    /** Whether a role change or failover step requires publishing the status immediately. */
+    /** Whether a role change, failover step or voter change requires publishing the status immediately. */
     boolean hasEvents() {
-        return !events.isEmpty();
+        return !events.isEmpty() || changes.hasOutcomes();
     }
 
     /** Notifies the listener. Call this after publishing the status, which the listener may read. */
     void publishEvents(Consumer<Consumer<NodeListener>> listeners) {
         events.forEach(listeners);
         events.clear();
+        changes.deliver();
     }
 
     // ---- Network
@@ -229,6 +235,17 @@ final class NodeEffects implements Effects {
             pending.markAnswered();
             callbacks.deliver(pending, reason == null ? null : exceptions.transferFailed(pending.target(), reason));
         }
+    }
+
+    // ---- Voter changes
+
+    VoterChanges changes() {
+        return changes;
+    }
+
+    @Override
+    public void changed(ChangeRequest request, ChangeOutcome outcome) {
+        changes.complete((PendingChange) request, outcome);
     }
 
     // ---- Reads

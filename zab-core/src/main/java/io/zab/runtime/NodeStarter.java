@@ -101,7 +101,11 @@ public final class NodeStarter {
             log.debug("the JVM warm-up did not complete; the first leadership of this process will be slower to start");
         }
         Endpoint endpoint = config.transport()
-                .open(hello(), config.addresses(), new LinkInputs(rounds, board.peerErrors(), mountEvents, log));
+                .open(
+                        hello(),
+                        config.addresses(),
+                        new LinkInputs(rounds, board.peerErrors(), mountEvents, log),
+                        config.level());
         try {
             return assemble(endpoint);
         } catch (Throwable t) {
@@ -141,8 +145,20 @@ public final class NodeStarter {
                 mounts);
 
         LoadShedder shedder = new LoadShedder(applyThread.progress(), permits);
+        VoterChanges changes = new VoterChanges(mailbox, board, callbacks, stop);
         NodeEffects effects = new NodeEffects(
-                endpoint, logThread, applyThread, inflight, reads, callbacks, board, exceptions, shedder, stop, log);
+                endpoint,
+                logThread,
+                applyThread,
+                inflight,
+                reads,
+                callbacks,
+                board,
+                exceptions,
+                shedder,
+                changes,
+                stop,
+                log);
         firstWrites.effects(effects);
         Peer peer = new Peer(
                 config.peerSettings(boot), recovered, effects, new SplittableRandom(new SecureRandom().nextLong()));
@@ -194,7 +210,8 @@ public final class NodeStarter {
                 store,
                 mounts,
                 mountEvents,
-                log.events());
+                log.events(),
+                new NodeAdmin(board, changes));
         try {
             startMounts(node);
             mountEvents.start();

@@ -113,6 +113,8 @@ final class ProtocolThread implements Runnable {
                 inflight.add(request);
             } else if (input instanceof PendingTransfer transfer) {
                 effects.registerTransfer(transfer);
+            } else if (input instanceof PendingChange change) {
+                effects.changes().register(change);
             } else if (input instanceof PendingRead<?> read) {
                 reads.add(read);
             }
@@ -208,6 +210,7 @@ final class ProtocolThread implements Runnable {
         attempt("end the role", () -> peer.close(reason));
         attempt("settle requests", () -> RequestShutdown.settle(late, inflight, reads, effects));
         attempt("fail transfer requests", effects::failTransfers);
+        attempt("fail voter changes", effects.changes()::failAll);
         attempt("publish the final status", () -> publishAndNotify(peer.status(), System.nanoTime()));
         attempt("notify the listeners", () -> effects.publishEvents(this::notifyListeners));
         attempt("flush pending work", effects::flush);

@@ -23,6 +23,8 @@ final class RequestShutdown {
                 effects.settle(request, NOT_APPLIED);
             } else if (input instanceof PendingTransfer transfer) {
                 effects.registerTransfer(transfer);
+            } else if (input instanceof PendingChange change) {
+                effects.changes().register(change);
             } else if (input instanceof PendingRead<?> read) {
                 reads.add(read);
             }

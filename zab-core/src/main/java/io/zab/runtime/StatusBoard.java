@@ -1,12 +1,14 @@
 package io.zab.runtime;
 
 import io.zab.FailoverStep;
+import io.zab.Members;
 import io.zab.NodeStatus;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.RoleChange;
 import io.zab.ZabException;
 import io.zab.Zxid;
+import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -122,6 +124,14 @@ final class StatusBoard {
 
     PeerStatus peer() {
         return published.peer;
+    }
+
+    Members members() {
+        return membersOf(published.peer.members());
+    }
+
+    static Members membersOf(PeerMembers members) {
+        return Members.of(members.voters(), members.pendingVoters(), members.observers(), members.level());
     }
 
     PeerErrors peerErrors() {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * The identity and settings that a peer sends in the handshake of a link.
  *
  * @param cluster the cluster's name
- * @param voters the peer ids that the sender was configured with
+ * @param voters the peer ids in the sender's {@code peers(...)}; they include the sender unless it is dial-only
  * @param peer the sender's id
  * @param opening the sender's process and data directory, with the state that the process found at startup
  * @param formation the cluster identity in the sender's log, or null if it has none yet
@@ -28,14 +28,39 @@ public record Hello(
         int payloadBytesMax,
         Duration heartbeat,
         Duration followerTimeout) {
+    /** Returns whether the sender listens for connections. A peer that is not in its own list is dial-only. */
+    public boolean listens() {
+        return voters.contains(peer);
+    }
+
     /**
-     * Checks whether two peers may be linked. Every transport must call this on both sides before a link is up.
+     * Returns whether the sender is dial-only and {@code other} knows a listening peer with the sender's id. The
+     * sender's transport then calls {@link LinkListener#idInUse}.
+     */
+    public boolean collidesWith(Hello other) {
+        return !listens() && other.voters.contains(peer);
+    }
+
+    /**
+     * Checks whether two peers may be linked at feature level 1.
      *
      * @param mine this peer's hello
      * @param theirs the other peer's hello
      * @return null if they may be linked; otherwise the reason, which names peers by id because both sides log it
      */
     public static @Nullable String whyNotLinked(Hello mine, Hello theirs) {
+        return whyNotLinked(mine, theirs, 1);
+    }
+
+    /**
+     * Checks whether two peers may be linked. Every transport must call this on both sides before a link is up.
+     *
+     * @param mine this peer's hello
+     * @param theirs the other peer's hello
+     * @param level the link's feature level, which is the lower of the two peers' levels
+     * @return null if they may be linked; otherwise the reason, which names peers by id because both sides log it
+     */
+    public static @Nullable String whyNotLinked(Hello mine, Hello theirs, int level) {
         String here = "peer " + mine.peer;
         String there = "peer " + theirs.peer;
         if (!mine.cluster.equals(theirs.cluster)) {
@@ -46,13 +71,9 @@ public record Hello(
             return "both peers have the id " + mine.peer
                     + ". Two peers must never share an id: correct id(...) or the address";
         }
-        if (!mine.voters.contains(theirs.peer)) {
-            return there + " is not among the peers that " + here + " was configured with, " + mine.voters
-                    + ". Correct peers(...) or id(...)";
-        }
-        if (!mine.voters.equals(theirs.voters)) {
-            return there + " was configured with peers " + theirs.voters + ", but " + here + " with " + mine.voters
-                    + ". Give every peer the same ids in peers(...)";
+        String lists = level == 1 ? compareFixedLists(mine, theirs) : compareDynamicLists(mine, theirs);
+        if (lists != null) {
+            return lists;
         }
         if (mine.payloadBytesMax != theirs.payloadBytesMax) {
             return there + " has a payload limit of " + theirs.payloadBytesMax + " bytes, but " + here + " has "
@@ -65,5 +86,40 @@ public record Hello(
                     + "\". Decide which cluster to keep, and delete the data directories of the other";
         }
         return null;
+    }
+
+    private static @Nullable String compareFixedLists(Hello mine, Hello theirs) {
+        if (mine.listens() != theirs.listens()) {
+            Hello observer = mine.listens() ? theirs : mine;
+            Hello listening = mine.listens() ? mine : theirs;
+            return "peer " + observer.peer + " is an observer, but peer " + listening.peer
+                    + " runs at feature level 1. Upgrade every voter and start it with dynamicMembership()";
+        }
+        String dynamic = ". To change the voters, first upgrade every peer and start it with dynamicMembership()";
+        if (!mine.voters.contains(theirs.peer)) {
+            return "peer " + theirs.peer + " is not among the peers that peer " + mine.peer + " was configured with, "
+                    + mine.voters + ". Correct peers(...) or id(...)" + dynamic;
+        }
+        return mine.voters.equals(theirs.voters) ? null : describeLists(mine, theirs) + dynamic;
+    }
+
+    /** Once either peer has a history, the log decides who votes, and the lists are only address books. */
+    private static @Nullable String compareDynamicLists(Hello mine, Hello theirs) {
+        if (!mine.listens() && !theirs.listens()) {
+            return "peers " + mine.peer + " and " + theirs.peer + " are both observers. List only voters in peers(...)";
+        }
+        if (mine.collidesWith(theirs) || theirs.collidesWith(mine)) {
+            Hello observer = mine.listens() ? theirs : mine;
+            Hello listening = mine.listens() ? mine : theirs;
+            return "observer " + observer.peer + " has an id that peer " + listening.peer
+                    + " lists in peers(...). Give the observer another id(...), or none";
+        }
+        boolean founders = mine.listens() && theirs.listens() && mine.formation == null && theirs.formation == null;
+        return founders && !mine.voters.equals(theirs.voters) ? describeLists(mine, theirs) : null;
+    }
+
+    private static String describeLists(Hello mine, Hello theirs) {
+        return "peer " + theirs.peer + " was configured with peers " + theirs.voters + ", but peer " + mine.peer
+                + " with " + mine.voters + ". Give every peer the same ids in peers(...)";
     }
 }

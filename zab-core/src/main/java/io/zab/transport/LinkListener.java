@@ -15,6 +15,14 @@ public interface LinkListener {
     /** Called when a link to {@code hello.peer()} is up. Any previous link to that peer has been reported down. */
     void linkUp(long link, Hello hello);
 
+    /**
+     * Like {@link #linkUp(long, Hello)}, with the link's feature level. A transport that supports level 2 calls only
+     * this method. The default ignores the level.
+     */
+    default void linkUp(long link, Hello hello, int level) {
+        linkUp(link, hello);
+    }
+
     /** Called for each received message. */
     void message(PeerId from, long link, Message message);
 
@@ -54,4 +62,10 @@ public interface LinkListener {
      * {@link #unreachable}, and only if it can tell a refusal from other failures.
      */
     default void connectionRefused(PeerId peer) {}
+
+    /**
+     * Called on a dial-only peer, in addition to {@link #unreachable}, each time that a listening peer refuses it
+     * because a live process or a listening peer has its id.
+     */
+    default void idInUse() {}
 }

@@ -2,6 +2,7 @@ package io.zab.transport;
 
 import io.zab.PeerAddress;
 import io.zab.PeerId;
+import io.zab.StartException;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 
@@ -34,10 +35,38 @@ public interface Transport extends AutoCloseable {
      * @param addresses the addresses of all peers, including this one
      * @param listener receives the link events and messages
      * @return the open endpoint
-     * @throws io.zab.StartException if the endpoint cannot listen, for example because its port is in use; the message
+     * @throws StartException if the endpoint cannot listen, for example because its port is in use; the message
      *     names the port
      */
     Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener);
+
+    /**
+     * Like {@link #open(Supplier, SortedMap, LinkListener)}, at a feature level. Level 1 is that method's behaviour.
+     *
+     * <p>A link's level is the lower of its ends' levels. Level 2 adds these guarantees:
+     *
+     * <ul>
+     *   <li>A peer that is not in its own {@code addresses} is <em>dial-only</em>. It opens no port and connects to every
+     *       listening peer that it knows. The other side forgets it when the link breaks.
+     *   <li>A listening peer accepts peers that are not in its {@code addresses}, and a bounded number of dial-only ones.
+     *   <li>Peers learn the addresses of listening peers from each other, so one live address is enough to find all.
+     *   <li>A dial-only peer that is refused because another peer has its id is told through
+     *       {@link LinkListener#idInUse}.
+     * </ul>
+     *
+     * @param addresses the addresses of the listening peers that this peer was configured with
+     * @param level the highest feature level to offer, 1 or 2
+     * @throws StartException if the transport does not support the level; the default supports only level 1
+     */
+    default Endpoint open(
+            Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener, int level) {
+        if (level != 1) {
+            throw new StartException("Cannot start peer " + hello.get().peer() + ": its transport, "
+                    + getClass().getName() + ", does not support feature level " + level
+                    + ". Use NettyTransport or InMemoryNetwork, or remove dynamicMembership() and observer()");
+        }
+        return open(hello, addresses, listener);
+    }
 
     /** Releases the resources that this transport's endpoints share, after they are closed. Idempotent. */
     @Override

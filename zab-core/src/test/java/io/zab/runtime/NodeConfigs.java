@@ -41,6 +41,8 @@ final class NodeConfigs {
                 reserve,
                 null,
                 new NodeListener() {},
-                List.of());
+                List.of(),
+                1,
+                false);
     }
 }

@@ -77,7 +77,9 @@ final class Life implements NodeListener {
                 RESERVE_BYTES,
                 random.nextBoolean() ? executor : null,
                 this,
-                /* mounts= */ List.of()));
+                /* mounts= */ List.of(),
+                /* level= */ 1,
+                /* idDrawn= */ false));
         String quarantine = node.status().quarantine();
         order.check(quarantine == null, "NoFalseDamage", "a start created %s without any corruption", quarantine);
     }

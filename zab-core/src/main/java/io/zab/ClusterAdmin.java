@@ -1,0 +1,52 @@
+package io.zab;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The operations that administer a cluster through one of its nodes. Get it from {@link ZabNode#admin()}.
+ *
+ * <p>All methods are thread-safe and return without blocking. Deadlines and callbacks work as for {@link ZabNode}.
+ */
+public interface ClusterAdmin {
+    /**
+     * Returns the members of the cluster as this node sees them. The call uses only local state, so the result is stale
+     * on a node that is not ready.
+     */
+    Members members();
+
+    /**
+     * Adds, removes or replaces voters. Call it on the leader.
+     *
+     * <p>Every voter must run with {@link ZabNodeBuilder#dynamicMembership()}. Start each new node first, with an empty
+     * data directory and with the current and the new voters in its {@code peers(...)}. It catches up as an observer,
+     * and the request waits for that. A removed voter is an observer until it is stopped, which is safe once the future
+     * has completed. A leader that removes itself completes the future and then transfers its leadership.
+     *
+     * <p>A change that is already in effect succeeds, so a request is always safe to repeat. The future fails with one
+     * of these exceptions:
+     *
+     * <ul>
+     *   <li>{@link NotAppliedException}: nothing was changed. This node is not the leader, the change is unsafe, or the
+     *       deadline passed before it could start. The message names the leader, or the node at fault and the remedy.
+     *   <li>{@link OutcomeUnknownException}: the change had started when the deadline passed or this node stopped
+     *       leading. It cannot be cancelled and may still take effect.
+     * </ul>
+     *
+     * @param change the voters to add and to remove
+     * @param deadline how long to wait, including the time that new nodes need to catch up
+     * @return a future of the members after the change
+     */
+    CompletableFuture<Members> change(VoterChange change, Duration deadline);
+
+    /**
+     * Writes a backup of the replicated state, including all mounts. It works on any node, and covers every transaction
+     * that was acknowledged before this call.
+     *
+     * @param file the file to create; it must not exist
+     * @param deadline how long to wait for the backup
+     * @return a future of the zxid up to which the backup holds the state
+     */
+    CompletableFuture<Zxid> backup(Path file, Duration deadline);
+}

@@ -1,0 +1,252 @@
+package io.zab;
+
+import io.zab.runtime.MemoryBudget;
+import io.zab.runtime.MountSpec;
+import io.zab.runtime.NodeConfig;
+import io.zab.transport.Transport;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** The values of a {@link ZabNodeBuilder}, with their defaults and their validation. */
+final class NodeOptions {
+    private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+
+    // A payload is sent as one frame and must not block a link for longer than a timeout.
+    private static final int PAYLOAD_BYTES_LIMIT = 16 << 20;
+    private static final int MOUNT_PAYLOAD_BYTES_MIN = 128;
+    private static final int OUTSTANDING_LIMIT = 1 << 20;
+    private static final long SEGMENT_BYTES_MIN = 64 << 10;
+    private static final long SEGMENT_BYTES_LIMIT = 1L << 30;
+
+    /** With dynamic membership, even a single voter reserves memory for growing to this size. */
+    private static final int DYNAMIC_PEERS_MIN = 3;
+
+    String cluster = "default";
+
+    @Nullable
+    Integer id;
+
+    @Nullable
+    String peers;
+
+    @Nullable
+    List<PeerAddress> peerAddresses;
+
+    boolean dynamicMembership;
+    boolean observer;
+
+    @Nullable
+    Path directory;
+
+    @Nullable
+    Storage storage;
+
+    @Nullable
+    Transport transport;
+
+    @Nullable
+    StateMachine stateMachine;
+    /** The state machine of the most recently started node. */
+    @Nullable
+    StateMachine started;
+
+    final List<Mount<?, ?, ?>> mounts = new ArrayList<>();
+    int priority;
+    Timeouts timeouts = Timeouts.defaults();
+    Duration proposeTimeout = Duration.ofSeconds(10);
+    int payloadBytesMax = 1 << 20;
+    boolean outstandingMaxSet;
+    int outstandingRequestsMax;
+    long outstandingBytesMax;
+
+    @Nullable
+    Long memoryBudget;
+
+    boolean waitForRoom;
+    long snapshotTransactions = 100_000;
+    long snapshotLogBytes = 256L << 20;
+    long segmentBytes = 64L << 20;
+    long diskReserveBytes = 64L << 20;
+
+    @Nullable
+    Executor callbackExecutor;
+
+    NodeListener listener = new NodeListener() {};
+
+    /**
+     * Validates the values and returns them as a node's settings.
+     *
+     * @throws StartException if any are invalid; the message lists all errors
+     */
+    NodeConfig toConfig() {
+        List<String> problems = new ArrayList<>();
+        SortedMap<PeerId, PeerAddress> addresses = checkPeers(problems);
+        checkParts(problems);
+        int before = problems.size();
+        checkNumbers(problems);
+        MemoryBudget.Outstanding explicit =
+                outstandingMaxSet ? new MemoryBudget.Outstanding(outstandingRequestsMax, outstandingBytesMax) : null;
+        int level = dynamicMembership || observer ? 2 : 1;
+        int peerCount = Math.max(level == 1 ? 1 : DYNAMIC_PEERS_MIN, addresses.size());
+        MemoryBudget memory = memoryBudget == null
+                ? MemoryBudget.fit(Runtime.getRuntime().maxMemory() / 2, payloadBytesMax, peerCount, null)
+                : MemoryBudget.fit(memoryBudget, payloadBytesMax, peerCount, explicit);
+        if (memoryBudget != null && problems.size() == before) {
+            memory.check(problems);
+        }
+        Transport network = transport;
+        StateMachine application = stateMachine;
+        if (application != null && application == started) {
+            problems.add("stateMachine(...) was already used by an earlier node, so the log would be applied to it"
+                    + " a second time: give each node a new one");
+        }
+        Storage data = storage != null || directory == null ? storage : Storage.directory(directory);
+        if (!problems.isEmpty() || network == null || data == null) {
+            throw startException(problems);
+        }
+        MemoryBudget.Outstanding outstanding = explicit != null ? explicit : memory.outstanding();
+        List<MountSpec> specs = new ArrayList<>();
+        for (Mount<?, ?, ?> mount : mounts) {
+            specs.add(new MountSpec(
+                    mount.id(),
+                    mount.name(),
+                    mount.version(),
+                    mount.codec(),
+                    mount.machine(),
+                    mount.listener(),
+                    mount::attach));
+        }
+        return new NodeConfig(
+                cluster,
+                id == null ? NodeConfig.drawObserverId(addresses.keySet()) : PeerId.of(id),
+                addresses,
+                data.disk(),
+                network,
+                application,
+                priority,
+                timeouts,
+                proposeTimeout,
+                payloadBytesMax,
+                outstanding.requests(),
+                outstanding.bytes(),
+                memory,
+                waitForRoom,
+                snapshotTransactions,
+                snapshotLogBytes,
+                segmentBytes,
+                diskReserveBytes,
+                callbackExecutor,
+                listener,
+                specs,
+                level,
+                id == null);
+    }
+
+    private SortedMap<PeerId, PeerAddress> checkPeers(List<String> problems) {
+        if (!CLUSTER.matcher(cluster).matches()) {
+            problems.add("cluster(\"" + cluster
+                    + "\") is not a valid name: use 1 to 64 letters, digits, dots, dashes or underscores");
+        }
+        SortedMap<PeerId, PeerAddress> addresses = new TreeMap<>();
+        int before = problems.size();
+        if (peerAddresses != null) {
+            addresses = PeerList.check(peerAddresses, problems);
+        } else if (peers == null) {
+            problems.add("peers(...) is missing: list " + (observer ? "the voters" : "all peers, including this one,")
+                    + " as 1=host:port,2=host:port,3=host:port");
+        } else {
+            addresses = PeerList.parse(peers, problems);
+        }
+        if (id == null) {
+            if (!observer) {
+                problems.add("id(...) is missing: give this peer one of the ids in peers(...)");
+            }
+        } else if (id < 1 || id > PeerId.MAX) {
+            problems.add("id(" + id + ") is outside 1.." + PeerId.MAX);
+        } else if (observer) {
+            if (addresses.containsKey(PeerId.of(id))) {
+                problems.add("observer() is set, but id(" + id + ") is in peers(...), which lists the voters "
+                        + addresses.keySet() + ". Remove id(...), or remove observer() if this node should vote");
+            }
+        } else if (problems.size() == before && !addresses.containsKey(PeerId.of(id))) {
+            // Check this only if the list was valid, to avoid reporting a follow-on error.
+            problems.add("id(" + id + ") is not in peers(...), which lists " + addresses.keySet() + ". Add " + id
+                    + " to peers(...) on every peer, or set id(...) to one of them, or use observer() for a node that"
+                    + " does not vote");
+        }
+        return addresses;
+    }
+
+    private void checkParts(List<String> problems) {
+        if (directory == null && storage == null) {
+            problems.add("dataDir(...) is missing: give this node its own directory on a local disk");
+        } else if (directory != null && storage != null) {
+            problems.add("dataDir(" + directory + ") and storage(...) are both set: use only one of them");
+        }
+        if (transport == null) {
+            problems.add("transport(...) is missing: use NettyTransport.plaintext(), for example, or an"
+                    + " InMemoryNetwork transport in a test");
+        }
+        if (stateMachine == null && mounts.isEmpty()) {
+            problems.add("stateMachine(...) is missing: give the node a state machine, or at least one mount(...)");
+        }
+        Set<Integer> ids = new HashSet<>();
+        for (Mount<?, ?, ?> mount : mounts) {
+            if (!ids.add(mount.id())) {
+                problems.add(mount + " has the same id as another mount: give each mount its own id");
+            } else if (mount.isAttached()) {
+                problems.add(mount + " belongs to an earlier node and has its state: create a new one for each start");
+            }
+        }
+        if (!mounts.isEmpty() && payloadBytesMax < MOUNT_PAYLOAD_BYTES_MIN) {
+            problems.add("payloadBytesMax is " + payloadBytesMax + "; a node with mounts needs at least "
+                    + MOUNT_PAYLOAD_BYTES_MIN);
+        }
+    }
+
+    private void checkNumbers(List<String> problems) {
+        timeouts.problems().forEach(problem -> problems.add("timeouts(...): " + problem));
+        if (proposeTimeout.isNegative() || proposeTimeout.isZero()) {
+            problems.add("proposeTimeout(" + proposeTimeout + ") must be positive");
+        }
+        check(problems, "payloadBytesMax", payloadBytesMax, 1, PAYLOAD_BYTES_LIMIT);
+        if (outstandingMaxSet) {
+            check(problems, "outstandingMax: requests", outstandingRequestsMax, 1, OUTSTANDING_LIMIT);
+            if (outstandingBytesMax < payloadBytesMax) {
+                problems.add(
+                        "outstandingMax: bytes is " + outstandingBytesMax + "; it must be at least payloadBytesMax, "
+                                + payloadBytesMax + ", or the largest payload could never be proposed");
+            }
+        }
+        check(problems, "snapshotEvery: transactions", snapshotTransactions, 1, Long.MAX_VALUE);
+        check(problems, "snapshotEvery: logBytes", snapshotLogBytes, 1, Long.MAX_VALUE);
+        check(problems, "segmentBytes", segmentBytes, SEGMENT_BYTES_MIN, SEGMENT_BYTES_LIMIT);
+        check(problems, "diskReserve", diskReserveBytes, 0, Long.MAX_VALUE / 2);
+    }
+
+    private static void check(List<String> problems, String name, long value, long min, long max) {
+        if (value < min) {
+            problems.add(name + " is " + value + "; it must be at least " + min);
+        } else if (value > max) {
+            problems.add(name + " is " + value + "; it must be at most " + max);
+        }
+    }
+
+    private StartException startException(List<String> problems) {
+        String prefix = "Cannot start " + (id != null ? "peer " + id : observer ? "an observer" : "peer ?")
+                + " of cluster \"" + cluster + "\": ";
+        return new StartException(
+                problems.size() == 1
+                        ? prefix + problems.get(0)
+                        : prefix + problems.size() + " errors\n- " + String.join("\n- ", problems));
+    }
+}

@@ -1,0 +1,36 @@
+package io.zab.runtime;
+
+import io.zab.ClusterAdmin;
+import io.zab.Members;
+import io.zab.VoterChange;
+import io.zab.Zxid;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+
+/** Implements {@link ClusterAdmin}. Thread-safe. */
+final class NodeAdmin implements ClusterAdmin {
+    private final StatusBoard board;
+    private final VoterChanges changes;
+
+    NodeAdmin(StatusBoard board, VoterChanges changes) {
+        this.board = board;
+        this.changes = changes;
+    }
+
+    @Override
+    public Members members() {
+        return board.members();
+    }
+
+    @Override
+    public CompletableFuture<Members> change(VoterChange change, Duration deadline) {
+        return changes.submit(Objects.requireNonNull(change, "change"), Objects.requireNonNull(deadline, "deadline"));
+    }
+
+    @Override
+    public CompletableFuture<Zxid> backup(Path file, Duration deadline) {
+        throw new UnsupportedOperationException("This build cannot write backups");
+    }
+}

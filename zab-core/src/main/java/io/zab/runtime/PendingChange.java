@@ -1,0 +1,65 @@
+package io.zab.runtime;
+
+import io.zab.Members;
+import io.zab.PeerId;
+import io.zab.VoterChange;
+import io.zab.protocol.ChangeRequest;
+import io.zab.protocol.Peer;
+import java.util.SortedSet;
+import java.util.concurrent.CompletableFuture;
+
+/** Combines the protocol's {@link ChangeRequest} with the application's future. */
+final class PendingChange implements ChangeRequest, Input {
+    private final VoterChange change;
+    private final long deadlineNanos;
+    private final Runnable onAnswered;
+    private final CompletableFuture<Members> future = new CompletableFuture<>();
+
+    /** Whether the peer has seen this request, so that it may be in the log. Protocol thread. */
+    private boolean delivered;
+
+    /** Creates a request. The protocol thread runs {@code onAnswered} once, when the request has been answered. */
+    PendingChange(VoterChange change, long deadlineNanos, Runnable onAnswered) {
+        this.change = change;
+        this.deadlineNanos = deadlineNanos;
+        this.onAnswered = onAnswered;
+    }
+
+    @Override
+    public SortedSet<PeerId> added() {
+        return change.added();
+    }
+
+    @Override
+    public SortedSet<PeerId> removed() {
+        return change.removed();
+    }
+
+    @Override
+    public boolean settingsUpdated() {
+        return change.isSettingsUpdated();
+    }
+
+    @Override
+    public long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    @Override
+    public void deliverTo(Peer peer) {
+        delivered = true;
+        peer.change(this);
+    }
+
+    boolean wasDelivered() {
+        return delivered;
+    }
+
+    void markAnswered() {
+        onAnswered.run();
+    }
+
+    CompletableFuture<Members> future() {
+        return future;
+    }
+}

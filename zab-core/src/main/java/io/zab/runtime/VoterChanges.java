@@ -1,0 +1,121 @@
+package io.zab.runtime;
+
+import io.zab.DeadlinePassedException;
+import io.zab.Members;
+import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
+import io.zab.OutcomeUnknownException;
+import io.zab.OverloadedException;
+import io.zab.VoterChange;
+import io.zab.ZabException;
+import io.zab.protocol.ChangeOutcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Tracks the requests to change the voters, and turns their outcomes into results and exceptions. Any thread may
+ * {@link #submit}; everything else runs on the protocol thread.
+ */
+final class VoterChanges {
+    /** Bounds the mailbox. The protocol has a lower limit for requests that wait. */
+    private static final int PENDING_MAX = 64;
+
+    private final AtomicInteger count = new AtomicInteger();
+    private final Set<PendingChange> pending = new LinkedHashSet<>();
+    private final List<Runnable> completions = new ArrayList<>();
+    private final Mailbox<Input> mailbox;
+    private final StatusBoard board;
+    private final Callbacks callbacks;
+    private final StopSignal stop;
+
+    VoterChanges(Mailbox<Input> mailbox, StatusBoard board, Callbacks callbacks, StopSignal stop) {
+        this.mailbox = mailbox;
+        this.board = board;
+        this.callbacks = callbacks;
+        this.stop = stop;
+    }
+
+    /** Queues a request. It takes no permit, because it has no payload and must work on an overloaded node. */
+    CompletableFuture<Members> submit(VoterChange change, Duration deadline) {
+        if (deadline.isNegative() || deadline.isZero()) {
+            return CompletableFuture.failedFuture(new DeadlinePassedException(
+                    unchanged("the deadline of " + Nanos.millis(deadline) + " ms had already passed")));
+        }
+        if (count.incrementAndGet() > PENDING_MAX) {
+            count.decrementAndGet();
+            return CompletableFuture.failedFuture(new OverloadedException(
+                    unchanged(PENDING_MAX + " requests are already pending. Retry when they have completed")));
+        }
+        PendingChange request = new PendingChange(change, Node.until(deadline), count::decrementAndGet);
+        if (!mailbox.put(request)) {
+            count.decrementAndGet();
+            return CompletableFuture.failedFuture(new NodeClosedException(unchanged(describeEnd())));
+        }
+        return request.future();
+    }
+
+    /** Registers a request, so that it is answered even if the node stops. */
+    void register(PendingChange request) {
+        pending.add(request);
+    }
+
+    /** Records an outcome, which {@link #deliver} passes on. */
+    void complete(PendingChange request, ChangeOutcome outcome) {
+        if (!pending.remove(request)) {
+            return;
+        }
+        request.markAnswered();
+        if (outcome instanceof ChangeOutcome.Applied applied) {
+            Members members = StatusBoard.membersOf(applied.members());
+            completions.add(() -> request.future().complete(members));
+        } else {
+            ZabException failure = exception(outcome);
+            completions.add(() -> request.future().completeExceptionally(failure));
+        }
+    }
+
+    /** Fails the requests that the protocol has not answered when the node stops. */
+    void failAll() {
+        for (PendingChange request : List.copyOf(pending)) {
+            complete(
+                    request,
+                    request.wasDelivered()
+                            ? new ChangeOutcome.Unknown(describeEnd())
+                            : new ChangeOutcome.NotApplied(describeEnd(), null));
+        }
+    }
+
+    boolean hasOutcomes() {
+        return !completions.isEmpty();
+    }
+
+    /** Completes the futures. Call this after publishing the status, so that {@code members()} shows the change. */
+    void deliver() {
+        completions.forEach(callbacks::post);
+        completions.clear();
+    }
+
+    private ZabException exception(ChangeOutcome outcome) {
+        if (outcome instanceof ChangeOutcome.NotApplied refused) {
+            return stop.get() == null
+                    ? new NotAppliedException(unchanged(refused.reason()))
+                    : new NodeClosedException(unchanged(describeEnd()));
+        }
+        return new OutcomeUnknownException("Outcome unknown: the voters of " + board.clusterLabel()
+                + " may have changed, or may still change: " + ((ChangeOutcome.Unknown) outcome).reason()
+                + ". Keep all old and new voters running and repeat the request on the leader, which is safe");
+    }
+
+    private String unchanged(String reason) {
+        return "The voters of " + board.clusterLabel() + " were not changed: " + reason;
+    }
+
+    private String describeEnd() {
+        return RequestExceptions.describeEnd(stop.describeFailure());
+    }
+}
