@@ -3,7 +3,7 @@
 #
 #   fuzz.sh [SECONDS [TARGET ...]]    # default: 600 seconds for each of hello frames log snapshot meta peers
 #
-# Each target keeps its corpus, log, coverage report and failing inputs in target/fuzz/TARGET.
+# Each target keeps its corpus, log and failing inputs in target/fuzz/TARGET.
 # An input fails if it takes more than 10 seconds. On a busy machine, set FUZZ_TIMEOUT to a higher number.
 # Exit status: 0 if Jazzer found nothing, 1 if it found a failure, 2 on a usage error.
 set -euo pipefail
@@ -51,10 +51,10 @@ for target in "${targets[@]}"; do
   cd "$out/$target"
   echo "== $target, for $seconds s"
   TIMEFORMAT='CPU time: %U s user, %S s system'
+  # The hooks are limited to zab's classes because Jazzer's check of Unsafe fails on Netty's queues.
   time java -Xmx512m -XX:+UseSerialGC -cp "$FUZZ_CLASSPATH" com.code_intelligence.jazzer.Jazzer \
     --target_class=io.zab.testkit.fuzz.JazzerEntry --target_args="$(class_of "$target") corpus" \
-    --instrumentation_includes='io.zab.**' --custom_hook_includes='io.zab.**' \
-    --coverage_report=coverage.txt --keep_going=10 \
+    --instrumentation_includes='io.zab.**' --custom_hook_includes='io.zab.**' --keep_going=10 \
     -max_total_time="$seconds" -timeout="${FUZZ_TIMEOUT:-10}" -max_len=4096 -use_value_profile=1 \
     corpus >log.txt 2>&1 || status=1
   # With --keep_going, Jazzer's exit status does not show the failures that it continued after.
