@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
@@ -43,16 +44,29 @@ final class Jetty {
         connector.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
         server.addConnector(connector);
 
-        NetworkConnectionLimit limit = new NetworkConnectionLimit(bounds.connections(), connector);
-        limit.setEndPointIdleTimeout(bounds.stall().toMillis());
-        server.addBean(limit);
-
+        limitConnections(bounds);
         server.setErrorHandler(Jetty::sendError);
         server.setHandler(new Handler.Abstract() {
             @Override
             public boolean handle(Request request, Response response, Callback callback) {
                 exchanges.begin(request, response, callback);
                 return true;
+            }
+        });
+    }
+
+    /** At the limit, Jetty stops accepting, and a short idle timeout makes room for the clients in the backlog. */
+    private void limitConnections(Bounds bounds) {
+        NetworkConnectionLimit limit = new NetworkConnectionLimit(bounds.connections(), connector);
+        limit.setEndPointIdleTimeout(bounds.stall().toMillis());
+        server.addBean(limit);
+        // Jetty does not shorten the timeout of connections that are still being opened when it reaches the limit.
+        connector.addEventListener(new Connection.Listener() {
+            @Override
+            public void onOpened(Connection connection) {
+                if (!connector.isAccepting()) {
+                    connection.getEndPoint().setIdleTimeout(bounds.stall().toMillis());
+                }
             }
         });
     }

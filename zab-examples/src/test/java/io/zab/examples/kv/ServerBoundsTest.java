@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.examples.kv.RawClient.Reply;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -204,14 +205,17 @@ class ServerBoundsTest {
     @Test
     void idleConnectionsMakeWayForNewOnesAtTheLimit() throws IOException {
         serve(4, NEVER, SOON);
-        RawClient idle = connect();
-        for (int i = 0; i < 5; i++) {
+
+        assertThat(statusBehindIdleClients()).isEqualTo(200);
+        assertThatThrownBy(clients.get(0)::read).isInstanceOf(EOFException.class);
+    }
+
+    /** With four connections and the normal idle timeout, this would take longer than the client's deadline. */
+    private int statusBehindIdleClients() throws IOException {
+        for (int i = 0; i < 16; i++) {
             connect();
         }
-
-        assertThat(connect().ask("GET /status").status()).isEqualTo(200);
-        assertThat(server.connections()).isLessThanOrEqualTo(5);
-        assertThatThrownBy(idle::read).isInstanceOf(IOException.class).isNotInstanceOf(SocketTimeoutException.class);
+        return connect().ask("GET /status").status();
     }
 
     @Test
@@ -237,11 +241,8 @@ class ServerBoundsTest {
         CompletableFuture<Void> quorum = node.withholdResults();
         RawClient waiting = connect().head("DELETE /kv/a");
         await("the write is proposed", () -> node.proposals() == 2);
-        RawClient idle = connect();
-        connect();
-        connect();
 
-        assertThatThrownBy(idle::read).isInstanceOf(IOException.class);
+        assertThat(statusBehindIdleClients()).isEqualTo(200);
         quorum.complete(null);
         assertThat(waiting.read().status()).isEqualTo(200);
     }
