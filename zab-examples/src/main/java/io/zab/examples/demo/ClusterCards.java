@@ -39,12 +39,14 @@ final class ClusterCards {
         NodeReport report = view.report();
         if (report != null) {
             Card own = NodeCards.own(report);
+            // The rest of a reason lists the unreachable nodes, which have cards of their own here.
+            String note = own.note().split(";", 2)[0];
             return Card.of(
                     view.id(),
                     own.condition(),
                     own.epoch(),
                     reportedLag(view.id()).orElse(own.lag()),
-                    own.note());
+                    note);
         }
         Lag lag = leader == null ? null : Lag.between(view.applied(), leader.committed());
         return switch (view.state()) {

@@ -176,6 +176,7 @@ final class ControlledNode {
                 report("SHUT_DOWN", "is asked to shut down with SIGTERM");
                 process.resume();
                 shutDown();
+                report("ENDED", "has shut down");
             }
             report("STARTED", "is started again");
             process.start();

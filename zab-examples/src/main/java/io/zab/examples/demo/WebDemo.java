@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WebDemo {
     private static final String HOST = "127.0.0.1";
-    private static final Duration READY = Duration.ofSeconds(60);
+    private static final Duration READY = Duration.ofSeconds(120);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final int EVENTS_MAX = 64;
     private static final Summary STARTING =

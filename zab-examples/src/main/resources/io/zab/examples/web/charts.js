@@ -40,6 +40,11 @@ function drawEvents(chart) {
   ctx.restore();
 }
 
+function timeWindow() {
+  const to = (state.samples.at(-1)?.at ?? state.now) / 1000;
+  return [Math.min((state.samples[0]?.at ?? state.now) / 1000, to - WINDOW_MIN_SECONDS), to];
+}
+
 function createChart(id, series, scale, valueAxis) {
   const grid = {stroke: colour('--line'), width: 1};
   const axis = {stroke: colour('--muted'), font: FONT, ticks: {show: false}, grid};
@@ -50,9 +55,9 @@ function createChart(id, series, scale, valueAxis) {
     padding: [16, 24, 0, 0],
     legend: {show: false},
     cursor: {y: false, drag: {x: false}, sync: {key: 'time'}},
-    scales: {x: {range: (_, from, to) => [Math.min(from, to - WINDOW_MIN_SECONDS), to]}, y: scale},
+    scales: {x: {range: timeWindow}, y: scale},
     axes: [
-      {...axis, size: 22, space: 90, values: (_, ticks) => ticks.map(tick => clock(tick * 1000))},
+      {...axis, size: 24, gap: 9, space: 90, values: (_, ticks) => ticks.map(tick => clock(tick * 1000))},
       {...axis, size: 54, space: 24, ...valueAxis},
     ],
     series: [{}, ...series.map(each => ({width: 2, points: {size: 3}, ...each}))],

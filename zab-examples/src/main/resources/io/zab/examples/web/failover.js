@@ -5,7 +5,7 @@ const PHASES = {
   down: 'Down',
   start: 'Starting',
   detection: 'Detecting the failure',
-  transfer: 'Leadership transfer',
+  transfer: 'Handing over',
   election: 'Election',
   sync: 'New epoch and synchronisation',
   serving: 'Serving',
@@ -16,22 +16,35 @@ const BEGINS = {
   KILLED: 'down',
   PAUSED: 'down',
   SHUT_DOWN: 'transfer',
+  ENDED: 'down',
   STARTED: 'start',
   HANDING_OVER: 'transfer',
   LOOKING: 'election',
   ELECTED: 'sync',
+  EPOCH_CHOSEN: 'sync',
   FOLLOWING: 'sync',
   READY: 'serving',
 };
 
+/** Returns the phase of a node before its first step. */
+function initialPhase(own, origin) {
+  if (own[0]?.kind === 'STARTED') {
+    return 'down';
+  }
+  return {down: 'detection', transfer: 'serving'}[BEGINS[origin.kind]];
+}
+
 function phasesOf(node, failover, end) {
   const own = failover.steps.filter(step => step.node === node && step.kind in BEGINS);
-  const first = failover.steps[0];
-  const noticesFault = BEGINS[first.kind] === 'down' && own[0]?.kind === 'LOOKING';
-  const phases = noticesFault ? [{phase: 'detection', from: 0}] : [];
+  const initial = node === failover.steps[0].node ? undefined : initialPhase(own, failover.steps[0]);
+  const phases = initial ? [{phase: initial, from: 0}] : [];
+  let leaving = false;
   for (const step of own) {
-    if (phases.at(-1)?.phase !== BEGINS[step.kind]) {
-      phases.push({phase: BEGINS[step.kind], from: step.millis});
+    // A node that shuts down briefly looks for its successor. That is part of its transfer.
+    leaving = step.kind === 'SHUT_DOWN' || (leaving && step.kind !== 'ENDED');
+    const phase = leaving ? 'transfer' : BEGINS[step.kind];
+    if (phases.at(-1)?.phase !== phase) {
+      phases.push({phase, from: step.millis});
     }
   }
   return phases.map((each, index) => ({...each, to: phases[index + 1]?.from ?? end}));
@@ -80,7 +93,7 @@ function summary(failover, self) {
   const time = element('b', '', duration(failover.millis));
   const leader = `${clock(failover.at)}: node ${failover.leader} took over in epoch ${failover.epoch}. `;
   return self === null
-      ? [leader, 'The cluster served again after ', time, '.']
+      ? [leader, 'The failover took ', time, '.']
       : [leader, 'This node served again ', time, ' after it noticed. It knows only its own steps.'];
 }
 

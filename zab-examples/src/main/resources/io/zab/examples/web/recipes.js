@@ -47,13 +47,16 @@ const work = ({groups}) => groups.length === 0 ? empty('No work group is in use.
     : table(['Group', 'Owner', 'Items'], groups.flatMap(groupRows));
 
 export function showRecipes({recipes}) {
+  const stale = recipes !== null && !recipes.current;
+  // A node that has just started and does not serve yet has not applied its log.
+  const known = recipes !== null && (!stale || [recipes.locks, recipes.queues, recipes.groups].flat().length > 0);
   const panels = [['locks', 'locks', locks], ['queues', 'queues', queues], ['work', 'groups', work]];
   for (const [id, field, build] of panels) {
-    update(byId(id), recipes && recipes[field], () => [recipes === null ? empty('Not known yet.') : build(recipes)]);
+    update(byId(id), known && recipes[field], () => [known ? build(recipes) : empty('Not known yet.')]);
   }
-  document.body.classList.toggle('old-owners', recipes !== null && !recipes.current);
+  document.body.classList.toggle('old-owners', stale);
   setText(byId('recipes-hint'), [
-    recipes?.current === false ? 'Without a leader, these are the last known owners. They may be out of date.' : '',
+    known && stale ? 'These are the last known owners. They may be out of date.' : '',
     recipes?.truncated ? 'Long lists show only their first names.' : '',
   ].join(' ').trim());
 }

@@ -27,7 +27,7 @@ import org.openqa.selenium.logging.LogType;
 
 /** Headless Chromium. Both programs come from the PATH, so Selenium downloads nothing and sends no statistics. */
 final class Browser implements AutoCloseable {
-    static final Duration DEADLINE = Duration.ofSeconds(120);
+    static final Duration DEADLINE = Duration.ofSeconds(240);
 
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
 

@@ -37,6 +37,7 @@ class LivePageTest {
             int survivor = 6 - killed - paused;
             nodePageSaysThatItHasNoLeader(survivor, killed);
             resumingAndRestartingHealsTheCluster(paused, killed);
+            restartingTheLeaderHandsOver();
             namesStayTextAndFitANarrowWindow(survivor);
             assertThat(browser.problems()).isEmpty();
             nodePageNoticesThatItsNodeIsGone(survivor);
@@ -69,7 +70,7 @@ class LivePageTest {
         browser.awaitText("#node-" + leader, "Killed");
         browser.awaitText("#summary", "Degraded", "2 of 3");
         browser.await("[data-condition=LEADING] .epoch", all -> all.size() == 1 && Long.parseLong(all.get(0)) > epoch);
-        browser.awaitText("#failover-summary", "took over", "served again");
+        browser.awaitText("#failover-summary", "took over", "The failover took");
         browser.await(".node:not(#node-" + leader + ") .chip", chips -> chips.size() == 8);
         browser.await("#timeline .bar.election", bars -> bars.size() >= 2);
         browser.screenshot("failover");
@@ -118,6 +119,17 @@ class LivePageTest {
         browser.awaitText("#node-" + killed + " .chip", "shard-");
         browser.await("#throughput-now", now -> now.get(0).matches("[1-9][\\d,]* writes/s"));
         browser.screenshot("healed");
+    }
+
+    private void restartingTheLeaderHandsOver() throws Exception {
+        List<String> before = browser.texts("#failover-summary");
+        int leader = leader();
+        browser.click(button(leader, "restart"));
+
+        browser.await("#failover-summary", summary -> !summary.equals(before));
+        browser.awaitText("#summary", "Healthy");
+        browser.awaitText("#node-" + leader + " .chip", "shard-");
+        browser.screenshot("handover");
     }
 
     private void namesStayTextAndFitANarrowWindow(int node) throws Exception {
