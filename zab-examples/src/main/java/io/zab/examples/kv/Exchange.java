@@ -2,6 +2,7 @@ package io.zab.examples.kv;
 
 import io.zab.examples.json.Json;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
@@ -72,7 +73,9 @@ final class Exchange {
                 KvRequest.parseQuery(query == null ? null : OpaquePaths.reveal(query)),
                 name -> joined(headers.getValuesList(name)),
                 NO_BODY,
-                Duration.ZERO);
+                Duration.ZERO,
+                endPoint.getRemoteSocketAddress() instanceof InetSocketAddress client
+                        && client.getAddress().isLoopbackAddress());
     }
 
     private static @Nullable String joined(List<String> values) {

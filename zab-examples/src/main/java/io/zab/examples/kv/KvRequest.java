@@ -17,6 +17,7 @@ public final class KvRequest {
     private final Function<String, @Nullable String> headers;
     private final byte[] body;
     private final Duration waited;
+    private final boolean fromLoopback;
 
     /** Creates a request whose only headers are its conditions. */
     public KvRequest(
@@ -34,7 +35,8 @@ public final class KvRequest {
                         ? ifMatch
                         : name.equalsIgnoreCase("If-None-Match") ? ifNoneMatch : null,
                 body,
-                Duration.ZERO);
+                Duration.ZERO,
+                false);
     }
 
     KvRequest(
@@ -43,18 +45,25 @@ public final class KvRequest {
             Map<String, String> query,
             Function<String, @Nullable String> headers,
             byte[] body,
-            Duration waited) {
+            Duration waited,
+            boolean fromLoopback) {
         this.method = method;
         this.path = path;
         this.query = query;
         this.headers = headers;
         this.body = body;
         this.waited = waited;
+        this.fromLoopback = fromLoopback;
     }
 
     /** Returns a copy with a body, for a request that has waited for memory. */
     KvRequest with(byte[] newBody, Duration newWaited) {
-        return new KvRequest(method, path, query, headers, newBody, newWaited);
+        return new KvRequest(method, path, query, headers, newBody, newWaited, fromLoopback);
+    }
+
+    /** Returns whether the client connected from a loopback address. */
+    boolean isFromLoopback() {
+        return fromLoopback;
     }
 
     /** Returns the method. A {@code HEAD} request appears as {@code GET}; the server omits the response's body. */
