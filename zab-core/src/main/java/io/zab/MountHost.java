@@ -44,6 +44,18 @@ public interface MountHost {
     int activeVersion();
 
     /**
+     * Returns whether this node leads, and the given voter or observer follows it and was heard from within a follower
+     * timeout. The default knows only the voters.
+     */
+    default boolean isFollowedBy(PeerId peer) {
+        return node().status().peers().stream()
+                .anyMatch(other -> other.id().equals(peer)
+                        && other.acknowledged() != null
+                        && other.lastContact() != null
+                        && other.lastContact().compareTo(timeouts().followerTimeout()) < 0);
+    }
+
+    /**
      * Proposes an encoded command. It waits, up to its deadline, until version {@code since} of the mount is active.
      *
      * @return completes with the state machine's result, or fails like {@link ZabNode#propose}

@@ -14,7 +14,8 @@ public interface MountListener extends NodeListener {
 
     /**
      * Called when the link to a peer was reset and a new connection to it was refused. Its process has probably ended,
-     * but a firewall or proxy can have the same effect.
+     * but a firewall or proxy can have the same effect. It is never called for an {@linkplain ZabNodeBuilder#observer()
+     * observer}, which has no port to refuse a connection.
      */
     default void onPeerGone(PeerId peer) {}
 

@@ -53,7 +53,7 @@ public final class NodeHealth {
 
     /**
      * Returns what a status alone shows. It does not show how far the other nodes are, so only a stopped node is safe
-     * to restart. Prefer {@link ZabNode#health()}.
+     * to restart. Nor does it tell an observer from a learner, so an observer is not ready. Prefer {@link ZabNode#health()}.
      */
     public static NodeHealth of(NodeStatus status) {
         Throwable failure = status.failure();
@@ -89,7 +89,7 @@ public final class NodeHealth {
     }
 
     /**
-     * Returns whether the node serves requests, is a voting member and is not closing.
+     * Returns whether the node serves requests, is a voting member or an observer, and is not closing.
      *
      * <p>The check does not wait for {@linkplain Mount mounts} to become active. That needs the mount on every node, so
      * a rolling upgrade that waited for it on the first node would never finish.
@@ -103,7 +103,8 @@ public final class NodeHealth {
      *
      * <p>Another node is counted if it is connected to this one, is a voting member, has the same leader, and has
      * stored what this node knew to be committed about two seconds ago. A node without a leader cannot tell, so the
-     * check fails. It always fails on a running node in a cluster of one or two, and always passes on a stopped node.
+     * check fails. It also fails during a voter change, and on a running voter in a cluster of one or two. It passes on
+     * a stopped node and on an observer.
      *
      * <p>The result reserves nothing. All nodes of a healthy cluster pass, so restart only one at a time.
      */

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import io.zab.Members;
 import io.zab.NodeHealth;
 import io.zab.NodeHealth.Check;
 import io.zab.NodeStatus;
@@ -19,13 +20,16 @@ final class HealthChecks {
     private static final int DEAD_TIMEOUTS = 60;
 
     private final Duration timeout;
+    private final boolean listens;
 
-    HealthChecks(Timeouts timeouts) {
+    HealthChecks(Timeouts timeouts, boolean listens) {
+        this.listens = listens;
         this.timeout = timeouts.followerTimeout();
     }
 
     /** @param statusAge the time since the protocol thread published the status */
-    NodeHealth check(NodeStatus status, Duration statusAge, ReplicaTracker.Progress progress, boolean closing) {
+    NodeHealth check(
+            NodeStatus status, Members members, Duration statusAge, ReplicaTracker.Progress progress, boolean closing) {
         NodeHealth basic = NodeHealth.of(status);
         if (!basic.live().ok()) {
             return basic;
@@ -36,11 +40,27 @@ final class HealthChecks {
             boolean dead = statusAge.compareTo(timeout.multipliedBy(DEAD_TIMEOUTS)) > 0;
             return new NodeHealth(dead ? blocked : basic.live(), blocked, blocked);
         }
-        Check ready = closing ? Check.failed("the node is closing") : basic.ready();
-        return new NodeHealth(basic.live(), ready, safeToRestart(status, progress));
+        boolean observer = members.observers().contains(status.id());
+        Check serving = observer && status.ready()
+                ? Check.passed("the node is an observer of peer " + status.leader() + " in epoch " + status.epoch())
+                : basic.ready();
+        Check ready = closing ? Check.failed("the node is closing") : serving;
+        return new NodeHealth(
+                basic.live(), ready, observer ? observerRestart(status) : voterRestart(status, members, progress));
     }
 
-    private Check safeToRestart(NodeStatus status, ReplicaTracker.Progress progress) {
+    private Check observerRestart(NodeStatus status) {
+        // A listening node without a leader may have been made a voter without knowing it.
+        return listens && !status.ready()
+                ? Check.failed(
+                        "the node cannot tell whether it is a voter, because it is not ready: " + status.missing())
+                : Check.passed("the node is an observer, so no quorum depends on it");
+    }
+
+    private Check voterRestart(NodeStatus status, Members members, ReplicaTracker.Progress progress) {
+        if (!members.pendingVoters().isEmpty()) {
+            return Check.failed("the voters are changing from " + members.voters() + " to " + members.pendingVoters());
+        }
         int voters = status.peers().size() + 1;
         int quorum = voters / 2 + 1;
         if (quorum == voters) {

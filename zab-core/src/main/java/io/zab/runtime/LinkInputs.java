@@ -6,6 +6,8 @@ import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Turns transport events into protocol inputs. Runs on the transport's threads and never blocks. */
@@ -13,9 +15,13 @@ final class LinkInputs implements LinkListener {
     private final RoundRunner rounds;
     private final PeerErrors peerErrors;
     private final MountEvents mountEvents;
+    private final DrawnId id;
     private final NodeLog log;
+    /** The linked peers that do not listen. */
+    private final Set<PeerId> dialOnly = ConcurrentHashMap.newKeySet();
 
-    LinkInputs(RoundRunner rounds, PeerErrors peerErrors, MountEvents mountEvents, NodeLog log) {
+    LinkInputs(RoundRunner rounds, PeerErrors peerErrors, MountEvents mountEvents, DrawnId id, NodeLog log) {
+        this.id = id;
         this.mountEvents = mountEvents;
         this.rounds = rounds;
         this.peerErrors = peerErrors;
@@ -29,6 +35,10 @@ final class LinkInputs implements LinkListener {
 
     @Override
     public void linkUp(long link, Hello hello, int level) {
+        if (!hello.listens()) {
+            dialOnly.add(hello.peer());
+        }
+        id.onLinkUp();
         mountEvents.onLinkUp(hello.peer());
         peerErrors.recordLinkUp(hello.peer());
         log.debug("link {} to peer {} is up", link, hello.peer());
@@ -56,8 +66,13 @@ final class LinkInputs implements LinkListener {
 
     @Override
     public void linkDown(PeerId from, long link, LinkLoss loss, String detail) {
-        mountEvents.onLinkDown(from, loss);
-        peerErrors.recordLinkDown(from, "the link broke: " + detail);
+        if (dialOnly.remove(from)) {
+            // It may never return, and it has no port at which its end could be detected.
+            peerErrors.forget(from);
+        } else {
+            mountEvents.onLinkDown(from, loss);
+            peerErrors.recordLinkDown(from, "the link broke: " + detail);
+        }
         log.debug("link {} to peer {} is down, {}: {}", link, from, loss, detail);
         rounds.deliver(peer -> peer.linkDown(from, link, loss + ": " + detail));
     }
@@ -72,5 +87,11 @@ final class LinkInputs implements LinkListener {
     @Override
     public void connectionRefused(PeerId peer) {
         mountEvents.onConnectionRefused(peer);
+    }
+
+    @Override
+    public void idInUse() {
+        id.onRefused();
+        rounds.deliver(id::stopUnlessFollowing);
     }
 }

@@ -147,6 +147,19 @@ public final class MemoryBudget {
         }
     }
 
+    /** Returns a warning if a leader's buffers can outgrow the heap with this many observers, or null. */
+    @Nullable
+    String checkObservers(int observers, long heapBytes) {
+        PeerSettings.Limits limits = limits();
+        long each = ARRAY_FACTOR * (limits.observerWindowBytes() + limits.observerCreditBytes() + 2 * largestBatch());
+        long needed = worstCaseBytes() + observers * each;
+        return needed <= heapBytes
+                ? null
+                : "if all " + observers + " observers are slow and busy at once, this leader's buffers can take "
+                        + needed / MIB + " MiB, but the heap is " + heapBytes / MIB
+                        + " MiB. Increase the heap (-Xmx) of the voters, or lower their memoryBudget(...)";
+    }
+
     /** An upper bound for one batch, including its headers and overhead. */
     private long largestBatch() {
         return Math.max(payloadBytesMax, FULL.batchBytesMax()) + 1024L;

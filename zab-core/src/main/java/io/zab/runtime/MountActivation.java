@@ -13,7 +13,7 @@ import java.util.TreeMap;
  *
  * <p>An announcement is the payload of a no-op record, which versions without mounts ignore. Announcements are not
  * replicated state, so a node repeats its own until its version is active. A peer's registration record erases its
- * announcements, because its new process may run other code.
+ * announcements, because its new process may run other code. Observers neither announce nor hold up an activation.
  *
  * <p>This class has no clock, thread or I/O. Confined to the protocol thread.
  */
@@ -38,17 +38,28 @@ final class MountActivation {
         }
     }
 
-    private final List<PeerId> voters;
     private final Map<Integer, Progress> mounts = new TreeMap<>();
+    private List<PeerId> voters;
 
     MountActivation(Collection<PeerId> voters, List<MountVersion> own) {
         this.voters = List.copyOf(voters);
         own.forEach(mount -> mounts.put(mount.id(), new Progress(mount)));
     }
 
+    /** Sets the nodes whose announcements are needed, and returns whether they have changed. */
+    boolean setVoters(Collection<PeerId> current) {
+        List<PeerId> next = List.copyOf(current);
+        if (next.equals(voters)) {
+            return false;
+        }
+        voters = next;
+        mounts.values().forEach(mount -> mount.announced.keySet().retainAll(next));
+        return true;
+    }
+
     void onAnnouncement(PeerId peer, MountVersion announced) {
         Progress mount = mounts.get(announced.id());
-        if (mount != null && mount.own.name().equals(announced.name())) {
+        if (mount != null && voters.contains(peer) && mount.own.name().equals(announced.name())) {
             mount.announced.put(peer, announced.version());
         }
     }

@@ -5,13 +5,16 @@ import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.Peer;
+import io.zab.protocol.PeerMembers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -115,6 +118,9 @@ final class MountGate implements ApplyThread.Announcements {
 
     /** Once per round, after all inputs. */
     void advance(Peer peer, NodeEffects effects, long now) {
+        if (!allActive) {
+            followVoters(board.peer().members());
+        }
         if (!held.isEmpty()) {
             releaseHeld(peer, effects, now);
         }
@@ -122,12 +128,23 @@ final class MountGate implements ApplyThread.Announcements {
             warnAtNanos = now + WARN_AFTER_NANOS; // Time without a leader is not the fault of a missing mount.
             return;
         }
-        activation.poll(now).forEach(proposal -> propose(proposal, now));
+        if (!board.isObserver()) {
+            activation.poll(now).forEach(proposal -> propose(proposal, now));
+        }
         if (now - warnAtNanos >= 0) {
             warnAtNanos = now + 6 * WARN_AFTER_NANOS;
             activation
                     .pending()
                     .forEach(mount -> log.warn(activation.describeMissing(mount.id(), mount.version()), null));
+        }
+    }
+
+    /** During a change, both the old and the new voters must have a mount, because either set may end up deciding. */
+    private void followVoters(PeerMembers members) {
+        Set<PeerId> voters = new TreeSet<>(members.voters());
+        voters.addAll(members.pendingVoters());
+        if (activation.setVoters(voters)) {
+            publishMissing();
         }
     }
 

@@ -78,7 +78,7 @@ final class Node implements ZabNode, DriverControl {
             ClusterAdmin admin) {
         this.admin = admin;
         this.events = events;
-        this.health = new HealthChecks(config.timeouts());
+        this.health = new HealthChecks(config.timeouts(), config.addresses().containsKey(config.self()));
         this.mounts = mounts;
         this.mountEvents = mountEvents;
         this.hasStateMachine = config.stateMachine() != null;
@@ -220,7 +220,8 @@ final class Node implements ZabNode, DriverControl {
 
     @Override
     public NodeHealth health() {
-        return health.check(status(), board.age(), board.replicas().progress(), closing.get());
+        return health.check(
+                status(), board.members(), board.age(), board.replicas().progress(), closing.get());
     }
 
     @Override

@@ -50,7 +50,7 @@ public record NodeConfig(
         List<MountSpec> mounts,
         int level,
         boolean idDrawn) {
-    private static final int OBSERVER_ID_MIN = 32_768;
+    static final int OBSERVER_ID_MIN = 32_768;
     private static final Duration DISCOVERY = Duration.ofSeconds(1);
     private static final Duration SYNC = Duration.ofSeconds(1);
     private static final Duration FINALIZE_WAIT = Duration.ofMillis(25);
@@ -72,6 +72,33 @@ public record NodeConfig(
                 return id;
             }
         }
+    }
+
+    NodeConfig withSelf(PeerId id) {
+        return new NodeConfig(
+                cluster,
+                id,
+                addresses,
+                disk,
+                transport,
+                stateMachine,
+                priority,
+                timeouts,
+                proposeTimeout,
+                payloadBytesMax,
+                outstandingRequestsMax,
+                outstandingBytesMax,
+                memory,
+                waitForRoom,
+                snapshotTransactions,
+                snapshotLogBytes,
+                segmentBytes,
+                diskReserveBytes,
+                callbackExecutor,
+                listener,
+                mounts,
+                level,
+                idDrawn);
     }
 
     PeerSettings peerSettings(BootId boot) {

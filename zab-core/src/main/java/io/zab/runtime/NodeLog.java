@@ -137,6 +137,10 @@ final class NodeLog {
         int suppressed;
         synchronized (lastWarnings) {
             long now = System.nanoTime();
+            if (lastWarnings.size() >= KINDS_MAX && !lastWarnings.containsKey(kind)) {
+                // Kinds name peers, and observers come and go.
+                lastWarnings.values().removeIf(last -> now - last.atNanos >= REPEAT_NANOS);
+            }
             String key = lastWarnings.size() < KINDS_MAX || lastWarnings.containsKey(kind) ? kind : "";
             LastWarning before = lastWarnings.get(key);
             if (before != null && now - before.atNanos < REPEAT_NANOS) {

@@ -1,6 +1,7 @@
 package io.zab.runtime;
 
 import io.zab.MountHost;
+import io.zab.PeerId;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.Zxid;
@@ -15,8 +16,10 @@ final class NodeMountHost implements MountHost {
     private final Node node;
     private final NodeConfig config;
     private final MountGate gate;
+    private final StatusBoard board;
 
-    NodeMountHost(int id, Node node, NodeConfig config, MountGate gate) {
+    NodeMountHost(int id, Node node, NodeConfig config, MountGate gate, StatusBoard board) {
+        this.board = board;
         this.id = id;
         this.node = node;
         this.config = config;
@@ -46,6 +49,11 @@ final class NodeMountHost implements MountHost {
     @Override
     public int activeVersion() {
         return gate.activeVersion(id);
+    }
+
+    @Override
+    public boolean isFollowedBy(PeerId peer) {
+        return board.isFollowedBy(peer, config.timeouts().followerTimeout());
     }
 
     @Override

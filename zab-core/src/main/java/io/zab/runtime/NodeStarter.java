@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Assembles a node: opens the store and the transport, and starts the threads. A failure undoes the earlier steps. */
 public final class NodeStarter {
+    /** With 128 observers, one id in 256 is taken. */
+    private static final int ID_ATTEMPTS_MAX = 8;
+
     private final NodeConfig config;
     private final Store store;
     private final Recovered recovered;
@@ -73,24 +76,39 @@ public final class NodeStarter {
      * @throws StartException if the settings differ from those the cluster was bootstrapped with, or the transport
      *     cannot be opened
      */
-    public static ZabNode start(NodeConfig config) {
+    public static ZabNode start(NodeConfig given) {
         RuntimeMark.load();
-        Store store = Stores.open(config);
-        try {
-            return new NodeStarter(config, store).assemble();
-        } catch (Throwable t) {
-            closeQuietly(store, t);
-            throw t;
+        NodeConfig config = given.idDrawn() ? Stores.withStoredId(given) : given;
+        for (int attempt = 0; attempt < ID_ATTEMPTS_MAX; attempt++) {
+            Store store = Stores.open(config);
+            try {
+                ZabNode node = new NodeStarter(config, store).assemble();
+                if (node != null) {
+                    return node;
+                }
+            } catch (Throwable t) {
+                closeQuietly(store, t);
+                throw t;
+            }
+            config = Stores.withNewId(config, store);
         }
+        throw new StartException("Cannot start an observer of cluster \"" + config.cluster() + "\": the voters refused "
+                + ID_ATTEMPTS_MAX + " random ids as being in use. Check their logs, or set id(...)");
     }
 
-    private ZabNode assemble() {
+    /** Returns null, having used neither the state machine nor a mount, if the voters refuse a drawn id. */
+    private @Nullable ZabNode assemble() {
+        if (config.idDrawn()
+                && recovered.configurations().stream()
+                        .anyMatch(entry -> entry.configuration().voters().containsKey(config.self()))) {
+            throw Stores.notAnObservers(config);
+        }
         String contradiction = FormedWith.contradiction(config.peerSettings(boot), recovered.configurations());
         if (contradiction != null) {
             throw new StartException("Cannot start peer " + config.self() + " of cluster \"" + config.cluster() + "\": "
                     + contradiction);
         }
-        if (config.addresses().size() == 2) {
+        if (config.level() == 1 && config.addresses().size() == 2) {
             log.warn(
                     "the cluster has two voters, so it tolerates no failure: it stops serving if either node is down."
                             + " Use three nodes to tolerate one failure",
@@ -100,13 +118,19 @@ public final class NodeStarter {
         if (!JvmWarmup.run(config.peerSettings(boot))) {
             log.debug("the JVM warm-up did not complete; the first leadership of this process will be slower to start");
         }
+        DrawnId id = new DrawnId(config.idDrawn(), stop);
         Endpoint endpoint = config.transport()
                 .open(
                         hello(),
                         config.addresses(),
-                        new LinkInputs(rounds, board.peerErrors(), mountEvents, log),
+                        new LinkInputs(rounds, board.peerErrors(), mountEvents, id, log),
                         config.level());
         try {
+            if (id.awaitRefusal()) {
+                log.info("another node has this id, so this observer chooses another one");
+                endpoint.close();
+                return null;
+            }
             return assemble(endpoint);
         } catch (Throwable t) {
             endpoint.close();
@@ -192,6 +216,7 @@ public final class NodeStarter {
                         warning -> log.warnRateLimited("apply stall", warning)),
                 mounts,
                 mountEvents,
+                new MembershipLog(config, log),
                 config.timeouts().heartbeat().toNanos());
         NodeThreads threads = new NodeThreads(protocol, logThread, applyThread, own, callbacks, snapshots, stop, log);
         RequestAdmission admission =
@@ -237,7 +262,7 @@ public final class NodeStarter {
 
     private void startMounts(Node node) {
         for (MountSpec mount : config.mounts()) {
-            MountHost host = new NodeMountHost(mount.id(), node, config, mounts);
+            MountHost host = new NodeMountHost(mount.id(), node, config, mounts, board);
             mount.attach().accept(host);
             mount.listener().onStart(host);
         }

@@ -4,6 +4,8 @@ import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.message.Message;
 import io.zab.protocol.PeerStatus;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -12,10 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Records why each other peer is unreachable and, on a leader, why it was rejected. Thread-safe. */
 final class PeerErrors {
+    /** The most errors to keep of peers that are not voters, such as a stream of refused observers. */
+    private static final int STRANGERS_MAX = 16;
+
     private record Rejected(Message.Rejection reason, String why) {}
 
     private final Set<PeerId> linked = new TreeSet<>();
-    private final Map<PeerId, String> links = new TreeMap<>();
+    /** In the order of their first error. */
+    private final Map<PeerId, String> links = new LinkedHashMap<>();
+
     private @Nullable String unidentifiedError;
 
     /** On a leader: the peers that it rejected and that have not had a session since. */
@@ -38,6 +45,11 @@ final class PeerErrors {
         links.put(peer, reason);
     }
 
+    synchronized void forget(PeerId peer) {
+        linked.remove(peer);
+        links.remove(peer);
+    }
+
     synchronized void recordLinkUp(PeerId peer) {
         linked.add(peer);
         links.remove(peer);
@@ -48,15 +60,25 @@ final class PeerErrors {
         rejections.put(peer, new Rejected(reason, detail));
     }
 
-    /** Drops stale rejections. Only a leader rejects peers, and a peer that has acknowledged a record has a session. */
-    synchronized void clearRejections(PeerStatus self) {
+    /** Drops stale errors. Only a leader rejects peers, and a peer that has acknowledged a record has a session. */
+    synchronized void dropStale(PeerStatus self) {
+        if (links.size() > STRANGERS_MAX) {
+            List<PeerId> strangers =
+                    links.keySet().stream().filter(id -> !isVoter(id, self)).toList();
+            strangers.subList(0, Math.max(0, strangers.size() - STRANGERS_MAX)).forEach(links::remove);
+        }
         if (self.role() != Role.LEADING) {
             rejections.clear();
         } else if (!rejections.isEmpty()) {
             self.peers().stream()
                     .filter(other -> other.acknowledged() != null)
                     .forEach(other -> rejections.remove(other.peer()));
+            rejections.keySet().removeIf(id -> !isVoter(id, self));
         }
+    }
+
+    private static boolean isVoter(PeerId id, PeerStatus self) {
+        return self.peers().stream().anyMatch(other -> other.peer().equals(id));
     }
 
     /** Returns the peer's rejection and connection error, or null. Both apply if a rejected peer then stops. */

@@ -44,6 +44,7 @@ final class ProtocolThread implements Runnable {
     private final ApplyStallMonitor stalls;
     private final MountGate mounts;
     private final MountEvents mountEvents;
+    private final MembershipLog membership;
 
     private long statusNanos;
     private long missingNanos;
@@ -68,7 +69,9 @@ final class ProtocolThread implements Runnable {
             ApplyStallMonitor stalls,
             MountGate mounts,
             MountEvents mountEvents,
+            MembershipLog membership,
             long heartbeatNanos) {
+        this.membership = membership;
         this.stalls = stalls;
         this.mounts = mounts;
         this.mountEvents = mountEvents;
@@ -138,21 +141,17 @@ final class ProtocolThread implements Runnable {
         if (effects.hasEvents() || inputs.isEmpty() || now - statusNanos >= STATUS_NANOS) {
             statusNanos = now;
             publish(stalls.check(disk.check(peer.status(), now)), now);
-            board.replicas().update(peer, board.peer(), now);
+            board.replicas().update(peer, board.peer(), board.isObserver(), now);
             log.events().checkStalls(disk.isStalled(), stalls.isStalled());
         }
         return peer.isWaitingForApply();
     }
 
     private void publish(PeerStatus status, long now) {
-        if (status.counts() != board.peer().counts()) {
-            log.info(
-                    status.counts()
-                            ? "this node is a voting member as of " + status.committed()
-                            : "this node is a learner, because its data directory is not the one registered"
-                                    + " for this peer. It replicates from the leader and serves requests, and becomes"
-                                    + " a voting member once the leader has registered the directory");
-        }
+        membership.update(board.peer(), status);
+        boolean observed =
+                status.role() == Role.LEADING && !status.members().observers().isEmpty();
+        board.publishObservers(observed ? peer.observers() : List.of(), now);
         publishAndNotify(status, now);
         if (status.ready()) {
             missingNanos = now;

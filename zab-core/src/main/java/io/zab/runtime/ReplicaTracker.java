@@ -47,7 +47,7 @@ final class ReplicaTracker {
         return progress;
     }
 
-    void update(Peer peer, PeerStatus status, long now) {
+    void update(Peer peer, PeerStatus status, boolean observer, long now) {
         if (!status.established()) {
             progress = UNKNOWN;
             return;
@@ -68,6 +68,7 @@ final class ReplicaTracker {
             reported = Zxid.NONE;
         }
         if (status.role() == Role.FOLLOWING
+                && !observer
                 && now - reportedNanos >= REPORT_NANOS
                 && !status.durable().equals(reported)) {
             reportedNanos = now;

@@ -37,7 +37,10 @@ final class StatusBoard {
 
     private record Published(PeerStatus peer, long atNanos) {}
 
+    private record Observers(List<PeerStatus.Other> all, long atNanos) {}
+
     private volatile Published published;
+    private volatile Observers observers = new Observers(List.of(), 0);
     private volatile Zxid applied;
     private volatile @Nullable Throwable failure;
 
@@ -69,10 +72,15 @@ final class StatusBoard {
     void publish(PeerStatus peer, long nowNanos) {
         PeerStatus before = published.peer;
         published = new Published(peer, nowNanos);
-        peerErrors.clearRejections(peer);
+        peerErrors.dropStale(peer);
         if (before.ready() != peer.ready() || before.role() != peer.role()) {
             signal();
         }
+    }
+
+    /** Publishes the progress of a leader's observers. Protocol thread. */
+    void publishObservers(List<PeerStatus.Other> all, long nowNanos) {
+        observers = new Observers(all, nowNanos);
     }
 
     /** Publishes the last applied zxid. Apply thread. */
@@ -132,6 +140,29 @@ final class StatusBoard {
 
     static Members membersOf(PeerMembers members) {
         return Members.of(members.voters(), members.pendingVoters(), members.observers(), members.level());
+    }
+
+    /** Returns whether this node is in neither the current nor a pending set of voters. */
+    boolean isObserver() {
+        return published.peer.members().observers().contains(self);
+    }
+
+    /** Returns whether a voter or observer follows this node and was heard from within the given time. */
+    boolean isFollowedBy(PeerId id, Duration within) {
+        Published voters = published;
+        Observers others = observers;
+        long since = System.nanoTime() - within.toNanos();
+        return follows(id, voters.peer.peers(), voters.atNanos - since)
+                || follows(id, others.all, others.atNanos - since);
+    }
+
+    private static boolean follows(PeerId id, List<PeerStatus.Other> peers, long silenceMaxNanos) {
+        return peers.stream()
+                .anyMatch(other -> other.peer().equals(id)
+                        && other.acknowledged() != null
+                        && other.connected()
+                        && other.silentNanos() >= 0
+                        && other.silentNanos() < silenceMaxNanos);
     }
 
     PeerErrors peerErrors() {

@@ -1,9 +1,11 @@
 package io.zab.runtime;
 
 import io.zab.DataDirectoryException;
+import io.zab.PeerId;
 import io.zab.message.StorageId;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskStore;
+import io.zab.storage.ObserverIdentity;
 import io.zab.storage.Store;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -11,6 +13,10 @@ import java.util.UUID;
 
 /** Opens data directories. */
 final class Stores {
+    private interface DiskAction<T> {
+        T run(Disk disk) throws IOException;
+    }
+
     private Stores() {}
 
     /**
@@ -19,17 +25,64 @@ final class Stores {
      * @throws DataDirectoryException if the data directory cannot be used
      */
     static Store open(NodeConfig config) {
-        Disk disk = (Disk) config.disk();
-        String owner = "peer " + config.self() + " of cluster \"" + config.cluster() + "\" in process "
+        return use(
+                config,
+                disk -> DiskStore.open(
+                        disk,
+                        owner(config),
+                        config.cluster(),
+                        config.self(),
+                        Stores::newStorageId,
+                        config.segmentBytes()));
+    }
+
+    /**
+     * Returns an observer's settings with the id that its directory holds, or unchanged if the directory is new.
+     *
+     * @throws DataDirectoryException if no observer can have chosen that id
+     */
+    static NodeConfig withStoredId(NodeConfig config) {
+        NodeConfig stored = use(config, disk -> {
+            PeerId id = ObserverIdentity.read(disk);
+            return id == null ? config : config.withSelf(id);
+        });
+        if (stored.self().value() < NodeConfig.OBSERVER_ID_MIN
+                || config.addresses().containsKey(stored.self())) {
+            throw notAnObservers(stored);
+        }
+        return stored;
+    }
+
+    static DataDirectoryException notAnObservers(NodeConfig config) {
+        return new DataDirectoryException(((Disk) config.disk()).describe() + " belongs to peer " + config.self()
+                + ", but this node is an observer that chooses its own id. Give it an empty directory, or set id("
+                + config.self() + ")");
+    }
+
+    /** Closes an observer's store, gives its directory another random id, and returns the settings with that id. */
+    static NodeConfig withNewId(NodeConfig config, Store store) {
+        NodeConfig next =
+                config.withSelf(NodeConfig.drawObserverId(config.addresses().keySet()));
+        return use(config, disk -> {
+            store.close();
+            ObserverIdentity.reassign(disk, owner(next), config.cluster(), config.self(), next.self(), newStorageId());
+            return next;
+        });
+    }
+
+    private static StorageId newStorageId() {
+        return new StorageId(UUID.randomUUID());
+    }
+
+    private static String owner(NodeConfig config) {
+        return "peer " + config.self() + " of cluster \"" + config.cluster() + "\" in process "
                 + ProcessHandle.current().pid();
+    }
+
+    private static <T> T use(NodeConfig config, DiskAction<T> action) {
+        Disk disk = (Disk) config.disk();
         try {
-            return DiskStore.open(
-                    disk,
-                    owner,
-                    config.cluster(),
-                    config.self(),
-                    () -> new StorageId(UUID.randomUUID()),
-                    config.segmentBytes());
+            return action.run(disk);
         } catch (ClosedByInterruptException e) {
             throw new DataDirectoryException(
                     "The thread was interrupted while it opened the data directory " + disk.describe() + " of peer "

@@ -1,8 +1,6 @@
 package io.zab.transport;
 
-import io.zab.PeerAddress;
 import io.zab.PeerId;
-import io.zab.StartException;
 import io.zab.message.Message;
 import io.zab.transport.NetworkFaults.Pair;
 import java.time.Duration;
@@ -14,8 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +26,8 @@ import org.slf4j.LoggerFactory;
  * network.heal();
  * }</pre>
  *
- * <p>It provides all guarantees of {@link Transport} and ignores addresses. Its methods are thread-safe and do not
+ * <p>It provides all guarantees of {@link Transport} at both feature levels, but does not limit the number of dial-only
+ * peers. It ignores hosts and ports: knowing a peer's id stands for knowing its address. Its methods are thread-safe and do not
  * block. One thread delivers all messages. That thread runs only while an endpoint is open, so the network itself needs
  * no closing.
  */
@@ -61,6 +58,11 @@ public final class InMemoryNetwork {
     /** Returns the transport for the peer with the given id. */
     public Transport transport(int id) {
         return new MemoryTransport(this, PeerId.of(id));
+    }
+
+    /** Returns a transport for any number of peers with any ids, such as observers that choose their own. */
+    public Transport transport() {
+        return new MemoryTransport(this, null);
     }
 
     /**
@@ -98,7 +100,7 @@ public final class InMemoryNetwork {
         synchronized (lock) {
             faults.heal();
             for (MemoryLink link : links.values()) {
-                for (MemoryLane lane : List.of(link.lowToHigh, link.highToLow)) {
+                for (MemoryLane lane : link.lanes()) {
                     deliverHeldBack(link, lane);
                 }
             }
@@ -166,7 +168,7 @@ public final class InMemoryNetwork {
      */
     private void rescheduleHandshakes() {
         links.forEach((pair, link) -> {
-            for (MemoryLane lane : List.of(link.lowToHigh, link.highToLow)) {
+            for (MemoryLane lane : link.lanes()) {
                 if (lane.resetIfUnused()) {
                     timeline.at(lane.reserveArrivalTime(faults.delayNanos(pair)), () -> deliver(link, lane));
                 }
@@ -176,23 +178,20 @@ public final class InMemoryNetwork {
 
     // ---- Called by endpoints
 
-    MemoryEndpoint open(
-            PeerId peer, Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
-        if (!hello.get().peer().equals(peer)) {
-            throw new StartException("This is the in-memory transport of peer " + peer + ", but it was opened by peer "
-                    + hello.get().peer() + ". Give each node network.transport(its own id)");
-        }
-        MemoryEndpoint opened = new MemoryEndpoint(this, peer, hello, new TreeSet<>(addresses.keySet()), listener);
+    void open(MemoryEndpoint opened) {
         timeline.retain();
         synchronized (lock) {
-            endpoints.computeIfAbsent(peer, any -> new ArrayList<>()).add(opened);
-            if (peerAt(peer) == opened) {
+            MemoryEndpoint holder = peerAt(opened.peer);
+            // An observer that every voter refuses does not keep a listening peer from its id.
+            boolean displaces = holder != null && opened.listens && !holder.listens && countLinks(holder) == 0;
+            List<MemoryEndpoint> all = endpoints.computeIfAbsent(opened.peer, any -> new ArrayList<>());
+            all.add(displaces ? 0 : all.size(), opened);
+            if (peerAt(opened.peer) == opened) {
                 connectAll(opened);
             } else {
-                refuseSecondProcess(opened);
+                opened.others.forEach(other -> refuseSecondProcess(opened, other));
             }
         }
-        return opened;
     }
 
     void send(MemoryEndpoint from, PeerId to, long number, Message message) {
@@ -262,7 +261,7 @@ public final class InMemoryNetwork {
 
     private void closeLinks(MemoryEndpoint endpoint) {
         for (MemoryLink link : List.copyOf(links.values())) {
-            if (link.lowToHigh.from == endpoint || link.lowToHigh.to == endpoint) {
+            if (link.hasEnd(endpoint)) {
                 String detail = "peer " + endpoint.peer + " closed its endpoint";
                 boolean low = endpoint == link.lowToHigh.from;
                 breakLink(
@@ -334,15 +333,24 @@ public final class InMemoryNetwork {
         }
     }
 
-    private void refuseSecondProcess(MemoryEndpoint newcomer) {
-        String reason = "a second process with the id " + newcomer.peer + " is refused while the first one lives. "
-                + "Two peers must never share an id: correct id(...), or stop one of them";
-        for (PeerId other : newcomer.others) {
-            MemoryEndpoint refusing = peerAt(other);
-            if (refusing != null) {
-                reportUnreachable(refusing, newcomer.peer, reason);
-                reportUnreachable(newcomer, other, "peer " + other + " refused this peer: " + reason);
-            }
+    private long countLinks(MemoryEndpoint endpoint) {
+        return links.values().stream().filter(link -> link.hasEnd(endpoint)).count();
+    }
+
+    private void refuseSecondProcess(MemoryEndpoint newcomer, PeerId other) {
+        MemoryEndpoint refusing = peerAt(other);
+        if (refusing != null) {
+            String reason = "a second process with the id " + newcomer.peer + " is refused while the first one lives. "
+                    + "Two peers must never share an id: correct id(...), or stop one of them";
+            reportUnreachable(refusing, newcomer.peer, reason);
+            reportUnreachable(newcomer, other, "peer " + other + " refused this peer: " + reason);
+            reportIdInUse(newcomer);
+        }
+    }
+
+    private void reportIdInUse(MemoryEndpoint refused) {
+        if (!refused.listens) {
+            timeline.soon(() -> refused.notifyListener(LinkListener::idInUse));
         }
     }
 
@@ -370,7 +378,7 @@ public final class InMemoryNetwork {
                             link.helloOfReceiver(lane).heartbeat().toNanos());
         }
         if (up) {
-            lane.to.notifyListener(to -> to.linkUp(lane.linkOfReceiver, link.helloOfSender(lane)));
+            lane.to.notifyListener(to -> to.linkUp(lane.linkOfReceiver, link.helloOfSender(lane), link.level()));
         }
         if (heard) {
             lane.to.notifyListener(to -> to.heard(lane.from.peer, lane.linkOfReceiver));
@@ -391,8 +399,9 @@ public final class InMemoryNetwork {
         // Get the hellos without the lock, because the node may take its own locks to build them.
         Hello helloOfLow = parties.low.hello.get();
         Hello helloOfHigh = parties.high.hello.get();
-        String byLow = Hello.whyNotLinked(helloOfLow, helloOfHigh);
-        String byHigh = Hello.whyNotLinked(helloOfHigh, helloOfLow);
+        int level = Math.min(parties.low.level, parties.high.level);
+        String byLow = Hello.whyNotLinked(helloOfLow, helloOfHigh, level);
+        String byHigh = Hello.whyNotLinked(helloOfHigh, helloOfLow, level);
         synchronized (lock) {
             if (!parties.equals(connectableParties(pair))) {
                 return;
@@ -406,6 +415,9 @@ public final class InMemoryNetwork {
             } else {
                 reportRefusal(parties.low, parties.high, byLow);
                 reportRefusal(parties.high, parties.low, byHigh);
+                if (helloOfLow.collidesWith(helloOfHigh) || helloOfHigh.collidesWith(helloOfLow)) {
+                    reportIdInUse(parties.low.listens ? parties.high : parties.low);
+                }
                 // Retry, because a hello can change, for example when the cluster identity becomes known.
                 long wait = refusalNanos.merge(
                         pair, REDIAL_NANOS, (before, first) -> Math.min(REDIAL_NANOS_MAX, before * 2));
@@ -416,9 +428,15 @@ public final class InMemoryNetwork {
 
     private void link(Pair pair, MemoryLink link) {
         links.put(pair, link);
-        for (MemoryLane lane : List.of(link.lowToHigh, link.highToLow)) {
+        for (MemoryLane lane : link.lanes()) {
             timeline.at(lane.reserveArrivalTime(faults.delayNanos(pair)), () -> deliver(link, lane));
+            for (MemoryEndpoint twin : endpoints.getOrDefault(lane.from.peer, List.of())) {
+                if (twin != lane.from && !twin.listens && twin.dials(lane.to)) {
+                    refuseSecondProcess(twin, lane.to.peer);
+                }
+            }
         }
+        AddressExchange.onLink(link, links.values(), this::connectSoon);
     }
 
     private @Nullable Parties connectableParties(Pair pair) {
@@ -427,16 +445,21 @@ public final class InMemoryNetwork {
         if (low == null || high == null) {
             MemoryEndpoint open = low != null ? low : high;
             PeerId absent = low != null ? pair.high() : pair.low();
-            if (open != null && !faults.isCut(pair) && !faults.isSilent(pair)) {
-                timeline.soon(() -> open.notifyListener(to -> to.connectionRefused(absent)));
+            refusalNanos.remove(pair);
+            if (open != null && open.others.contains(absent)) {
+                if (!faults.isCut(pair) && !faults.isSilent(pair)) {
+                    timeline.soon(() -> open.notifyListener(to -> to.connectionRefused(absent)));
+                }
+                reportUnreachable(open, absent, "peer " + absent + " is not open in this in-memory network");
             }
-            reportUnreachable(low, pair.high(), "peer " + pair.high() + " is not open in this in-memory network");
-            reportUnreachable(high, pair.low(), "peer " + pair.low() + " is not open in this in-memory network");
+            return null;
+        }
+        if (!low.dials(high) && !high.dials(low)) {
             return null;
         }
         if (faults.isCut(pair)) {
-            reportUnreachable(low, pair.high(), "the network to peer " + pair.high() + " is cut");
-            reportUnreachable(high, pair.low(), "the network to peer " + pair.low() + " is cut");
+            reportUnreachable(high.listens ? low : null, pair.high(), "the network to peer " + pair.high() + " is cut");
+            reportUnreachable(low.listens ? high : null, pair.low(), "the network to peer " + pair.low() + " is cut");
             return null;
         }
         return faults.isSilent(pair) || links.containsKey(pair) ? null : new Parties(low, high);

@@ -18,7 +18,11 @@ final class MemoryEndpoint implements Endpoint {
 
     final PeerId peer;
     final Supplier<Hello> hello;
+    final int level;
+    final boolean listens;
+    /** The peers whose addresses this one knows: listed or learned. Guarded by the network's lock. */
     final SortedSet<PeerId> others;
+
     private final InMemoryNetwork network;
     private final LinkListener listener;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -37,12 +41,14 @@ final class MemoryEndpoint implements Endpoint {
             PeerId peer,
             Supplier<Hello> hello,
             SortedSet<PeerId> others,
-            LinkListener listener) {
+            LinkListener listener,
+            int level) {
         this.network = network;
         this.peer = peer;
         this.hello = hello;
         this.others = others;
-        others.remove(peer);
+        this.level = level;
+        this.listens = others.remove(peer) || level == 1;
         this.listener = listener;
     }
 
@@ -59,6 +65,15 @@ final class MemoryEndpoint implements Endpoint {
     @Override
     public void close() {
         network.close(this);
+    }
+
+    /** Returns whether this peer connects to {@code other}. Called with the network's lock held. */
+    boolean dials(MemoryEndpoint other) {
+        return other.listens && (others.contains(other.peer) || level == 1 && other.level == 1);
+    }
+
+    boolean isClosed() {
+        return closed.getCount() == 0;
     }
 
     /** Calls the listener. Must run on the network's thread. */

@@ -1,5 +1,7 @@
 package io.zab.transport;
 
+import java.util.List;
+
 /** A link of an {@link InMemoryNetwork}: one lane per direction and both hellos. Guarded by the network's lock. */
 final class MemoryLink {
     final MemoryLane lowToHigh;
@@ -21,6 +23,18 @@ final class MemoryLink {
         this.highToLow = new MemoryLane(high, linkOfHigh, low, linkOfLow);
         this.helloOfLow = helloOfLow;
         this.helloOfHigh = helloOfHigh;
+    }
+
+    int level() {
+        return Math.min(lowToHigh.from.level, lowToHigh.to.level);
+    }
+
+    List<MemoryLane> lanes() {
+        return List.of(lowToHigh, highToLow);
+    }
+
+    boolean hasEnd(MemoryEndpoint endpoint) {
+        return endpoint == lowToHigh.from || endpoint == lowToHigh.to;
     }
 
     /** Returns the lane on which {@code endpoint} sends. */

@@ -48,7 +48,7 @@ public interface Transport extends AutoCloseable {
      * <ul>
      *   <li>A peer that is not in its own {@code addresses} is <em>dial-only</em>. It opens no port and connects to every
      *       listening peer that it knows. The other side forgets it when the link breaks.
-     *   <li>A listening peer accepts peers that are not in its {@code addresses}, and a bounded number of dial-only ones.
+     *   <li>A listening peer accepts peers that are not in its {@code addresses}. It may limit their number.
      *   <li>Peers learn the addresses of listening peers from each other, so one live address is enough to find all.
      *   <li>A dial-only peer that is refused because another peer has its id is told through
      *       {@link LinkListener#idInUse}.

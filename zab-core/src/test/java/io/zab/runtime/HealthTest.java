@@ -3,6 +3,7 @@ package io.zab.runtime;
 import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.Members;
 import io.zab.NodeHealth;
 import io.zab.NodeStatus;
 import io.zab.PeerId;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Timeout;
 class HealthTest {
     private static final Zxid COMMIT = Zxid.of(4, 100);
     private static final Duration NOW = Duration.ZERO;
-    private static final HealthChecks CHECKS = new HealthChecks(Timeouts.defaults());
+    private static final HealthChecks CHECKS = new HealthChecks(Timeouts.defaults(), true);
+    private static final Members NO_OBSERVERS = Members.of(List.of(), List.of(), List.of(), 1);
 
     private static void awaitSafe(TestCluster cluster, List<Integer> ids) {
         ids.forEach(id -> cluster.await(
@@ -133,8 +135,8 @@ class HealthTest {
 
     @Test
     void learnerAndClosingNodeAreLiveButNotReady() {
-        NodeHealth learner = CHECKS.check(status(false), NOW, progress(Map.of()), false);
-        NodeHealth closing = CHECKS.check(status(true), NOW, progress(Map.of()), true);
+        NodeHealth learner = CHECKS.check(status(false), NO_OBSERVERS, NOW, progress(Map.of()), false);
+        NodeHealth closing = CHECKS.check(status(true), NO_OBSERVERS, NOW, progress(Map.of()), true);
 
         assertThat(List.of(learner, closing))
                 .allMatch(health -> health.live().ok() && !health.ready().ok());
@@ -143,8 +145,8 @@ class HealthTest {
 
     @Test
     void blockedProtocolThreadFailsReadinessLongBeforeLiveness() {
-        NodeHealth soon = CHECKS.check(status(true), Duration.ofSeconds(6), progress(Map.of()), false);
-        NodeHealth late = CHECKS.check(status(true), Duration.ofSeconds(61), progress(Map.of()), false);
+        NodeHealth soon = CHECKS.check(status(true), NO_OBSERVERS, Duration.ofSeconds(6), progress(Map.of()), false);
+        NodeHealth late = CHECKS.check(status(true), NO_OBSERVERS, Duration.ofSeconds(61), progress(Map.of()), false);
 
         assertThat(soon.ready().ok()).isFalse();
         assertThat(soon.live().ok()).isTrue();
@@ -152,7 +154,7 @@ class HealthTest {
     }
 
     private static NodeHealth.Check safe(NodeStatus status, Map<Integer, Zxid> stored) {
-        return CHECKS.check(status, NOW, progress(stored), false).safeToRestart();
+        return CHECKS.check(status, NO_OBSERVERS, NOW, progress(stored), false).safeToRestart();
     }
 
     private static ReplicaTracker.Progress progress(Map<Integer, Zxid> stored) {

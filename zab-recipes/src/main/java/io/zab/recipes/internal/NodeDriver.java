@@ -163,12 +163,7 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
 
     @Override
     public boolean isReachable(int peer) {
-        Duration timeout = host().timeouts().followerTimeout();
-        return host().node().status().peers().stream()
-                .anyMatch(other -> other.id().value() == peer
-                        && other.acknowledged() != null
-                        && other.lastContact() != null
-                        && other.lastContact().compareTo(timeout) < 0);
+        return host().isFollowedBy(PeerId.of(peer));
     }
 
     // ---- Timer thread

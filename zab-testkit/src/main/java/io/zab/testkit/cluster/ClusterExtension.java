@@ -1,9 +1,12 @@
 package io.zab.testkit.cluster;
 
+import io.zab.ZabNodeBuilder;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -54,11 +57,26 @@ final class ClusterExtension implements ParameterResolver, AfterEachCallback {
 
     private static TestCluster<?> start(Class<?> type, ExtensionContext context) {
         ZabCluster settings = nearestAnnotation(context);
-        return TestCluster.start(
-                settings.nodes(),
+        if (settings.observers() < 0) {
+            throw new ParameterResolutionException(
+                    "@ZabCluster(observers = " + settings.observers() + ") is negative. Use 0 or more");
+        }
+        BiFunction<Integer, ZabNodeBuilder, @Nullable Object> setup =
                 settings.factory().isEmpty()
                         ? NodeSetups.ofType(type)
-                        : NodeSetups.ofFactory(context.getRequiredTestClass(), settings.factory(), type));
+                        : NodeSetups.ofFactory(context.getRequiredTestClass(), settings.factory(), type);
+        boolean dynamic = settings.dynamic() || settings.observers() > 0;
+        TestCluster<?> cluster = TestCluster.<@Nullable Object>start(
+                settings.nodes(), (id, builder) -> setup.apply(id, dynamic ? builder.dynamicMembership() : builder));
+        try {
+            for (int i = 0; i < settings.observers(); i++) {
+                cluster.awaitReady(cluster.addObserver());
+            }
+            return cluster;
+        } catch (RuntimeException | Error e) {
+            cluster.close();
+            throw e;
+        }
     }
 
     private static ZabCluster nearestAnnotation(ExtensionContext context) {

@@ -2,11 +2,13 @@ package io.zab.testkit.cluster;
 
 import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.Transport;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * The network of a {@link TestCluster}. A direction is blocked while it is cut or either node is paused, so that
@@ -21,23 +23,30 @@ final class ClusterNetwork {
     }
 
     private final InMemoryNetwork network = new InMemoryNetwork();
-    private final List<Integer> ids;
-    private final List<Direction> directions;
+    private final Set<Integer> ids = new TreeSet<>();
+    private final List<Direction> directions = new ArrayList<>();
+    /** One side of each partition. A node that is added later is on the other side. */
+    private final List<Set<Integer>> sides = new ArrayList<>();
+
     private final Set<Direction> cut = new LinkedHashSet<>();
     private final Set<Integer> paused = new HashSet<>();
     private final Set<Direction> blocked = new HashSet<>();
 
-    ClusterNetwork(List<Integer> ids) {
-        this.ids = ids;
-        this.directions = ids.stream()
-                .flatMap(from -> ids.stream().map(to -> new Direction(from, to)))
-                .filter(direction -> direction.from != direction.to)
-                .toList();
+    synchronized void add(int id) {
+        for (int other : ids) {
+            directions.add(new Direction(other, id));
+            directions.add(new Direction(id, other));
+        }
+        ids.add(id);
+        update();
     }
 
-    /** Returns the peer list for the builder. The in-memory network ignores the addresses. */
-    String peers() {
-        return ids.stream().map(id -> id + "=node" + id + ":1").collect(Collectors.joining(","));
+    synchronized void remove(int id) {
+        ids.remove(id);
+        Predicate<Direction> touches = direction -> direction.from == id || direction.to == id;
+        directions.removeIf(touches);
+        cut.removeIf(touches);
+        blocked.removeIf(touches);
     }
 
     Transport transport(int id) {
@@ -45,9 +54,7 @@ final class ClusterNetwork {
     }
 
     synchronized void partition(Set<Integer> side) {
-        directions.stream()
-                .filter(direction -> side.contains(direction.from) != side.contains(direction.to))
-                .forEach(cut::add);
+        sides.add(side);
         update();
     }
 
@@ -57,6 +64,7 @@ final class ClusterNetwork {
     }
 
     synchronized void heal() {
+        sides.clear();
         cut.clear();
         update();
     }
@@ -78,6 +86,9 @@ final class ClusterNetwork {
 
     private void update() {
         for (Direction direction : directions) {
+            if (sides.stream().anyMatch(side -> side.contains(direction.from) != side.contains(direction.to))) {
+                cut.add(direction);
+            }
             if (cut.contains(direction) || paused.contains(direction.from) || paused.contains(direction.to)) {
                 blocked.add(direction);
                 network.cutOneWay(direction.from, direction.to);

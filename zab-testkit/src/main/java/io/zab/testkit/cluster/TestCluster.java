@@ -1,10 +1,12 @@
 package io.zab.testkit.cluster;
 
+import io.zab.Members;
 import io.zab.NodeStatus;
+import io.zab.NotAppliedException;
 import io.zab.Role;
 import io.zab.StateMachine;
-import io.zab.Storage;
 import io.zab.Timeouts;
+import io.zab.VoterChange;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
@@ -18,13 +20,14 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Nodes have the ids 1 to {@code size}. Each start of a node is a new <em>incarnation</em>: the setup function runs
  * again, and the node recovers its state from the storage of the previous one.
+ *
+ * <p>If the setup function calls {@link ZabNodeBuilder#dynamicMembership()}, a test can {@linkplain #addObserver add
+ * observers} and {@linkplain #changeVoters change the voters}. Each added node gets the next id.
  *
  * <p>The defaults suit a busy build machine: a heartbeat of 100 ms, a follower timeout of 2 s, a leader timeout of 1.8
  * s and a proposal deadline of 30 s. Each {@code await} method waits up to 30 s, and then throws an
@@ -63,10 +69,9 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
     private static final AtomicInteger CLUSTERS = new AtomicInteger();
 
     private final String name = "test" + CLUSTERS.incrementAndGet();
-    private final List<Integer> ids;
-    private final List<Storage> storages;
+    private final Roster roster;
     private final BiFunction<Integer, ZabNodeBuilder, T> setup;
-    private final ClusterNetwork network;
+    private final ClusterNetwork network = new ClusterNetwork();
 
     /** Each node's latest incarnation. Readable without the lock, because callbacks may run during a kill. */
     private final Map<Integer, Incarnation<T>> nodes = new ConcurrentSkipListMap<>();
@@ -77,10 +82,9 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
     private volatile boolean closed;
 
     private TestCluster(int size, BiFunction<Integer, ZabNodeBuilder, T> setup) {
-        this.ids = IntStream.rangeClosed(1, size).boxed().toList();
-        this.storages = ids.stream().map(id -> Storage.inMemory()).toList();
+        this.roster = new Roster(size);
         this.setup = setup;
-        this.network = new ClusterNetwork(ids);
+        roster.ids().forEach(network::add);
     }
 
     /**
@@ -124,8 +128,8 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
         }
         TestCluster<T> cluster = new TestCluster<>(size, Objects.requireNonNull(setup, "setup"));
         try {
-            cluster.ids.forEach(cluster::start);
-            cluster.ids.forEach(cluster::awaitReady);
+            cluster.ids().forEach(cluster::start);
+            cluster.ids().forEach(cluster::awaitReady);
             return cluster;
         } catch (Throwable t) {
             cluster.close();
@@ -137,13 +141,13 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
 
     /** Returns the ids of all nodes, running or not, in ascending order. */
     public List<Integer> ids() {
-        return ids;
+        return roster.ids();
     }
 
     /** Returns the ids of all nodes except {@code id}, running or not, in ascending order. */
     public List<Integer> others(int id) {
         requireId(id);
-        return ids.stream().filter(other -> other != id).toList();
+        return ids().stream().filter(other -> other != id).toList();
     }
 
     /** Returns what the setup function returned for the node's latest incarnation, even if that has ended. */
@@ -159,6 +163,97 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
     /** Returns whether the node runs: it is not killed, stopped or paused, and has not stopped by itself. */
     public boolean isRunning(int id) {
         return incarnation(id).isRunning();
+    }
+
+    // ---- Membership
+
+    /** Returns the ids of the voters after the last completed change, in ascending order. */
+    public List<Integer> voters() {
+        learnVoters();
+        return roster.voters();
+    }
+
+    /** Starts a new {@linkplain ZabNodeBuilder#observer() observer} and returns its id. Does not wait for it. */
+    public int addObserver() {
+        return add(Roster.Kind.OBSERVER, 1).get(0);
+    }
+
+    /**
+     * Starts new nodes that {@link #changeVoters} can make voters, and returns their ids. They are observers until
+     * then. Start all nodes of one change in one call, so that they list each other. Does not wait for them.
+     */
+    public List<Integer> addSpares(int count) {
+        if (count < 1 || count > SIZE_MAX) {
+            throw new IllegalArgumentException("Cannot add " + count + " spare nodes. Add 1 to " + SIZE_MAX);
+        }
+        return add(Roster.Kind.SPARE, count);
+    }
+
+    private synchronized List<Integer> add(Roster.Kind kind, int count) {
+        requireOpen();
+        List<Integer> added = roster.add(kind, count);
+        added.forEach(network::add);
+        try {
+            added.forEach(this::start);
+        } catch (RuntimeException | Error e) {
+            added.stream().filter(id -> !nodes.containsKey(id)).forEach(this::forget);
+            throw e;
+        }
+        return added;
+    }
+
+    /**
+     * Sends a change to the leader and waits for it, repeating it after a leader change. The request asserts
+     * {@link VoterChange#settingsUpdated()}, because each node starts with the current voters in its list.
+     *
+     * @return the members after the change
+     * @throws NotAppliedException if the leader refuses the change
+     */
+    public Members changeVoters(VoterChange change) {
+        Objects.requireNonNull(change, "change");
+        return poll("the voters to change", WAIT, () -> {
+            NodeStatus before = Convergence.findLeader(running(), network);
+            if (before == null) {
+                return null;
+            }
+            ZabNode leader = node(before.id().value());
+            try {
+                // The extra time lets the leader report why it missed the deadline.
+                return leader.admin()
+                        .change(change.settingsUpdated(), WAIT)
+                        .get(2 * WAIT.toSeconds(), TimeUnit.SECONDS);
+            } catch (ExecutionException e) {
+                NodeStatus after = leader.status();
+                if (after.role() == Role.LEADING
+                        && after.epoch() == before.epoch()
+                        && e.getCause() instanceof NotAppliedException refusal) {
+                    throw refusal;
+                }
+                return null;
+            }
+        });
+    }
+
+    /** Stops a node that is not a voter, unless it is down already, and discards it and its storage. */
+    public synchronized void remove(int id) {
+        requireOpen();
+        if (voters().contains(id)) {
+            throw new IllegalStateException("Cannot remove node " + id + ": it is a voter. Call changeVoters first");
+        }
+        if (!incarnation(id).hasEnded()) {
+            stop(id);
+        }
+        forget(id);
+    }
+
+    private void forget(int id) {
+        roster.remove(id);
+        nodes.remove(id);
+        network.remove(id);
+    }
+
+    private void learnVoters() {
+        nodes.values().forEach(node -> roster.learnVoters(node.node()));
     }
 
     // ---- Process faults
@@ -202,13 +297,14 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
         }
         ZabNodeBuilder builder = ZabNode.builder()
                 .cluster(name)
-                .storage(storages.get(id - 1))
+                .storage(roster.storage(id))
                 .timeouts(TIMEOUTS)
                 .proposeTimeout(WAIT);
         T value = setup.apply(id, builder);
         Transport transport = network.transport(id);
-        ZabNode node =
-                builder.id(id).peers(network.peers()).transport(transport).start();
+        learnVoters();
+        roster.configure(id, builder);
+        ZabNode node = builder.transport(transport).start();
         nodes.put(id, new Incarnation<>(node, transport, value));
     }
 
@@ -277,9 +373,9 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
             requireId(id);
             inside.add(id);
         }
-        if (inside.isEmpty() || inside.size() == ids.size()) {
+        if (inside.isEmpty() || inside.size() == ids().size()) {
             throw new IllegalArgumentException(
-                    "A partition needs nodes on both sides, but one side is " + inside + " of the nodes " + ids);
+                    "A partition needs nodes on both sides, but one side is " + inside + " of the nodes " + ids());
         }
         network.partition(inside);
     }
@@ -308,7 +404,9 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      * that was just killed, paused or cut off is never returned, even if it has not noticed yet.
      */
     public int awaitLeader() {
-        return poll("a leader", WAIT, this::findLeader).id().value();
+        return poll("a leader", WAIT, () -> Convergence.findLeader(running(), network))
+                .id()
+                .value();
     }
 
     /**
@@ -360,29 +458,11 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
         return Polling.until(description, timeout, probe, this::toString);
     }
 
-    private List<NodeStatus> runningStatuses() {
+    private List<ZabNode> running() {
         return nodes.values().stream()
                 .filter(Incarnation::isRunning)
-                .map(node -> node.node().status())
+                .map(Incarnation::node)
                 .toList();
-    }
-
-    private @Nullable NodeStatus findLeader() {
-        List<NodeStatus> ready =
-                runningStatuses().stream().filter(NodeStatus::ready).toList();
-        for (NodeStatus leader : ready) {
-            if (leader.role() == Role.LEADING
-                    && ready.stream().filter(node -> supports(node, leader)).count() > ids.size() / 2) {
-                return leader;
-            }
-        }
-        return null;
-    }
-
-    private boolean supports(NodeStatus node, NodeStatus leader) {
-        return leader.id().equals(node.leader())
-                && node.epoch() == leader.epoch()
-                && network.connects(node.id().value(), leader.id().value());
     }
 
     private @Nullable Zxid findCommonZxid() {
@@ -392,12 +472,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
                 throw new AssertionError("Node " + id + " has failed and cannot converge\n" + this, failure);
             }
         });
-        NodeStatus leader = findLeader();
-        if (leader == null || leader.lastZxid().isBefore(appliedByEnded)) {
-            return null;
-        }
-        Zxid last = leader.lastZxid();
-        return runningStatuses().stream().allMatch(node -> node.appliedZxid().equals(last)) ? last : null;
+        return Convergence.findCommonZxid(running(), network, appliedByEnded);
     }
 
     // ---- Lifecycle
@@ -437,8 +512,8 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
     }
 
     private void requireId(int id) {
-        if (id < 1 || id > ids.size()) {
-            throw new IllegalArgumentException("The test cluster has no node " + id + ". Its nodes are " + ids);
+        if (!roster.contains(id)) {
+            throw new IllegalArgumentException("The test cluster has no node " + id + ". Its nodes are " + ids());
         }
     }
 

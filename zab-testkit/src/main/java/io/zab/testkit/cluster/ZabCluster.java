@@ -32,8 +32,14 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Target({ElementType.TYPE, ElementType.METHOD})
 @ExtendWith(ClusterExtension.class)
 public @interface ZabCluster {
-    /** The number of nodes, 1 to 15. */
+    /** The number of voters, 1 to 15. */
     int nodes() default 3;
+
+    /** The number of observers. Their ids follow those of the voters. Any number above 0 implies {@link #dynamic}. */
+    int observers() default 0;
+
+    /** Whether the nodes run with {@link io.zab.ZabNodeBuilder#dynamicMembership()}, so that a test can add nodes. */
+    boolean dynamic() default false;
 
     /**
      * The name of a static method that sets up each node, in the test class or in a class that encloses it. It takes

@@ -21,6 +21,8 @@ final class LeaderDuties {
     /** A refused connection counts for this many follower timeouts, which covers the election of a new leader. */
     private static final int GONE_TIMEOUTS = 3;
 
+    private static final int PENDING_SUSPICIONS_MAX = 256;
+
     private record Gone(Sessions.Command.ReleaseGone command, long until) {}
 
     /**
@@ -142,6 +144,11 @@ final class LeaderDuties {
     void suspect(int peer) {
         if (term != null) {
             term.toSuspect.add(peer);
+            // Suspicions wait while the mount is not active, and any number of observers may come and go meanwhile.
+            if (term.toSuspect.size() > PENDING_SUSPICIONS_MAX) {
+                term.toSuspect.clear();
+                term.toSuspect.add(Sessions.ALL_PEERS);
+            }
         }
     }
 

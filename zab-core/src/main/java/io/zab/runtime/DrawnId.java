@@ -1,0 +1,56 @@
+package io.zab.runtime;
+
+import io.zab.Reason;
+import io.zab.protocol.Peer;
+import io.zab.transport.Waiting;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Follows whether the voters accept the id that an observer chose at random. It does nothing for a configured id, which
+ * only an operator can change. Thread-safe.
+ */
+final class DrawnId {
+    private static final long FIRST_HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final boolean drawn;
+    private final StopSignal stop;
+    private final CountDownLatch answered = new CountDownLatch(1);
+    private volatile boolean refused;
+
+    DrawnId(boolean drawn, StopSignal stop) {
+        this.drawn = drawn;
+        this.stop = stop;
+    }
+
+    void onLinkUp() {
+        answered.countDown();
+    }
+
+    void onRefused() {
+        refused = true;
+        answered.countDown();
+    }
+
+    /** Waits for the first handshake, and returns whether the node must choose another id before it starts. */
+    boolean awaitRefusal() {
+        if (drawn) {
+            Waiting.uninterruptibly(
+                    System.nanoTime() + FIRST_HANDSHAKE_NANOS, left -> answered.await(left, TimeUnit.NANOSECONDS));
+        }
+        return drawn && refused;
+    }
+
+    /**
+     * Stops a running node after a refusal, because its threads, mounts and requests already carry the id. Of two
+     * processes with one id, the one that follows the leader keeps it. Protocol thread.
+     */
+    void stopUnlessFollowing(Peer peer) {
+        if (drawn && !peer.status().established()) {
+            stop.stop(
+                    Reason.SUPERSEDED,
+                    "another node has the id that this observer chose at random. Start it again, and it chooses another",
+                    null);
+        }
+    }
+}

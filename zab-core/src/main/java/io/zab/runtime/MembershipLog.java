@@ -1,0 +1,86 @@
+package io.zab.runtime;
+
+import io.zab.PeerAddress;
+import io.zab.PeerId;
+import io.zab.Role;
+import io.zab.protocol.PeerMembers;
+import io.zab.protocol.PeerStatus;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Logs changes of the voters and of this node's part in them, and warns of risky ones. Protocol thread. */
+final class MembershipLog {
+    private final NodeConfig config;
+    private final NodeLog log;
+    private Set<PeerId> loggedVoters = Set.of();
+    /** The most observers that were checked against the heap. */
+    private int observersChecked;
+
+    MembershipLog(NodeConfig config, NodeLog log) {
+        this.config = config;
+        this.log = log;
+    }
+
+    void update(PeerStatus before, PeerStatus status) {
+        PeerMembers members = status.members();
+        if (status.counts() != before.counts()) {
+            log.info(describePart(status));
+        }
+        // A node that is catching up passes through old configurations, which say nothing about its settings.
+        if (config.level() == 1 || !status.ready() || !members.pendingVoters().isEmpty()) {
+            return;
+        }
+        if (!members.voters().equals(loggedVoters)) {
+            loggedVoters = members.voters();
+            logVoters(members.voters());
+        }
+        int observers = members.observers().size();
+        if (status.role() == Role.LEADING && observers > observersChecked) {
+            String warning = config.memory()
+                    .checkObservers(observers, Runtime.getRuntime().maxMemory());
+            observersChecked = warning == null ? observers : Integer.MAX_VALUE;
+            if (warning != null) {
+                log.warn(warning, null);
+            }
+        }
+    }
+
+    private String describePart(PeerStatus status) {
+        if (status.counts()) {
+            return "this node is a voting member as of " + status.committed();
+        }
+        Set<PeerId> pending = status.members().pendingVoters();
+        Set<PeerId> newest = pending.isEmpty() ? status.members().voters() : pending;
+        if (config.level() > 1 && !newest.contains(config.self())) {
+            return "this node is an observer: it serves requests but does not vote";
+        }
+        return "this node is a learner, because its data directory is not the one registered for this peer. It"
+                + " replicates from the leader and serves requests, and becomes a voting member once the leader has"
+                + " registered the directory";
+    }
+
+    private void logVoters(Set<PeerId> voters) {
+        log.info("voters=" + voters);
+        boolean votes = voters.contains(config.self());
+        if (votes && voters.size() % 2 == 0) {
+            log.warn(
+                    "the cluster has " + voters.size() + " voters, so it tolerates no more failures than a cluster of "
+                            + (voters.size() - 1) + ". Add or remove one voter",
+                    null);
+        }
+        // A listening node that does not vote is about to be added or stopped, so its list differs on purpose.
+        Set<PeerId> listed = config.addresses().keySet();
+        if (!listed.equals(voters) && (votes || !listed.contains(config.self()))) {
+            log.warn(
+                    "peers(...) lists " + listed + ", but the voters are " + voters
+                            + ". Before the next start, set it to "
+                            + voters.stream().map(this::entry).collect(Collectors.joining(",")),
+                    null);
+        }
+    }
+
+    private String entry(PeerId voter) {
+        PeerAddress address = config.addresses().get(voter);
+        return address == null ? voter + "=<host>:<port>" : address.toString();
+    }
+}
