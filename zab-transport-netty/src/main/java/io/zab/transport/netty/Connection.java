@@ -32,6 +32,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
     private int prefaceFilled;
     private long lastReadNanos = System.nanoTime();
     private @Nullable TlsConnection tls;
+    private int level = HelloCodec.VERSION_MIN;
     private boolean closed;
 
     Connection(Channel channel, Phase phase) {
@@ -70,11 +71,22 @@ final class Connection extends ChannelInboundHandlerAdapter implements FrameRead
         return lastReadNanos;
     }
 
+    /** Returns the wire version, which is also the link's feature level. It is valid after {@link #negotiate}. */
+    int level() {
+        return level;
+    }
+
+    /** Selects the highest version that both sides offer, and returns whether there is one. */
+    boolean negotiate(int ownMax, int theirMin, int theirMax) {
+        level = Math.min(ownMax, theirMax);
+        return level >= Math.max(HelloCodec.VERSION_MIN, theirMin);
+    }
+
     // ---- Writing
 
-    void sendPreface() {
+    void sendPreface(int versionMax) {
         ByteBuf out = channel.alloc().directBuffer(HelloCodec.PREFACE_BYTES);
-        out.writeInt(HelloCodec.MAGIC).writeShort(HelloCodec.VERSION_MIN).writeShort(HelloCodec.VERSION_MAX);
+        out.writeInt(HelloCodec.MAGIC).writeShort(HelloCodec.VERSION_MIN).writeShort(versionMax);
         // A write failure is reported through exceptionCaught.
         var unused = channel.write(out, channel.voidPromise());
     }

@@ -11,7 +11,7 @@ final class HandshakeWorker {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
     /** A connection queues one task at a time, so this covers all pending inbound and outbound handshakes. */
-    private static final int TASKS_MAX = 2 * PendingHandshakes.TOTAL_MAX;
+    private static final int TASKS_MAX = 2 * (PendingHandshakes.TOTAL_MAX + PeerConnectors.DIAL_ONLY_MAX);
 
     private final BlockingQueue<Runnable> tasks = new ArrayBlockingQueue<>(TASKS_MAX);
     private final Thread thread = new Thread(this::run, "zab-network-handshakes");

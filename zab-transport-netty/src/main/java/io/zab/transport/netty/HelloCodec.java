@@ -18,10 +18,10 @@ final class HelloCodec {
     /** The magic number, followed by two 16-bit versions. */
     static final int PREFACE_BYTES = 8;
 
-    /** The range of wire protocol versions that this code supports. */
+    /** The range of wire protocol versions that this code supports. Version n carries feature level n. */
     static final int VERSION_MIN = 1;
 
-    static final int VERSION_MAX = 1;
+    static final int VERSION_MAX = 2;
 
     private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 

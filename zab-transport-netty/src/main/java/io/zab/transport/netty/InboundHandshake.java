@@ -1,6 +1,7 @@
 package io.zab.transport.netty;
 
 import io.netty.util.concurrent.Future;
+import io.zab.PeerId;
 import io.zab.transport.Hello;
 import io.zab.transport.netty.wire.Wire;
 import java.util.concurrent.TimeUnit;
@@ -65,8 +66,8 @@ final class InboundHandshake implements Phase {
     @Override
     public void preface(int min, int max) {
         Connection open = open();
-        open.sendPreface();
-        if (max < HelloCodec.VERSION_MIN || min > HelloCodec.VERSION_MAX) {
+        open.sendPreface(endpoint.level());
+        if (!open.negotiate(endpoint.level(), min, max)) {
             refuse(Wire.Refusal.Kind.VERSION, endpoint.versions(min, max));
         }
     }
@@ -102,16 +103,38 @@ final class InboundHandshake implements Phase {
         theirs = received;
         mine = own;
         helloNumber = in.getNumber();
-        String reason = Hello.whyNotLinked(own, received);
-        connector = endpoint.connector(received.peer());
-        if (reason == null && connector == null) {
-            reason = "peer " + own.peer() + " has no address for peer " + received.peer() + ". Correct peers(...)";
+        admit(own, received);
+    }
+
+    /** Refuses the hello or passes it to its connector. A refused hello leaves no state and disturbs no link. */
+    private void admit(Hello own, Hello received) {
+        PeerId peer = received.peer();
+        int level = open().level();
+        PeerConnector known = endpoint.connectors().get(peer);
+        // A dial-only peer's errors must not appear as those of a listening peer with the same id.
+        connector = received.listens() ? known : null;
+        String reason = Hello.whyNotLinked(own, received, level);
+        if (level > 1
+                && !received.listens()
+                && own.cluster().equals(received.cluster())
+                && (received.collidesWith(own) || (known != null && known.isListening()))) {
+            refuse(
+                    Wire.Refusal.Kind.SECOND_PROCESS,
+                    "observer " + peer + " has the id of a listening peer. Give the observer another id(...), or none");
+            return;
         }
-        if (reason != null || connector == null) {
-            refuse(Wire.Refusal.Kind.MISMATCH, String.valueOf(reason));
-        } else {
-            connector.onInbound(this);
+        if (reason == null && level == 1 && known == null) {
+            reason = "peer " + own.peer() + " has no address for peer " + peer + ". Correct peers(...)";
         }
+        if (reason == null) {
+            reason = endpoint.connectors().whyFull(received);
+        }
+        if (reason != null) {
+            refuse(Wire.Refusal.Kind.MISMATCH, reason);
+            return;
+        }
+        connector = endpoint.connectors().getOrAdd(peer);
+        connector.onInbound(this);
     }
 
     /** Accepts the remote hello and replies with this peer's. */
@@ -137,10 +160,7 @@ final class InboundHandshake implements Phase {
         open().send(NettyEndpoint.refusal(kind, reason));
         abandon();
         if (kind != Wire.Refusal.Kind.CROSSED) {
-            endpoint.reportError(
-                    LinkErrorReporter.Kind.REFUSED,
-                    connector == null ? null : connector.peer,
-                    name() + " is refused: " + reason);
+            endpoint.reportError(LinkErrorReporter.Kind.REFUSED, subject(), name() + " is refused: " + reason);
         }
     }
 
@@ -149,9 +169,14 @@ final class InboundHandshake implements Phase {
         if (refusal.getKind() != Wire.Refusal.Kind.CROSSED) {
             endpoint.reportError(
                     LinkErrorReporter.Kind.REFUSED_THERE,
-                    connector == null ? null : connector.peer,
+                    subject(),
                     name() + " refused this peer: " + ValueCodec.text(refusal.getWhy()));
         }
+    }
+
+    /** Returns the peer to report an error for. Peers without an address share one report, which bounds the log. */
+    private @Nullable PeerId subject() {
+        return connector != null && connector.addresses.isKnown() ? connector.peer : null;
     }
 
     private String name() {
@@ -183,10 +208,7 @@ final class InboundHandshake implements Phase {
     private void fail(String reason) {
         if (!ended) {
             abandon();
-            endpoint.reportError(
-                    LinkErrorReporter.Kind.REFUSED,
-                    connector == null ? null : connector.peer,
-                    name() + " was disconnected: " + reason);
+            endpoint.reportError(LinkErrorReporter.Kind.REFUSED, subject(), name() + " was disconnected: " + reason);
         }
     }
 

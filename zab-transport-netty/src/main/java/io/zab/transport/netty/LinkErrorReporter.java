@@ -15,10 +15,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LinkErrorReporter {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
-    /** The initial interval between repeated log lines. It doubles after each repetition. */
-    private static final long LOG_AGAIN_NANOS = Duration.ofSeconds(10).toNanos();
-
-    private static final long LOG_AGAIN_NANOS_MAX = Duration.ofMinutes(10).toNanos();
     private static final long NOTIFY_AGAIN_NANOS = Duration.ofMillis(20).toNanos();
 
     enum Kind {
@@ -33,15 +29,13 @@ final class LinkErrorReporter {
     private record Subject(Kind kind, @Nullable PeerId peer) {}
 
     private static final class RateLimit {
-        private long loggedNanos;
+        private final LogRate log = new LogRate();
         private long notifiedNanos;
-        private long unlogged;
-        private long repeatNanos = LOG_AGAIN_NANOS;
     }
 
     private final PeerId self;
     private final LinkListener listener;
-    // Bounded: one entry per kind for each configured peer and for unknown peers.
+    // Bounded: one entry per kind for each peer with a known address, and for all other peers together.
     private final Map<Subject, RateLimit> rateLimits = new HashMap<>();
 
     LinkErrorReporter(PeerId self, LinkListener listener) {
@@ -52,7 +46,7 @@ final class LinkErrorReporter {
     /**
      * Reports why a link could not be established.
      *
-     * @param peer the configured peer, or null if it is unknown
+     * @param peer a peer with a known address, or null for any other
      */
     void report(Kind kind, @Nullable PeerId peer, String reason) {
         long now = System.nanoTime();
@@ -63,23 +57,18 @@ final class LinkErrorReporter {
             it.notifiedNanos = now;
             listener.unreachable(peer, reason);
         }
-        if (first || now - it.loggedNanos >= it.repeatNanos) {
-            log(kind, reason, it.unlogged);
-            it.repeatNanos = first ? LOG_AGAIN_NANOS : Math.min(2 * it.repeatNanos, LOG_AGAIN_NANOS_MAX);
-            it.loggedNanos = now;
-            it.unlogged = 0;
-        } else {
-            it.unlogged++;
+        String times = it.log.admit(now);
+        if (times != null) {
+            log(kind, reason, times);
         }
     }
 
-    /** Resets the rate limit for a peer whose link came up. */
+    /** Drops the rate limits of a peer whose link came up, or whose address is forgotten. */
     void forget(PeerId peer) {
         rateLimits.keySet().removeIf(subject -> peer.equals(subject.peer));
     }
 
-    private void log(Kind kind, String reason, long unlogged) {
-        String times = unlogged == 0 ? "" : " (" + unlogged + " more times since the last such line)";
+    private void log(Kind kind, String reason, String times) {
         if (kind == Kind.UNREACHABLE) {
             LOG.info("Peer {}: {}{}", self, reason, times);
         } else {

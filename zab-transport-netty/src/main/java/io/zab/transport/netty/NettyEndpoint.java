@@ -7,8 +7,6 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
-import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.util.concurrent.Future;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
@@ -27,8 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -36,7 +32,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,11 +46,13 @@ final class NettyEndpoint implements Endpoint {
     /** How long {@link #close()} waits for a listener. */
     static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    /** The limit for unsent bytes in the socket and in Netty's buffer. It bounds the delay of an urgent message. */
-    private static final int SOCKET_BYTES = 128 << 10;
-
     /** The base limit for a message's raw bytes, so that large batches fit even with a small payload limit. */
     private static final int RAW_BYTES_MAX = 16 << 20;
+
+    /** A leader sends an observer an eighth of what it sends a follower at once, so the queue is that much smaller. */
+    private static final int DIAL_ONLY_QUEUE_DIVISOR = 8;
+
+    private static final long DIAL_ONLY_QUEUE_BYTES_MIN = 4 << 20;
 
     private final NettyTransport transport;
     private final EventLoop loop;
@@ -63,7 +60,9 @@ final class NettyEndpoint implements Endpoint {
     private final Supplier<Hello> hello;
     private final LinkListener listener;
     private final LinkErrorReporter linkErrors;
-    private final SortedMap<PeerId, PeerConnector> connectors = new TreeMap<>();
+    private final LinkLog linkLog;
+    private final PeerConnectors connectors;
+    private final int level;
 
     private final @Nullable EndpointTls tls;
 
@@ -89,7 +88,8 @@ final class NettyEndpoint implements Endpoint {
             PeerId self,
             Supplier<Hello> hello,
             SortedMap<PeerId, PeerAddress> addresses,
-            LinkListener listener) {
+            LinkListener listener,
+            int level) {
         this.transport = transport;
         this.loop = loop;
         this.self = self;
@@ -97,23 +97,26 @@ final class NettyEndpoint implements Endpoint {
         this.listener = listener;
         this.linkErrors = new LinkErrorReporter(self, listener);
         this.tls = transport.newTls(hello, this::execute);
-        this.inboundHandshakes = new PendingHandshakes(tls != null);
-        // RandomGenerator.getDefault() would need the module jdk.random, which a trimmed runtime may lack.
-        RandomGenerator random = new SplittableRandom();
-        addresses.forEach((peer, address) -> {
-            if (!peer.equals(self)) {
-                connectors.put(peer, new PeerConnector(this, address, new Backoff(random)));
-            }
-        });
+        this.level = level;
+        this.linkLog = new LinkLog(self);
+        this.inboundHandshakes = new PendingHandshakes(tls != null, level);
+        this.connectors = new PeerConnectors(this, self, addresses);
     }
 
     // ---- Start
 
-    /** Starts listening, then connects to all other peers. */
-    void start(InetSocketAddress bind) {
+    /** Starts listening, unless {@code bind} is null, and then connects to all other peers. */
+    void start(@Nullable InetSocketAddress bind) {
         if (tls != null) {
             tls.start();
         }
+        if (bind != null) {
+            listen(bind);
+        }
+        execute(() -> connectors.all().forEach(PeerConnector::dial));
+    }
+
+    private void listen(InetSocketAddress bind) {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loop)
                 .channel(transport.loops().serverChannel())
@@ -133,7 +136,6 @@ final class NettyEndpoint implements Endpoint {
                 return;
             }
             LOG.info("Peer {}: listening on {}", self, server.localAddress());
-            connectors.values().forEach(PeerConnector::dial);
         });
     }
 
@@ -158,15 +160,7 @@ final class NettyEndpoint implements Endpoint {
     }
 
     private Connection prepare(Channel channel, Phase phase) {
-        channel.config().setOption(ChannelOption.TCP_NODELAY, true);
-        channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
-        channel.config().setAllocator(Buffers.pool());
-        channel.config().setRecvByteBufAllocator(LoopBuffer.forReceiving());
-        channel.config().setWriteBufferWaterMark(new WriteBufferWaterMark(SOCKET_BYTES / 2, SOCKET_BYTES));
-        if (transport.loops().epoll()) {
-            // Otherwise the kernel buffers megabytes on a slow path, and urgent messages queue behind them.
-            channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) SOCKET_BYTES);
-        }
+        SocketOptions.apply(channel, transport.loops().epoll());
         Connection connection = new Connection(channel, phase);
         channel.pipeline().addLast(connection);
         channels.add(channel);
@@ -222,9 +216,22 @@ final class NettyEndpoint implements Endpoint {
         return listener;
     }
 
-    @Nullable
-    PeerConnector connector(PeerId peer) {
-        return connectors.get(peer);
+    /** Returns the highest feature level and wire version that this endpoint offers. */
+    int level() {
+        return level;
+    }
+
+    PeerConnectors connectors() {
+        return connectors;
+    }
+
+    /** Drops a connector if it is unused after the current task, which may be replacing one connection by another. */
+    void releaseLater(PeerConnector connector) {
+        execute(() -> {
+            if (connectors.removeIfUnused(connector)) {
+                linkErrors.forget(connector.peer);
+            }
+        });
     }
 
     CompletableFuture<InetAddress[]> lookup(String host) {
@@ -290,13 +297,19 @@ final class NettyEndpoint implements Endpoint {
         }
     }
 
+    void idInUse() {
+        if (!closed) {
+            listener.idInUse();
+        }
+    }
+
     void onInboundEnded(InboundHandshake ended) {
         inboundHandshakes.remove(ended);
     }
 
     /** Describes a version mismatch. Both sides log the text. */
     String versions(int min, int max) {
-        return "peer " + self + " supports versions " + HelloCodec.VERSION_MIN + " to " + HelloCodec.VERSION_MAX
+        return "peer " + self + " supports versions " + HelloCodec.VERSION_MIN + " to " + level
                 + " of the wire protocol, the other side " + min + " to " + max + ". Upgrade the older one";
     }
 
@@ -309,46 +322,27 @@ final class NettyEndpoint implements Endpoint {
     // ---- Links
 
     void linkUp(PeerConnector connector, Hello mine, Hello theirs, long helloNumber, Connection connection) {
-        Link link =
-                new Link(connector, ++linkNumbers, mine, theirs, helloNumber, connection, transport.queueBytesMax());
+        long queueBytes = theirs.listens()
+                ? transport.queueBytesMax()
+                : Math.max(DIAL_ONLY_QUEUE_BYTES_MIN, transport.queueBytesMax() / DIAL_ONLY_QUEUE_DIVISOR);
+        Link link = new Link(connector, ++linkNumbers, mine, theirs, helloNumber, connection, queueBytes);
         connection.become(link, (int) Math.min(1 << 30, RAW_BYTES_MAX + 2L * mine.payloadBytesMax()));
         connector.linkUp(link);
         links.put(connector.peer, link);
         linkErrors.forget(connector.peer);
-        warnOfTimeouts(mine, theirs);
-        boolean encrypted = connection.tls() != null;
-        if (!encrypted) {
+        if (connection.tls() == null) {
             plaintextLinks.add(connector.peer);
         }
-        if (tls != null && !encrypted) {
-            LOG.warn("Peer {}: link to peer {} at {} is up without TLS", self, connector.peer, connection.remote());
-        } else {
-            LOG.info("Peer {}: link to peer {} at {} is up", self, connector.peer, connection.remote());
-        }
-        listener.linkUp(link.number, theirs);
+        linkLog.up(mine, theirs, connection, tls != null);
+        listener.linkUp(link.number, theirs, connection.level());
         link.start();
-    }
-
-    private void warnOfTimeouts(Hello mine, Hello theirs) {
-        if (!mine.heartbeat().equals(theirs.heartbeat())
-                || !mine.followerTimeout().equals(theirs.followerTimeout())) {
-            LOG.warn(
-                    "Peer {}: heartbeat and follower timeout are {} and {} ms here, but {} and {} ms at peer {}."
-                            + " Use the same values on every peer",
-                    self,
-                    mine.heartbeat().toMillis(),
-                    mine.followerTimeout().toMillis(),
-                    theirs.heartbeat().toMillis(),
-                    theirs.followerTimeout().toMillis(),
-                    theirs.peer());
-        }
     }
 
     void linkDown(Link link, LinkLoss loss, String reason) {
         if (links.remove(link.connector.peer, link)) {
             plaintextLinks.remove(link.connector.peer);
         }
-        LOG.info("Peer {}: link to peer {} is down, {}: {}", self, link.connector.peer, loss, reason);
+        linkLog.down(link.theirs, loss, reason);
         listener.linkDown(link.connector.peer, link.number, loss, reason);
     }
 
@@ -405,7 +399,7 @@ final class NettyEndpoint implements Endpoint {
         if (server != null) {
             var unused = server.close();
         }
-        for (PeerConnector connector : connectors.values()) {
+        for (PeerConnector connector : connectors.all()) {
             try {
                 connector.close();
             } catch (RuntimeException | Error e) {

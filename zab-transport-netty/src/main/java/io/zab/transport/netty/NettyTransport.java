@@ -90,18 +90,33 @@ public final class NettyTransport implements Transport {
      */
     @Override
     public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
+        return open(hello, addresses, listener, 1);
+    }
+
+    /**
+     * {@inheritDoc}
+     *
+     * <p>A listening peer accepts at most 160 dial-only peers, and 64 listening peers that are not in its
+     * {@code addresses}. A dial-only peer ignores {@link Builder#bindHost} and {@link Builder#bindPort}.
+     */
+    @Override
+    public Endpoint open(
+            Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener, int level) {
         Hello first = hello.get();
         Libraries.require(first);
         PeerId self = first.peer();
+        if (level < HelloCodec.VERSION_MIN || level > HelloCodec.VERSION_MAX) {
+            throw new StartException("Cannot start peer " + self + " at feature level " + level + ". Use 1 or 2");
+        }
         PeerAddress own = addresses.get(self);
-        if (own == null) {
+        if (own == null && (level == 1 || first.listens())) {
             throw new StartException("Peer " + self + " has no address of its own among " + addresses.values());
         }
-        InetSocketAddress bind = bindAddress(own);
+        InetSocketAddress bind = own == null ? null : bindAddress(own);
         EventLoop loop = loop(self);
         NettyEndpoint endpoint;
         try {
-            endpoint = new NettyEndpoint(this, loop, self, hello, addresses, listener);
+            endpoint = new NettyEndpoint(this, loop, self, hello, addresses, listener, level);
         } catch (RuntimeException | Error e) {
             release(System.nanoTime() + NettyEndpoint.CLOSE_NANOS);
             throw e;
@@ -309,7 +324,8 @@ public final class NettyTransport implements Transport {
 
         /**
          * Sets the limit of the send queue to each peer. Exceeding it breaks the link. The default is 32 MiB. The
-         * effective limit is at least four times the node's payload limit.
+         * queue to an observer gets an eighth of it, but at least 4 MiB. The effective limit is at least four times the
+         * node's payload limit.
          *
          * @param bytes the limit; at least 16 MiB, because a leader sends up to 8 MiB at once to a lagging follower
          * @return this builder

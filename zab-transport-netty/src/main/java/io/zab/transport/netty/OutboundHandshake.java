@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to connect to a peer: resolve its name, connect, run TLS if configured, send a hello, receive its hello, send "ready". Each step
- * has a timeout. The attempt either yields a link or reports its end to the {@link PeerConnector}. Confined to the
- * event loop.
+ * One attempt to connect to a peer: resolve its name, connect, run TLS if configured, send a hello, receive its hello,
+ * send "ready". Each step has a timeout. The attempt either yields a link or reports its end to the
+ * {@link PeerConnector}. Confined to the event loop.
  */
 final class OutboundHandshake implements Phase {
     private final NettyEndpoint endpoint;
@@ -33,6 +33,10 @@ final class OutboundHandshake implements Phase {
         this.connector = connector;
         this.address = address;
         this.attempt = attempt;
+    }
+
+    PeerAddress address() {
+        return address;
     }
 
     void start() {
@@ -79,7 +83,9 @@ final class OutboundHandshake implements Phase {
     private void onConnectFailure(Throwable failure, long beganNanos) {
         if (ConnectFailures.isRefusal(failure, System.nanoTime() - beganNanos)) {
             fail("connection refused, no process is listening on that port");
-            endpoint.connectionRefused(connector.peer);
+            if (connector.addresses.onRefused(address)) {
+                endpoint.connectionRefused(connector.peer);
+            }
         } else {
             fail(failure.getMessage() == null ? failure.toString() : failure.getMessage());
         }
@@ -100,7 +106,7 @@ final class OutboundHandshake implements Phase {
         if (ended) {
             return;
         }
-        connected.sendPreface();
+        connected.sendPreface(endpoint.level());
         Hello hello = endpoint.hello();
         mine = hello;
         connected.send(HelloCodec.encode(hello, endpoint.nextHelloNumber()));
@@ -116,7 +122,7 @@ final class OutboundHandshake implements Phase {
 
     @Override
     public void preface(int min, int max) {
-        if (max < HelloCodec.VERSION_MIN || min > HelloCodec.VERSION_MAX) {
+        if (connection != null && !connection.negotiate(endpoint.level(), min, max)) {
             refuse(Wire.Refusal.Kind.VERSION, endpoint.versions(min, max));
         }
     }
@@ -143,10 +149,7 @@ final class OutboundHandshake implements Phase {
             tlsFailed(impostor);
             return;
         }
-        String why = theirs.peer().equals(connector.peer)
-                ? Hello.whyNotLinked(own, theirs)
-                : "peer " + own.peer() + " expected peer " + connector.peer + " at this address, but found peer "
-                        + theirs.peer() + ". Correct peers(...)";
+        String why = whyNotLinked(own, theirs, open.level());
         if (why != null) {
             refuse(Wire.Refusal.Kind.MISMATCH, why);
             return;
@@ -159,6 +162,17 @@ final class OutboundHandshake implements Phase {
         }
         end();
         endpoint.linkUp(connector, own, theirs, frame.getHello().getNumber(), open);
+    }
+
+    private @Nullable String whyNotLinked(Hello own, Hello theirs, int level) {
+        if (!theirs.peer().equals(connector.peer)) {
+            return "peer " + own.peer() + " expected peer " + connector.peer + " at this address, but found peer "
+                    + theirs.peer() + ". Correct peers(...)";
+        }
+        if (level > 1 && !theirs.listens()) {
+            return "peer " + theirs.peer() + " accepted a connection, but its hello is that of an observer";
+        }
+        return Hello.whyNotLinked(own, theirs, level);
     }
 
     private void refuse(Wire.Refusal.Kind kind, String why) {
@@ -178,8 +192,22 @@ final class OutboundHandshake implements Phase {
             endpoint.reportError(
                     LinkErrorReporter.Kind.REFUSED_THERE,
                     connector.peer,
-                    name() + " refused this peer: " + ValueCodec.text(refusal.getWhy()));
+                    name() + " refused this peer: " + explain(refusal));
         }
+        if (refusal.getKind() == Wire.Refusal.Kind.SECOND_PROCESS && mine != null && !mine.listens()) {
+            endpoint.idInUse();
+        }
+    }
+
+    /** Version 0.1.0 knows no levels, so its reason for refusing an observer or another list is misleading alone. */
+    private String explain(Wire.Refusal refusal) {
+        String why = ValueCodec.text(refusal.getWhy());
+        boolean lowerLevel = connection != null && connection.level() < endpoint.level();
+        if (!lowerLevel || refusal.getKind() != Wire.Refusal.Kind.MISMATCH || why.contains("dynamicMembership()")) {
+            return why;
+        }
+        return why + ". Peer " + connector.peer + " runs at feature level 1, so it accepts no observer and no other"
+                + " list of peers. To use them, upgrade every voter and start it with dynamicMembership()";
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.netty.util.concurrent.Future;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.message.Message;
+import io.zab.transport.Hello;
 import io.zab.transport.LinkLoss;
 import io.zab.transport.netty.wire.Wire;
 import java.util.List;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Manages the link to one other peer, and the attempts to establish it. Confined to the event loop.
  *
- * <p>Both sides connect. These rules leave exactly one connection:
+ * <p>Each side connects if it knows the other's address. These rules leave exactly one connection:
  *
  * <ul>
  *   <li>Of two concurrent handshakes, the one started by the higher id continues.
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  *       hello is older than that link.
  *   <li>A hello from a different process breaks the link only if the old process no longer responds. Otherwise the new
  *       process is refused.
+ *   <li>A listening peer takes its id over from a dial-only peer at once.
  * </ul>
  */
 final class PeerConnector {
@@ -28,20 +30,39 @@ final class PeerConnector {
     private static final long STABLE_LINK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     final PeerId peer;
+    final PeerAddresses addresses;
     private final NettyEndpoint endpoint;
-    private final PeerAddress address;
     private final Backoff backoff;
     private @Nullable Link link;
     private @Nullable OutboundHandshake outbound;
     private @Nullable InboundHandshake inbound;
     private @Nullable Future<?> redial;
-    private int attempts;
 
-    PeerConnector(NettyEndpoint endpoint, PeerAddress address, Backoff backoff) {
+    PeerConnector(NettyEndpoint endpoint, PeerId peer, @Nullable PeerAddress configured, Backoff backoff) {
         this.endpoint = endpoint;
-        this.peer = address.peer();
-        this.address = address;
+        this.peer = peer;
+        this.addresses = new PeerAddresses(configured);
         this.backoff = backoff;
+    }
+
+    /** Returns the hello of the process that is linked or about to be, or null. */
+    @Nullable
+    Hello connected() {
+        if (link != null) {
+            return link.theirs;
+        }
+        return inbound == null ? null : inbound.theirs();
+    }
+
+    /** Returns whether this id belongs to a listening peer: its address is known, or it is connected. */
+    boolean isListening() {
+        Hello connected = connected();
+        return addresses.isKnown() || (connected != null && connected.listens());
+    }
+
+    /** Returns whether there is neither a connection nor an address to make one. */
+    boolean isUnused() {
+        return link == null && inbound == null && outbound == null && !addresses.isKnown();
     }
 
     // ---- Outbound connections
@@ -49,13 +70,20 @@ final class PeerConnector {
     void dial() {
         redial = null;
         if (link == null && inbound == null && outbound == null && !endpoint.isClosed()) {
-            outbound = new OutboundHandshake(endpoint, this, address, attempts++);
-            outbound.start();
+            PeerAddresses.Attempt next = addresses.next();
+            if (next == null) {
+                endpoint.releaseLater(this);
+            } else {
+                outbound = new OutboundHandshake(endpoint, this, next.address(), next.round());
+                outbound.start();
+            }
         }
     }
 
     private void dialLater() {
-        if (redial == null && !endpoint.isClosed()) {
+        if (!addresses.isKnown()) {
+            endpoint.releaseLater(this);
+        } else if (redial == null && !endpoint.isClosed()) {
             redial = endpoint.schedule(this::dial, backoff.next(), TimeUnit.MILLISECONDS);
         }
     }
@@ -81,6 +109,9 @@ final class PeerConnector {
                 old.breakAs(LinkLoss.RESET, "peer " + peer + " has lost the link and is reconnecting");
                 decide(caller);
             }
+        } else if (!old.theirs.listens() && caller.theirs().listens()) {
+            old.breakAs(LinkLoss.REPLACED, "a listening peer has the id " + peer);
+            decide(caller);
         } else {
             old.ping(timeoutNanos(), alive -> {
                 if (caller.isEnded()) {
@@ -92,7 +123,7 @@ final class PeerConnector {
                 } else {
                     old.breakAs(LinkLoss.REPLACED, "a new process of peer " + peer + " has replaced the old one");
                     // The old link may have gone down earlier, and another may have come up since.
-                    if (link == null) {
+                    if (link == null && (caller.theirs().listens() || !isListening())) {
                         decide(caller);
                     } else {
                         caller.refuse(Wire.Refusal.Kind.CROSSED, "another link was established first");
@@ -160,12 +191,10 @@ final class PeerConnector {
             redial.cancel(false);
             redial = null;
         }
-        if (outbound != null) {
-            // Its connection has become the link or is no longer needed.
-            outbound = null;
-        }
+        addresses.onLinkUp(outbound == null ? null : outbound.address());
+        // Its connection has become the link or is no longer needed.
+        outbound = null;
         link = up;
-        attempts = 0;
     }
 
     @Nullable

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The rule that binds a trusted certificate to a cluster and a peer id. */
 final class PeerIdentity {
-    /** Requires exactly one URI name for the cluster, {@code zab://<cluster>/<id>}. */
+    /**
+     * Requires exactly one URI name for the cluster, {@code zab://<cluster>/<id>}. A dial-only peer may have
+     * {@code zab://<cluster>/observer} instead.
+     */
     static final PeerIdentity URI_NAME = new PeerIdentity(null);
 
     /** Accepts any id, for a shared key. */
@@ -30,24 +33,28 @@ final class PeerIdentity {
         return new PeerIdentity(check);
     }
 
-    /** Returns why the holder cannot be {@code peer}, or null if it can or if the rule needs the holder's hello. */
+    /** Returns why the holder cannot be the listening {@code peer}, or null if it can or the rule needs its hello. */
     @Nullable
     String whyNot(X509Certificate certificate, String cluster, PeerId peer) {
-        if (check != null) {
-            return null;
-        }
+        return check == null ? whyNotNamed(certificate, cluster, peer, true) : null;
+    }
+
+    private static @Nullable String whyNotNamed(
+            X509Certificate certificate, String cluster, PeerId peer, boolean listens) {
         String prefix = "zab://" + cluster + "/";
-        String expected = prefix + peer.value();
+        String own = prefix + peer.value();
+        String observer = prefix + "observer";
         List<String> names = uriNames(certificate);
         List<String> inCluster =
                 names.stream().filter(name -> name.startsWith(prefix)).toList();
-        if (inCluster.equals(List.of(expected))) {
+        if (inCluster.equals(List.of(own)) || (!listens && inCluster.equals(List.of(observer)))) {
             return null;
         }
-        return "the certificate " + Certificates.subject(certificate) + " must have the URI name " + expected
-                + " and no other for this cluster, but has "
+        return "the certificate " + Certificates.subject(certificate) + " must have the URI name "
+                + (listens ? own : observer + " or " + own) + " and no other for this cluster, but has "
                 + (names.isEmpty() ? "no URI name" : Certificates.text(String.join(", ", names)))
-                + ". Use that peer's own certificate, issue one with subjectAltName=URI:" + expected
+                + (listens && inCluster.contains(observer) ? ", which only a node with observer() may use" : "")
+                + ". Use that peer's own certificate, issue one with subjectAltName=URI:" + (listens ? own : observer)
                 + ", or set another rule with Tls.withIdentity(...)";
     }
 
@@ -55,7 +62,7 @@ final class PeerIdentity {
     @Nullable
     String whyNot(X509Certificate certificate, String cluster, Hello hello) {
         if (check == null) {
-            return whyNot(certificate, cluster, hello.peer());
+            return whyNotNamed(certificate, cluster, hello.peer(), hello.listens());
         }
         String outcome;
         try {

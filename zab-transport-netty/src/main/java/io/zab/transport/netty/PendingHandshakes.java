@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Limits the accepted connections that are not yet links. At a limit, the oldest connection without an accepted hello
  * is closed, since a real peer identifies itself at once. Confined to the event loop.
+ *
+ * <p>At level 2 the limits leave a slot for every observer. All of them connect at once when a voter restarts, perhaps
+ * from one address, and with fewer slots they would keep closing each other's unfinished handshakes.
  */
 final class PendingHandshakes {
     static final int TOTAL_MAX = 64;
@@ -19,13 +22,16 @@ final class PendingHandshakes {
     /** With TLS, the limit for unauthenticated connections from one address. It keeps one host from using all slots. */
     static final int PER_ADDRESS_MAX = 8;
 
-    private final boolean limitPerAddress;
+    private final int totalMax;
+    private final int perAddressMax;
 
     /** The source address of each handshake, oldest first. */
     private final Map<InboundHandshake, @Nullable InetAddress> pending = new LinkedHashMap<>();
 
-    PendingHandshakes(boolean limitPerAddress) {
-        this.limitPerAddress = limitPerAddress;
+    PendingHandshakes(boolean limitPerAddress, int level) {
+        int observers = level == 1 ? 0 : PeerConnectors.DIAL_ONLY_MAX;
+        this.totalMax = TOTAL_MAX + observers;
+        this.perAddressMax = limitPerAddress ? PER_ADDRESS_MAX + observers : Integer.MAX_VALUE;
     }
 
     /** Frees a slot for a connection from {@code remote} if necessary, and returns whether there is one. */
@@ -36,12 +42,12 @@ final class PendingHandshakes {
         List<InboundHandshake> fromHost = silent.stream()
                 .filter(handshake -> Objects.equals(pending.get(handshake), host))
                 .toList();
-        if (limitPerAddress && fromHost.size() >= PER_ADDRESS_MAX) {
+        if (fromHost.size() >= perAddressMax) {
             fromHost.get(0).evict();
-        } else if (pending.size() >= TOTAL_MAX && !silent.isEmpty()) {
+        } else if (pending.size() >= totalMax && !silent.isEmpty()) {
             silent.get(0).evict();
         }
-        return pending.size() < TOTAL_MAX;
+        return pending.size() < totalMax;
     }
 
     void add(InboundHandshake handshake, @Nullable SocketAddress remote) {

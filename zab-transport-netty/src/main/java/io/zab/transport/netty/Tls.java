@@ -17,9 +17,11 @@ import javax.net.ssl.SSLContext;
  * }</pre>
  *
  * <p><b>Identity.</b> A certificate must allow both client and server authentication, and must have exactly one URI
- * subject alternative name for its cluster: {@code zab://<cluster>/<id>}. Common names, DNS names and wildcards are
- * never consulted. {@link #withIdentity} replaces this rule, and a {@linkplain #sharedKey shared key} has no name. An
- * authenticated peer is fully trusted. Revocation lists are not checked, so prefer short lifetimes.
+ * subject alternative name for its cluster: {@code zab://<cluster>/<id>}. Observers may share the name
+ * {@code zab://<cluster>/observer}, which is never accepted from a listening node or with the id of one. Common names,
+ * DNS names and wildcards are never consulted. {@link #withIdentity} replaces this rule, and a
+ * {@linkplain #sharedKey shared key} has no name. An authenticated peer is fully trusted. Revocation lists are not
+ * checked, so prefer short lifetimes.
  *
  * <p><b>Start.</b> The factory methods read nothing. A starting node loads the keys and runs a handshake with itself.
  * If either fails, it throws a {@link io.zab.StartException} that names the file, the cause and the remedy.
@@ -122,7 +124,8 @@ public final class Tls {
      *
      * <p>The check receives a certificate from a trusted authority and the hello of its holder. It must return true
      * only if that holder may act as {@link Hello#peer()} of {@link Hello#cluster()}. It also receives this node's own
-     * certificate and hello, at start and at each reload.
+     * certificate and hello, at start and at each reload. For a certificate that observers share, require that
+     * {@link Hello#listens()} is false.
      *
      * @param check thread-safe and non-blocking, because it runs on network threads; an exception refuses the peer
      */

@@ -86,8 +86,8 @@ class LinkQueueTest {
         TreeMap<PeerId, PeerAddress> addresses = new TreeMap<>();
         addresses.put(ONE, new PeerAddress(ONE, "127.0.0.1", 7400));
         NettyEndpoint endpoint = new NettyEndpoint(
-                NettyTransport.plaintext(), loop, PeerId.of(2), () -> mine, addresses, new NoListener());
-        PeerConnector connector = endpoint.connector(ONE);
+                NettyTransport.plaintext(), loop, PeerId.of(2), () -> mine, addresses, new NoListener(), 1);
+        PeerConnector connector = endpoint.connectors().get(ONE);
         assertThat(connector).isNotNull();
         // The queue limit is four payloads.
         return new Link(connector, 1, mine, hello(1), 1, new Connection(connected, new InboundHandshake(endpoint)), 1);

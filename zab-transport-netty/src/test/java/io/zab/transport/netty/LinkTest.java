@@ -156,7 +156,8 @@ class LinkTest {
         try (RawPeer one = new RawPeer(address)) {
             one.link(hello(1), 1);
             two.link(1);
-            PeerConnector connector = ((NettyEndpoint) two.endpoint()).connector(PeerId.of(1));
+            PeerConnector connector =
+                    ((NettyEndpoint) two.endpoint()).connectors().get(PeerId.of(1));
             // Hold the link like a thread that is inside send() when the transport closes.
             Link link = connector == null ? null : connector.link();
             assertThat(link).isNotNull();

@@ -1,0 +1,67 @@
+package io.zab.transport.netty;
+
+import io.zab.PeerId;
+import io.zab.transport.Hello;
+import io.zab.transport.LinkLoss;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs links as they come up and go down. Dial-only peers come and go in any number, so each kind of line about them
+ * has one rate limit for all, and the suppressed lines are logged at DEBUG. Confined to the event loop.
+ */
+final class LinkLog {
+    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+
+    private final PeerId self;
+    private final LogRate dialOnlyUp = new LogRate();
+    private final LogRate dialOnlyDown = new LogRate();
+    private final LogRate dialOnlyPlaintext = new LogRate();
+    private final LogRate dialOnlyTimeouts = new LogRate();
+
+    LinkLog(PeerId self) {
+        this.self = self;
+    }
+
+    void up(Hello mine, Hello theirs, Connection connection, boolean expectsTls) {
+        if (!mine.heartbeat().equals(theirs.heartbeat())
+                || !mine.followerTimeout().equals(theirs.followerTimeout())) {
+            log(
+                    theirs,
+                    dialOnlyTimeouts,
+                    true,
+                    "heartbeat and follower timeout are " + describeTimeouts(mine) + " here, but "
+                            + describeTimeouts(theirs) + " at peer " + theirs.peer()
+                            + ". Use the same values on every peer");
+        }
+        String up = "link to " + name(theirs) + " at " + connection.remote() + " is up";
+        if (expectsTls && connection.tls() == null) {
+            log(theirs, dialOnlyPlaintext, true, up + " without TLS");
+        } else {
+            log(theirs, dialOnlyUp, false, up);
+        }
+    }
+
+    void down(Hello theirs, LinkLoss loss, String reason) {
+        log(theirs, dialOnlyDown, false, "link to " + name(theirs) + " is down, " + loss + ": " + reason);
+    }
+
+    private void log(Hello theirs, LogRate dialOnlyRate, boolean warn, String text) {
+        String suffix = theirs.listens() ? "" : dialOnlyRate.admit(System.nanoTime());
+        if (suffix == null) {
+            LOG.debug("Peer {}: {}", self, text);
+        } else if (warn) {
+            LOG.warn("Peer {}: {}{}", self, text, suffix);
+        } else {
+            LOG.info("Peer {}: {}{}", self, text, suffix);
+        }
+    }
+
+    private static String name(Hello hello) {
+        return (hello.listens() ? "peer " : "observer ") + hello.peer();
+    }
+
+    private static String describeTimeouts(Hello hello) {
+        return hello.heartbeat().toMillis() + " and " + hello.followerTimeout().toMillis() + " ms";
+    }
+}
