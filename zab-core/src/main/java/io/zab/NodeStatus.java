@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param appliedZxid the last record that this node has applied; during startup, the zxid of the snapshot being
  *     restored
  * @param ready whether this node is serving requests
- * @param counts whether this node is a voting member, that is, whether its data directory counts towards quorums
+ * @param counts whether this node is a voting member, that is, whether its data directory counts towards quorums;
+ *     false on an observer
  * @param quarantine the folder inside the data directory that holds this node's earlier files if they were found
  *     corrupt or rolled back, such as {@code quarantine/1}; otherwise null. The node fetches its state again from the
  *     others. The files may be deleted once {@code counts} is true; deleting them does not clear this value
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * @param diskLow whether free space has fallen below the {@linkplain ZabNodeBuilder#diskReserve reserve}. The node
  *     rejects proposals until free space is somewhat above the reserve again. Free some space promptly: the node still
  *     stores other nodes' proposals, and stops if the disk fills up
- * @param peers one entry for each other node, ordered by id; also right after the start and after the node stops
+ * @param peers one entry for each other voter, ordered by id; also right after the start and after the node stops.
+ *     {@link ClusterAdmin#members()} lists the observers
  * @param roleChanges the most recent role changes, oldest first
  * @param failoverSteps the steps of the most recent failovers, oldest first
  * @param failure the failure that stopped this node, or null

@@ -86,7 +86,7 @@ public enum Reason {
      * lost fsynced data. The next start quarantines its files.
      */
     ROLLED_BACK,
-    /** Another process with this node's id has joined the cluster. */
+    /** Another process with this node's id has joined the cluster, or has the id that this observer chose. */
     SUPERSEDED,
     /** The application closed the node. */
     CLOSED

@@ -51,6 +51,8 @@ class ZabNodeBuilderTest {
                 invalid(
                         b -> b.memoryBudget(64 << 20).outstandingMax(1000, 64 << 20),
                         "Raise it, or lower payloadBytesMax(...) or outstandingMax(...)"),
+                invalid(ZabNodeBuilder::observer, "observer() is set, but id(1) is in peers(...)"),
+                invalid(b -> b.dynamicMembership().id(4), "use observer() for a node that does not vote"),
                 invalid(b -> b.id(0), "id(0) is outside 1..65535"),
                 invalid(
                         b -> b.id(4),

@@ -144,6 +144,17 @@ class HealthTest {
     }
 
     @Test
+    void voterIsNotSafeToRestartDuringAChange() {
+        List<PeerId> three = List.of(PeerId.of(1), PeerId.of(2), PeerId.of(3));
+        Members changing = Members.of(three, List.of(PeerId.of(1)), List.of(), 2);
+        NodeStatus status = status(true, peer(2, NOW, null), peer(3, NOW, null));
+
+        NodeHealth health = CHECKS.check(status, changing, NOW, progress(Map.of(2, COMMIT, 3, COMMIT)), false);
+
+        assertThat(health.safeToRestart()).hasToString("no: the voters are changing from [1, 2, 3] to [1]");
+    }
+
+    @Test
     void blockedProtocolThreadFailsReadinessLongBeforeLiveness() {
         NodeHealth soon = CHECKS.check(status(true), NO_OBSERVERS, Duration.ofSeconds(6), progress(Map.of()), false);
         NodeHealth late = CHECKS.check(status(true), NO_OBSERVERS, Duration.ofSeconds(61), progress(Map.of()), false);

@@ -98,4 +98,13 @@ class MemoryBudgetTest {
             cluster.awaitLines(lines, 1, 2, 3);
         }
     }
+
+    @Test
+    void leaderWarnsOnlyIfItsObserversCanOutgrowTheHeap() {
+        MemoryBudget full = MemoryBudget.fit(Long.MAX_VALUE, 1 << 20, 3, null);
+        long heap = full.worstCaseBytes() + (81L << 20);
+
+        assertThat(full.checkObservers(10, heap)).isNull();
+        assertThat(full.checkObservers(11, heap)).contains("11 observers", "-Xmx");
+    }
 }

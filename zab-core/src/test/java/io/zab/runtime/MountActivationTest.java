@@ -63,4 +63,14 @@ class MountActivationTest {
         announce(3, new MountVersion(1, "product", 3));
         assertThat(activations(0)).isEmpty();
     }
+
+    @Test
+    void activationFollowsTheCurrentVoters() {
+        List.of(1, 2, 4).forEach(peer -> announce(peer, sum(3)));
+        activation.setVoters(List.of(PeerId.of(1), PeerId.of(2), PeerId.of(4)));
+        assertThat(activations(0)).as("an observer's announcement is not kept").isEmpty();
+        assertThat(activation.describeMissing(1, 3)).contains("peers [4]");
+        announce(4, sum(3));
+        assertThat(activations(1)).containsExactly(sum(3));
+    }
 }

@@ -10,11 +10,14 @@ import ch.qos.logback.core.AppenderBase;
 import io.zab.NodeStatus;
 import io.zab.PeerId;
 import io.zab.Storage;
+import io.zab.VoterChange;
 import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -52,6 +55,28 @@ class NodeLogTest {
         logger.detachAppender(appender);
         logger.setLevel(null);
         logger.setAdditive(true);
+    }
+
+    @Test
+    void voterChangeWarnsOfAnEvenCountAndOfAnOutdatedList() {
+        try (TestCluster cluster = new TestCluster("growing", 2)) {
+            cluster.start(1, builder -> builder.dynamicMembership().peers("1=a:7400"));
+            cluster.leader();
+            cluster.start(2, ZabNodeBuilder::dynamicMembership);
+            cluster.awaitAllReady();
+            assertThat(lines).noneMatch(line -> line.contains("peers(...) lists") || line.contains("learner"));
+
+            cluster.node(1)
+                    .admin()
+                    .change(VoterChange.create().add(2).settingsUpdated(), Duration.ofSeconds(30))
+                    .join();
+
+            cluster.await(
+                    "the warning",
+                    () -> lines.contains("WARN [growing/1] peers(...) lists [1], but the voters are"
+                            + " [1, 2]. Before the next start, set it to 1=a:7400,2=<host>:<port>"));
+            assertThat(lines).anyMatch(line -> line.startsWith("WARN [growing/1] the cluster has 2 voters"));
+        }
     }
 
     @Test

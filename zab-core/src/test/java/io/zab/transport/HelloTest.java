@@ -103,4 +103,37 @@ class HelloTest {
                 "the data of peer 2 belongs to formation " + OTHER,
                 "the data of peer 1 belongs to " + ONE);
     }
+
+    @Test
+    void levelTwoComparesListsOnlyBetweenListeningPeersWithoutAFormation() {
+        Hello joiner = hello(4, "orders", ids(1, 2, 3, 4), null, 1000);
+        Hello founder = hello(1, "orders", ids(1, 2, 3), null, 1000);
+        Hello observer = hello(9, "orders", ids(2), null, 1000);
+
+        assertThat(Hello.whyNotLinked(usual(1), joiner, 2)).isNull();
+        assertThat(Hello.whyNotLinked(joiner, usual(1), 2)).isNull();
+        assertThat(Hello.whyNotLinked(founder, observer, 2)).isNull();
+        assertThat(Hello.whyNotLinked(founder, joiner, 2)).contains("Give every peer the same ids");
+        assertThat(Hello.whyNotLinked(usual(1), hello(4, "orders", ids(4), OTHER, 1000), 2))
+                .contains("two clusters were formed");
+    }
+
+    @Test
+    void levelTwoRefusesAnObserverWithAListedIdAndTwoObservers() {
+        Hello observer = hello(3, "orders", ids(1), null, 1000);
+
+        assertThat(observer.collidesWith(usual(1))).isTrue();
+        assertThat(usual(3).collidesWith(usual(1))).isFalse();
+        assertThat(Hello.whyNotLinked(usual(1), observer, 2))
+                .contains("observer 3 has an id that peer 1 lists")
+                .isEqualTo(Hello.whyNotLinked(observer, usual(1), 2));
+        assertThat(Hello.whyNotLinked(observer, hello(9, "orders", ids(1), null, 1000), 2))
+                .contains("both observers");
+    }
+
+    @Test
+    void levelOneRefusesObserversAndJoinersAndNamesTheSetting() {
+        assertRefused(usual(1), hello(9, "orders", ids(1, 2, 3), null, 1000), "peer 1 runs at feature level 1");
+        assertRefused(usual(1), hello(4, "orders", ids(1, 2, 3, 4), null, 1000), "dynamicMembership()");
+    }
 }

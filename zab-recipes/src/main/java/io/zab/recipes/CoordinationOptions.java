@@ -50,6 +50,9 @@ public final class CoordinationOptions {
      * <p><b>This is not proof that the process has ended.</b> A firewall or proxy can reset and refuse connections
      * while the process keeps running, and {@link Hold#isValid()} may then be true on two nodes at once. In this mode
      * only the fencing token protects the resource.
+     *
+     * <p>The option has no effect on an {@linkplain io.zab.ZabNodeBuilder#observer() observer}. It has no port, so the
+     * leader cannot tell its end from a broken connection.
      */
     public CoordinationOptions releaseOnDisconnect(boolean enabled) {
         return new CoordinationOptions(lease, enabled, executor);

@@ -42,6 +42,10 @@ final class Sum implements TypedStateMachine<Long, Long>, MountListener {
         return mount;
     }
 
+    boolean isFollowedBy(int peer) {
+        return host.isFollowedBy(PeerId.of(peer));
+    }
+
     long add(long n) {
         return mount.propose(n).join();
     }
