@@ -2,6 +2,7 @@ package io.zab.benchmarks;
 
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.replication.ReplicationCommand;
+import io.zab.benchmarks.replication.ScaleCommand;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Options;
 import java.io.PrintWriter;
@@ -18,7 +19,7 @@ import picocli.CommandLine.Option;
         name = "zab-benchmarks",
         description =
                 "Without a command, measures zab's recipes beside Curator on ZooKeeper and prints Markdown tables.",
-        subcommands = ReplicationCommand.class,
+        subcommands = {ReplicationCommand.class, ScaleCommand.class},
         showDefaultValues = true,
         sortOptions = false,
         footer =

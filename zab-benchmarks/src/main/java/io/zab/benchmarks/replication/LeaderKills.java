@@ -31,10 +31,11 @@ final class LeaderKills {
     /**
      * One kill.
      *
+     * @param epoch the epoch of the killed leader
      * @param errors the survivors' writes that failed or got no answer
      * @param timeline what happened when, one line per event
      */
-    record Kill(double millis, long errors, List<String> timeline) {}
+    record Kill(long epoch, double millis, long errors, List<String> timeline) {}
 
     private final JvmCluster cluster;
     private final Duration warmUp;
@@ -126,7 +127,7 @@ final class LeaderKills {
         if (first <= killedAt) {
             throw new IllegalStateException("The leader changed just before it was killed");
         }
-        return new Kill((first - killedAt) / 1e3, Math.max(0, errors), timeline(events, killedAt));
+        return new Kill(leader.epoch(), (first - killedAt) / 1e3, Math.max(0, errors), timeline(events, killedAt));
     }
 
     private static List<String> timeline(List<Step> events, long killedAt) {

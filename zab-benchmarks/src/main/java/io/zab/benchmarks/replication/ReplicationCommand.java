@@ -99,7 +99,7 @@ public final class ReplicationCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         CommandLine commandLine = spec.commandLine();
-        rejectOptionsOfParent(commandLine);
+        Options.rejectThoseOfParent(commandLine);
         List<Result> results = sources.isEmpty() ? measure(commandLine) : load(commandLine);
         PrintWriter out = commandLine.getOut();
         results.stream().map(Result::setup).distinct().forEach(out::println);
@@ -109,15 +109,6 @@ public final class ReplicationCommand implements Callable<Integer> {
         Files.writeString(chart, Chart.svg(results));
         commandLine.getErr().println("The chart is in " + chart);
         return results.stream().allMatch(result -> result.failure() == null) ? 0 : 1;
-    }
-
-    /** The parent command has options of the same names, which would otherwise be ignored. */
-    private static void rejectOptionsOfParent(CommandLine commandLine) {
-        CommandLine parent = commandLine.getParent();
-        if (parent != null && !parent.getParseResult().matchedOptions().isEmpty()) {
-            String option = parent.getParseResult().matchedOptions().get(0).longestName();
-            throw new ParameterException(commandLine, option + " comes before the word replication. Put it after");
-        }
     }
 
     private List<Result> measure(CommandLine commandLine) throws IOException {

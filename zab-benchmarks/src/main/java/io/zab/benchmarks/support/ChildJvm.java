@@ -99,6 +99,26 @@ public final class ChildJvm implements AutoCloseable {
         }
     }
 
+    /** Sends SIGSTOP. */
+    public void pause() throws Exception {
+        signal("STOP");
+    }
+
+    /** Sends SIGCONT. */
+    public void resume() throws Exception {
+        signal("CONT");
+    }
+
+    /** Uses the shell's built-in command, because some systems have no kill program. */
+    private void signal(String name) throws Exception {
+        Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        if (Waits.get(kill.onExit()).exitValue() != 0) {
+            throw new IOException("Cannot send SIG" + name + " to the child process " + pid());
+        }
+    }
+
     /** Kills the process and waits for its end. */
     @Override
     public void close() {

@@ -1,4 +1,4 @@
-/** What both commands share: child processes, data directories, option checks and number formats. */
+/** What the commands share: child processes, data directories, option checks and number formats. */
 @NullMarked
 package io.zab.benchmarks.support;
 

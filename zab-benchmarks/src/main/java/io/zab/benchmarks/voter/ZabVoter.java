@@ -7,26 +7,36 @@ import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
 import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
 import io.zab.benchmarks.cluster.ZabMember;
 import io.zab.transport.Transport;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.util.List;
 
-/** A zab node with the default settings and its own transport. */
+/** A zab node with the default settings and its own transport. An index after the voters makes it an observer. */
 final class ZabVoter implements Voter {
+    /** Observers share a JVM, so each gets less than the default half of the heap. */
+    private static final long OBSERVER_MEMORY_BYTES = 64 << 20;
+
     private final Counter counter = new Counter();
     private final ZabNode node;
 
     ZabVoter(int index, Layout layout, Transport transport) {
-        node = ZabNode.builder()
+        ZabNodeBuilder builder = ZabNode.builder()
                 .cluster("benchmark")
-                .id(index + 1)
                 .peers(ZabMember.peers(layout.firstPorts()))
                 .dataDir(layout.path().resolve("zab-" + (index + 1)))
                 .transport(transport)
-                .stateMachine(counter)
-                .start();
+                .stateMachine(counter);
+        if (index >= layout.voters()) {
+            builder.observer().memoryBudget(OBSERVER_MEMORY_BYTES);
+        } else if (layout.dynamic()) {
+            builder.id(index + 1).dynamicMembership();
+        } else {
+            builder.id(index + 1);
+        }
+        node = builder.start();
     }
 
     @Override

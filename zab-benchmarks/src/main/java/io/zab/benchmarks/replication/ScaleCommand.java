@@ -1,0 +1,104 @@
+package io.zab.benchmarks.replication;
+
+import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.Options;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The {@code scale} command. The table goes to standard output and progress to standard error. */
+@Command(
+        name = "scale",
+        description = "Measures what observers cost three voters: the leader's CPU per write, commits with a stalled"
+                + " observer, and failover time. Prints a Markdown table.",
+        showDefaultValues = true,
+        sortOptions = false,
+        footer = "%nThe exit status is 1 if a cluster has no result. Failed requests are counted in the table.")
+public final class ScaleCommand implements Callable<Integer> {
+    private static final int OBSERVERS_MAX = 128;
+    private static final List<String> HEAP = List.of("-Xms256m", "-Xmx1g");
+
+    @Option(names = "--observers", split = ",", paramLabel = "COUNT", description = "Observers of each cluster.")
+    private List<Integer> counts = List.of(0, 5, 50);
+
+    @Option(names = "--seconds", description = "Measured seconds per load.")
+    private double seconds = 3;
+
+    @Option(
+            names = "--warmup",
+            description = "Seconds of load before each measurement and each kill; three times as many at first.")
+    private double warmup = 2;
+
+    @Option(names = "--kills", description = "Killed leaders per cluster.")
+    private int kills = 3;
+
+    @Option(
+            names = "--jvm-option",
+            paramLabel = "OPTION",
+            showDefaultValue = Visibility.NEVER,
+            description = "An option for every JVM, after -Xms256m -Xmx1g. May be repeated.")
+    private List<String> jvmOptions = new ArrayList<>();
+
+    @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
+    private Path directory = Path.of("target", "benchmark-data");
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Print this help.")
+    boolean help;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // Picocli injects it.
+    CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        CommandLine commandLine = spec.commandLine();
+        Options.rejectThoseOfParent(commandLine);
+        for (int count : counts) {
+            if (count < 0 || count > OBSERVERS_MAX) {
+                throw new ParameterException(commandLine, "--observers has " + count + ". Use 0 to " + OBSERVERS_MAX);
+            }
+        }
+        Options.positive(commandLine, "--kills", kills);
+        Timing timing = new Timing(
+                Options.duration(commandLine, "--warmup", warmup), Options.duration(commandLine, "--seconds", seconds));
+        DataDirectory data = new DataDirectory(commandLine, directory);
+        List<String> options = Stream.concat(HEAP.stream(), jvmOptions.stream()).toList();
+        PrintWriter progress = commandLine.getErr();
+        List<ScaleRun.Result> results = new ArrayList<>();
+        for (int count : counts) {
+            progress.printf("Measuring three voters with %d observers%n", count);
+            try {
+                results.add(data.inSubdirectory(path -> ScaleRun.measure(count, timing, kills, options, path)));
+            } catch (Exception e) {
+                progress.println("That failed and is left out. Run java with -Dlog=WARN to see the nodes' logs.");
+                e.printStackTrace(progress);
+                progress.flush();
+            }
+        }
+        commandLine
+                .getOut()
+                .printf(
+                        "%s; %s; --warmup %s --seconds %s --kills %d%n%n%s",
+                        data.describeMachine(),
+                        String.join(" ", options),
+                        warmup,
+                        seconds,
+                        kills,
+                        ScaleTable.markdown(results));
+        return results.size() == counts.size() ? 0 : 1;
+    }
+}

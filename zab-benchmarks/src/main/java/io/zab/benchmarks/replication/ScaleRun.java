@@ -1,0 +1,95 @@
+package io.zab.benchmarks.replication;
+
+import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.voter.Throughput;
+import io.zab.benchmarks.voter.VoterJvm;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Measures one cluster of three voters and some observers. */
+final class ScaleRun {
+    static final int IN_FLIGHT = 64;
+    private static final int PAYLOAD_BYTES = 1024;
+
+    /**
+     * The figures of one cluster. CPU times are those of the leader's JVM.
+     *
+     * @param single with one write in flight, so that each write is a batch of its own
+     * @param loaded with {@link #IN_FLIGHT} writes in flight
+     * @param catchUpMillis from the end of {@code loaded} until every observer had applied it
+     * @param stalled as {@code loaded}, from the moment that one observer is stopped; null without observers
+     */
+    record Result(
+            int observers,
+            Throughput single,
+            Throughput loaded,
+            double catchUpMillis,
+            @Nullable Throughput stalled,
+            List<LeaderKills.Kill> kills) {}
+
+    private final JvmCluster voters;
+    private final ObserverJvms observers;
+    private final Timing timing;
+
+    private ScaleRun(JvmCluster voters, ObserverJvms observers, Timing timing) {
+        this.voters = voters;
+        this.observers = observers;
+        this.timing = timing;
+    }
+
+    static Result measure(int count, Timing timing, int kills, List<String> jvmOptions, Path directory)
+            throws Exception {
+        try (JvmCluster voters = JvmCluster.startDynamic(directory, jvmOptions);
+                ObserverJvms observers = ObserverJvms.start(voters.layout(), count, jvmOptions)) {
+            return new ScaleRun(voters, observers, timing).run(count, kills);
+        }
+    }
+
+    private Result run(int count, int kills) throws Exception {
+        awaitObservers();
+        JvmCluster.Leader leader = voters.awaitLeader();
+        // The first load also warms up the JVMs.
+        Throughput loaded = load(leader, IN_FLIGHT, timing.warmUp().multipliedBy(3));
+        long ended = System.nanoTime();
+        awaitObservers();
+        double catchUpMillis = (System.nanoTime() - ended) / 1e6;
+        Throughput stalled = null;
+        if (count > 0) {
+            // No warm-up, because the leader soon drops a stalled observer.
+            observers.first().pause();
+            stalled = load(leader, IN_FLIGHT, Duration.ZERO);
+            observers.first().resume();
+            awaitObservers();
+        }
+        Throughput single = load(leader, 1, timing.warmUp());
+        if (!voters.awaitLeader().equals(leader)) {
+            throw new IllegalStateException("The leader changed under load, so the wrong JVM was measured");
+        }
+        LeaderKills killer = new LeaderKills(voters, timing.warmUp());
+        List<LeaderKills.Kill> failovers = new ArrayList<>();
+        while (failovers.size() < kills) {
+            LeaderKills.Kill kill = killer.next();
+            observers.await(kill.epoch() + 1, 0);
+            failovers.add(kill);
+        }
+        return new Result(count, single, loaded, catchUpMillis, stalled, failovers);
+    }
+
+    private Throughput load(JvmCluster.Leader leader, int inFlight, Duration warmUp) throws Exception {
+        VoterJvm jvm = voters.jvm(leader.voter());
+        List<Long> pids = List.of(jvm.process().pid());
+        long measuredMillis = timing.measured().toMillis();
+        return jvm.measure(
+                leader.voter(), new VoterJvm.Load(inFlight, PAYLOAD_BYTES, warmUp.toMillis(), measuredMillis, pids));
+    }
+
+    private void awaitObservers() throws Exception {
+        JvmCluster.Leader leader = voters.awaitLeader();
+        observers.await(
+                leader.epoch(),
+                voters.jvm(leader.voter()).status(leader.voter()).position());
+    }
+}
