@@ -42,9 +42,16 @@ public interface ClusterAdmin {
 
     /**
      * Writes a backup of the replicated state, including all mounts. It works on any node, and covers every transaction
-     * that was acknowledged before this call.
+     * that was acknowledged before this call. The node keeps serving. {@link Backups} verifies and restores the file.
      *
-     * @param file the file to create; it must not exist
+     * <p>The file appears only when it is complete and durable, and never replaces another. On POSIX file systems, only
+     * its owner can access it. The view from {@link StateMachine#snapshot} may be written while the node writes another.
+     *
+     * <p>The future fails like that of {@link ZabNode#readBarrier(Duration)}, for example without a quorum. It also fails
+     * with {@link OverloadedException} if four backups are running, and with {@link ZabException} if the file exists, cannot
+     * be written, or would use up the {@link ZabNodeBuilder#diskReserve} on its disk. A failed backup leaves no file.
+     *
+     * @param file the file to create; it must not exist, but its directory must
      * @param deadline how long to wait for the backup
      * @return a future of the zxid up to which the backup holds the state
      */

@@ -42,6 +42,7 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
     private final S machine;
     private final MountListener listener;
     private volatile @Nullable MountHost host;
+    private volatile boolean salvaged;
 
     private Mount(int id, String name, int version, Codec<C> codec, S machine, MountListener listener) {
         if (!NAME.matcher(name).matches()) {
@@ -204,8 +205,13 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
         return listener;
     }
 
+    /** Whether a node or a salvage has used the state machine, so that it may no longer be empty. */
     boolean isAttached() {
-        return host != null;
+        return host != null || salvaged;
+    }
+
+    void markSalvaged() {
+        salvaged = true;
     }
 
     void attach(MountHost started) {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The values of a {@link ZabNodeBuilder}, with their defaults and their validation. */
 final class NodeOptions {
-    private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
+    static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     // A payload is sent as one frame and must not block a link for longer than a timeout.
     private static final int PAYLOAD_BYTES_LIMIT = 16 << 20;

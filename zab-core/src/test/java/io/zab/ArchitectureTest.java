@@ -150,17 +150,18 @@ class ArchitectureTest {
         }
     }
 
-    // The API's two dependencies on internal packages (decision 13).
+    // The API's dependencies on internal packages (decision 13).
 
     @Test
-    void onlyBuilderStartDependsOnRuntime() {
+    void onlyBuilderStartAndBackupsDependOnRuntime() {
         for (String packageName : List.of(API, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT)) {
             check(
                     packageName,
                     haveNoDependency(
-                            "on the runtime except from ZabNodeBuilder.start()",
-                            dependency ->
-                                    isIn(dependency.getTargetClass(), RUNTIME) && !isFromBuilderStart(dependency)));
+                            "on the runtime except from ZabNodeBuilder.start() and Backups",
+                            dependency -> isIn(dependency.getTargetClass(), RUNTIME)
+                                    && !isFromBuilderStart(dependency)
+                                    && !isFromBackups(dependency)));
         }
     }
 
@@ -249,6 +250,12 @@ class ArchitectureTest {
     private static boolean isFromBuilderStart(Dependency dependency) {
         return dependency.getDescription().startsWith("Method <io.zab.ZabNodeBuilder.start()>")
                 || dependency.getDescription().startsWith("Method <io.zab.NodeOptions.toConfig()>");
+    }
+
+    private static boolean isFromBackups(Dependency dependency) {
+        return topLevel(dependency.getOriginClass()).equals("io.zab.Backups")
+                && Set.of("BackupRestore", "Salvage", "MountSpec")
+                        .contains(dependency.getTargetClass().getSimpleName());
     }
 
     private static boolean isFromStorageToDisk(Dependency dependency) {

@@ -13,8 +13,12 @@ import java.util.concurrent.CompletableFuture;
 final class NodeAdmin implements ClusterAdmin {
     private final StatusBoard board;
     private final VoterChanges changes;
+    private final OnlineBackups backups;
+    private final RequestAdmission admission;
 
-    NodeAdmin(StatusBoard board, VoterChanges changes) {
+    NodeAdmin(StatusBoard board, VoterChanges changes, OnlineBackups backups, RequestAdmission admission) {
+        this.backups = backups;
+        this.admission = admission;
         this.board = board;
         this.changes = changes;
     }
@@ -31,6 +35,7 @@ final class NodeAdmin implements ClusterAdmin {
 
     @Override
     public CompletableFuture<Zxid> backup(Path file, Duration deadline) {
-        throw new UnsupportedOperationException("This build cannot write backups");
+        return backups.start(
+                Objects.requireNonNull(file, "file"), Objects.requireNonNull(deadline, "deadline"), admission);
     }
 }

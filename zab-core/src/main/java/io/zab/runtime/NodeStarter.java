@@ -157,8 +157,10 @@ public final class NodeStarter {
                 firstWrites::applied);
         SnapshotWriter snapshots = new SnapshotWriter(
                 runner, store, users, mailbox, space, log, config.snapshotTransactions(), config.snapshotLogBytes());
+        Applier applier = new Applier(config.self(), boot, recovered.snapshot());
+        OnlineBackups backups = new OnlineBackups(applier, runner, callbacks, stop, log, config.diskReserveBytes());
         ApplyThread applyThread = new ApplyThread(
-                new Applier(config.self(), boot, recovered.snapshot()),
+                applier,
                 runner,
                 new Completions(boot, inflight, callbacks, board),
                 new ReadRunner(reads, callbacks, mailbox),
@@ -190,6 +192,7 @@ public final class NodeStarter {
         Runnable closeOthers = () -> {
             permits.close();
             snapshots.close();
+            backups.close();
             applyThread.close();
             logThread.close();
         };
@@ -218,7 +221,8 @@ public final class NodeStarter {
                 mountEvents,
                 new MembershipLog(config, log),
                 config.timeouts().heartbeat().toNanos());
-        NodeThreads threads = new NodeThreads(protocol, logThread, applyThread, own, callbacks, snapshots, stop, log);
+        NodeThreads threads =
+                new NodeThreads(protocol, logThread, applyThread, own, callbacks, snapshots, backups, stop, log);
         RequestAdmission admission =
                 new RequestAdmission(mailbox, permits, shedder, stop, exceptions, threads, config.waitForRoom());
         Node node = new Node(
@@ -236,7 +240,7 @@ public final class NodeStarter {
                 mounts,
                 mountEvents,
                 log.events(),
-                new NodeAdmin(board, changes));
+                new NodeAdmin(board, changes, backups, admission));
         try {
             startMounts(node);
             mountEvents.start();

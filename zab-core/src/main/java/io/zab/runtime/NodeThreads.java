@@ -23,6 +23,7 @@ final class NodeThreads {
     private final @Nullable CallbackThread callbackThread;
     private final Callbacks callbacks;
     private final SnapshotWriter snapshots;
+    private final OnlineBackups backups;
     private final NodeLog nodeLog;
 
     NodeThreads(
@@ -32,6 +33,7 @@ final class NodeThreads {
             @Nullable CallbackThread callbackThread,
             Callbacks callbacks,
             SnapshotWriter snapshots,
+            OnlineBackups backups,
             StopSignal stop,
             NodeLog nodeLog) {
         this.protocol = create(nodeLog.threadName("protocol"), protocol);
@@ -41,6 +43,7 @@ final class NodeThreads {
         this.callbackThread = callbackThread;
         this.callbacks = callbacks;
         this.snapshots = snapshots;
+        this.backups = backups;
         this.nodeLog = nodeLog;
     }
 
@@ -96,6 +99,7 @@ final class NodeThreads {
         if (snapshot != null) {
             await(snapshot, interruptAt, end, left);
         }
+        backups.threads().forEach(backup -> await(backup, interruptAt, end, left));
         // All callbacks have been posted by now, unless the state machine is hanging.
         if (callbacks.isCurrent()) {
             RuntimeMark.CLOSED_BY_A_CALLBACK.hit();

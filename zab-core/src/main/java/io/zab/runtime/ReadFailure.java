@@ -58,6 +58,13 @@ final class ReadFailure {
         return e;
     }
 
+    /** Throws the first read error, if there was one. */
+    void rethrow() throws IOException {
+        if (first != null) {
+            throw first;
+        }
+    }
+
     /** Throws if reading the snapshot at {@code zxid} failed. */
     void rethrow(Zxid zxid) {
         if (first != null) {

@@ -136,6 +136,6 @@ final class SnapshotOutput extends OutputStream {
             file.sync();
             SnapshotInput.verify(file, name, zxid);
         }
-        disk.syncDirectory(Snapshots.FOLDER);
+        disk.syncDirectory(name.substring(0, Math.max(0, name.lastIndexOf('/'))));
     }
 }

@@ -1,5 +1,6 @@
 package io.zab.examples;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,14 @@ abstract class Command implements Callable<Integer> {
             throw misused(option + " is " + value + "; it must be from " + min + " to " + max);
         }
         return value;
+    }
+
+    /** Returns the value of a path option, or reports a usage error if it is empty. */
+    final Path nonEmpty(String option, Path path) {
+        if (path.toString().isEmpty()) {
+            throw misused(option + " is empty; specify a path");
+        }
+        return path;
     }
 
     /** Returns the program's arguments as they were given. */

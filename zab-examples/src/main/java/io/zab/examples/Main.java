@@ -36,6 +36,9 @@ public final class Main implements Runnable {
             "config",
             "work",
             "verify",
+            "backup",
+            "salvage",
+            "restore",
             "bench",
             "simulate");
 
@@ -116,6 +119,9 @@ public final class Main implements Runnable {
             case "config" -> ConfigCommand.create(terminal);
             case "work" -> WorkCommand.create(terminal);
             case "verify" -> new VerifyCommand(terminal);
+            case "backup" -> new BackupCommand(terminal);
+            case "salvage" -> new SalvageCommand(terminal);
+            case "restore" -> new RestoreCommand(terminal);
             case "bench" -> new BenchCommand(terminal);
             case "simulate" -> new SimulateCommand(terminal, Worlds.OWN);
             default -> throw new IllegalArgumentException("There is no command " + name);

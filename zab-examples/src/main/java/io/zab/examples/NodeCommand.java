@@ -7,6 +7,7 @@ import io.zab.RoleChange;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.examples.json.Json;
+import io.zab.examples.kv.BackupRoute;
 import io.zab.examples.kv.KvCommand;
 import io.zab.examples.kv.KvServer;
 import io.zab.examples.kv.KvStore;
@@ -158,6 +159,7 @@ final class NodeCommand extends Command {
             closing.last("the live page", Duration.ofMillis(20), page::close);
             Routes routes = SecureStatus.route(node, transport)
                     .or(recipes)
+                    .or(BackupRoute.of(node, Path.of(System.getProperty("java.io.tmpdir"))))
                     .or(page.routes())
                     .or(new MetricsRoute(node, zab, server, new TlsMetrics(node, transport)));
             serve(server, node, store, routes, address);

@@ -240,7 +240,7 @@ public final class FileDisk implements Disk {
         return least;
     }
 
-    private static long usableBytes(Path folder) throws IOException {
+    static long usableBytes(Path folder) throws IOException {
         // This runs every second, and FileStore reads the mount table on each call. Use it only when File returns 0,
         // which can mean either "unknown" or "full".
         boolean usual = folder.getFileSystem().equals(FileSystems.getDefault());

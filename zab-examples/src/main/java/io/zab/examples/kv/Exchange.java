@@ -56,6 +56,7 @@ final class Exchange {
     private Duration waited = Duration.ZERO;
     private boolean bodyUnread;
     private long discarded;
+    private volatile KvReply.@Nullable Body routed;
 
     Exchange(Exchanges exchanges, Request request, Response response, Callback callback) {
         this.exchanges = exchanges;
@@ -144,6 +145,7 @@ final class Exchange {
      * for a large response.
      */
     private CompletableFuture<KvReply> admit(KvReply reply) {
+        routed = reply.body();
         long bytes = omitsBody(reply)
                 ? 0
                 : reply.body().length() == 0 ? STREAM_BYTES : reply.body().length();
@@ -160,6 +162,7 @@ final class Exchange {
         long margin = bytes <= Bounds.SMALL_BYTES ? Bounds.UNCOUNTED_BYTES : 0;
         CompletableFuture<Void> reserved = reserve(budget, bytes + margin);
         if (isRead()) {
+            releaseBody();
             return reserved.thenCompose(granted -> exchanges.route(head.with(NO_BODY, waited)))
                     .thenCompose(this::admit);
         }
@@ -268,6 +271,7 @@ final class Exchange {
         }
         transfer.stop();
         transfer.hold(null);
+        releaseBody();
         exchanges.end(this);
         if (failure == null) {
             callback.succeeded();
@@ -280,6 +284,14 @@ final class Exchange {
         endPoint.close(failure);
         // Jetty logs any other exception as a warning.
         callback.failed(new EofException(failure));
+    }
+
+    private void releaseBody() {
+        KvReply.Body body = routed;
+        routed = null;
+        if (body != null) {
+            body.release();
+        }
     }
 
     private static Throwable cause(Throwable thrown) {

@@ -8,11 +8,18 @@ import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP client for the store, usable with any number of nodes. Thread-safe. */
@@ -118,6 +125,41 @@ public final class KvClient {
         HttpRequest.BodyPublisher content =
                 body.length == 0 ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofByteArray(body);
         return send(server, HttpRequest.newBuilder(server.resolve(path)).method(method, content), timeout);
+    }
+
+    /**
+     * Sends a POST request and writes the body of a 200 response to an existing file, replacing its content.
+     *
+     * @param timeout how long the node may take to respond; the download may take as long again
+     */
+    public Answer download(URI server, String path, Path file, Duration timeout)
+            throws IOException, InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(server.resolve(path))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .timeout(timeout.plus(GRACE))
+                .build();
+        CompletableFuture<HttpResponse<byte[]>> pending = http.sendAsync(
+                request,
+                head -> head.statusCode() != 200
+                        ? BodySubscribers.ofByteArray()
+                        : BodySubscribers.mapping(
+                                BodySubscribers.ofFile(
+                                        file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
+                                written -> new byte[0]));
+        try {
+            HttpResponse<byte[]> response =
+                    pending.get(timeout.multipliedBy(2).plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
+            return new Answer(response.statusCode(), null, response.body());
+        } catch (TimeoutException e) {
+            throw new IOException("the download did not finish in time", e);
+        } catch (ExecutionException e) {
+            IOException cause = e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
+            throw cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException
+                    ? new NotConnectedException(server, cause)
+                    : cause;
+        } finally {
+            pending.cancel(true);
+        }
     }
 
     private static URI uri(URI server, String key, Duration timeout) {

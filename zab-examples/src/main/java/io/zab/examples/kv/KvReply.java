@@ -40,6 +40,9 @@ public record KvReply(int status, String contentType, Map<String, String> header
             writeTo(out);
             return List.of(out.toByteArray()).iterator();
         }
+
+        /** Frees what the body holds. The server calls it when it has sent the body, or will not send it. */
+        default void release() {}
     }
 
     private record Bytes(byte[] bytes) implements Body {

@@ -1,0 +1,123 @@
+package io.zab;
+
+import io.zab.runtime.BackupRestore;
+import io.zab.runtime.MountSpec;
+import io.zab.runtime.Salvage;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies, salvages and restores backups without a running node. {@link ClusterAdmin#backup} writes one online.
+ *
+ * <p>A backup is one file with the state of the state machine and of all mounts at one zxid. All methods block. They
+ * throw {@link ZabException} for an unusable file or directory, and have then written nothing.
+ */
+public final class Backups {
+    private Backups() {}
+
+    /**
+     * Reads a backup and verifies all its checksums.
+     *
+     * @return the zxid up to which the backup holds the state
+     * @throws ZabException if the file is missing, corrupt or truncated, or has a newer format
+     */
+    public static Zxid verify(Path file) {
+        return BackupRestore.verify(Objects.requireNonNull(file, "file"));
+    }
+
+    /** Like {@link #salvage(Path, StateMachine, List, Path)}, for a node without mounts. */
+    public static Zxid salvage(Path dataDir, StateMachine empty, Path file) {
+        return salvage(dataDir, Objects.requireNonNull(empty, "empty"), List.of(), file);
+    }
+
+    /**
+     * Writes a backup from the data directory of a stopped node, without changing the directory. Use it when a majority
+     * of the directories is lost for good.
+     *
+     * <p>It replays the snapshot and the whole log into the given state machines, on the calling thread. The backup
+     * therefore holds every write that this node stored, including any that were never acknowledged. It lacks
+     * acknowledged writes that only other nodes stored.
+     *
+     * @param dataDir the directory of a voter or an observer
+     * @param empty a new instance of the node's state machine, or null if the node had only mounts
+     * @param mounts a new instance of each of the node's mounts; no node can be started with them afterwards
+     * @param file the file to create, outside the directory; it must not exist
+     * @return the zxid up to which the backup holds the state
+     * @throws DataDirectoryException if the directory is in use or corrupt, or holds no cluster's history
+     * @throws ZabException if the file exists, or a state machine is missing or throws
+     * @throws IllegalArgumentException if a mount has been used, or two have the same id
+     */
+    public static Zxid salvage(
+            Path dataDir, @Nullable StateMachine empty, List<? extends Mount<?, ?, ?>> mounts, Path file) {
+        Objects.requireNonNull(dataDir, "dataDir");
+        Objects.requireNonNull(file, "file");
+        List<MountSpec> specs = new ArrayList<>();
+        for (Mount<?, ?, ?> mount : mounts) {
+            if (mount.isAttached() || specs.stream().anyMatch(other -> other.id() == mount.id())) {
+                throw new IllegalArgumentException(
+                        mount + " has been used, or has the id of another mount. Pass one new instance of each mount");
+            }
+            specs.add(new MountSpec(
+                    mount.id(),
+                    mount.name(),
+                    mount.version(),
+                    mount.codec(),
+                    mount.machine(),
+                    mount.listener(),
+                    mount::attach));
+        }
+        mounts.forEach(Mount::markSalvaged);
+        return Salvage.run(dataDir, empty, specs, file);
+    }
+
+    /** Returns the statement of what a restore of the backup at {@code zxid} loses, to show before it is confirmed. */
+    public static String describeLoss(Zxid zxid) {
+        return BackupRestore.describeLoss(Objects.requireNonNull(zxid, "zxid"));
+    }
+
+    /**
+     * Creates the first data directory of a new cluster from a backup. <b>Everything after the backup is lost, including
+     * acknowledged writes.</b> Stop every node of the old cluster first.
+     *
+     * <p>The restored node is the only voter. Start it with {@link ZabNodeBuilder#dynamicMembership()} and the old
+     * cluster's state machines and {@code payloadBytesMax}. Start the other nodes with empty directories, and
+     * {@linkplain ClusterAdmin#change add them}. Nodes that have a directory of the old cluster are refused.
+     *
+     * <p>All epochs of the new cluster exceed the returned epoch. That is the highest of the backup's epoch plus 1,000,
+     * the number of 10-second intervals since 2025-01-01 UTC, and {@code epochAbove}. If the clock decides, this method
+     * waits up to 10 seconds for the next interval, so that successive restores differ. New zxids and fencing tokens thus
+     * exceed all earlier ones, if the clock is right and elections averaged fewer than one per interval. Pass
+     * {@code epochAbove} if in doubt, and whenever an earlier restore was ahead of the clock: it then either used
+     * {@code epochAbove} or logged a warning.
+     *
+     * <p>If the process crashes during a restore, delete the directory and repeat the restore.
+     *
+     * @param file the backup, which is not changed
+     * @param dataDir a missing or empty directory
+     * @param cluster the new cluster's name; preferably not the old one's
+     * @param id the restored node's id
+     * @param acceptLossAfter the backup's zxid, as a confirmation of {@link #describeLoss}; see {@link #verify}
+     * @param epochAbove the highest epoch that any earlier cluster is known to have used, or 0
+     * @return the epoch that every epoch of the new cluster exceeds
+     * @throws ZabException if the backup is unusable, the directory is not empty, the confirmation differs from the
+     *     backup's zxid, or the epoch would exceed 2<sup>28</sup>
+     * @throws IllegalArgumentException if the name or id is invalid, or {@code epochAbove} is negative
+     */
+    public static long restore(Path file, Path dataDir, String cluster, int id, Zxid acceptLossAfter, long epochAbove) {
+        Objects.requireNonNull(file, "file");
+        Objects.requireNonNull(dataDir, "dataDir");
+        Objects.requireNonNull(acceptLossAfter, "acceptLossAfter");
+        if (!NodeOptions.CLUSTER.matcher(cluster).matches()) {
+            throw new IllegalArgumentException("The cluster name \"" + cluster
+                    + "\" is invalid. Use 1 to 64 letters, digits, dots, dashes or underscores");
+        }
+        if (epochAbove < 0) {
+            throw new IllegalArgumentException(
+                    "epochAbove is " + epochAbove + ". Pass an epoch, or 0 if none is known");
+        }
+        return BackupRestore.restore(file, dataDir, cluster, PeerId.of(id), acceptLossAfter, epochAbove);
+    }
+}

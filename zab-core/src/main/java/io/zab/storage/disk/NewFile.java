@@ -1,0 +1,101 @@
+package io.zab.storage.disk;
+
+import io.zab.ZabException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * A file that appears under its name only when it is complete and durable, and never replaces another. It is written
+ * under a temporary name in the same directory. On POSIX file systems, only the owner can access it.
+ */
+public final class NewFile implements AutoCloseable {
+    private final Path target;
+    private final Path directory;
+    private final Path temporary;
+
+    private NewFile(Path target, Path directory, Path temporary) {
+        this.target = target;
+        this.directory = directory;
+        this.temporary = temporary;
+    }
+
+    /**
+     * Creates the empty temporary file.
+     *
+     * @throws ZabException if the target exists or its directory does not
+     */
+    public static NewFile create(Path file) throws IOException {
+        Path target = file.toAbsolutePath();
+        Path directory = target.getParent();
+        if (directory == null || Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            throw exists(target);
+        }
+        if (!Files.isDirectory(directory)) {
+            throw new ZabException("Cannot write " + target + ": there is no directory " + directory + ". Create it");
+        }
+        return new NewFile(target, directory, Files.createTempFile(directory, ".zab-backup-", ".tmp"));
+    }
+
+    private static ZabException exists(Path target) {
+        return new ZabException(target + " already exists, and a backup never replaces a file. Choose a new name");
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    /** Returns the free space on the file's disk. */
+    public long usableBytes() throws IOException {
+        return FileDisk.usableBytes(directory);
+    }
+
+    /** The file to write to. */
+    public Path temporary() {
+        return temporary;
+    }
+
+    /**
+     * Durably gives the file its name. If this throws, the name is as it was before.
+     *
+     * @throws ZabException if the target has been created in the meantime
+     */
+    public void publish() throws IOException {
+        try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
+            file.force(true);
+        }
+        try {
+            link();
+        } catch (FileAlreadyExistsException e) {
+            throw exists(target);
+        }
+        try (FileDisk disk = new FileDisk(directory)) {
+            Files.deleteIfExists(temporary);
+            disk.syncDirectory("");
+        } catch (IOException e) {
+            Files.deleteIfExists(target);
+            throw e;
+        }
+    }
+
+    /** A link fails atomically if the name is taken. A move checks first, so it is only the fallback. */
+    private void link() throws IOException {
+        try {
+            Files.createLink(target, temporary);
+        } catch (FileAlreadyExistsException e) {
+            throw e;
+        } catch (IOException | UnsupportedOperationException noHardLinks) {
+            Files.move(temporary, target);
+        }
+    }
+
+    /** Deletes the temporary file, unless it was published. */
+    @Override
+    public void close() throws IOException {
+        Files.deleteIfExists(temporary);
+    }
+}

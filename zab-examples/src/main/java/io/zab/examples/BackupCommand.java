@@ -1,0 +1,66 @@
+package io.zab.examples;
+
+import io.zab.Backups;
+import io.zab.Zxid;
+import io.zab.examples.json.Json;
+import io.zab.examples.kv.BackupRoute;
+import io.zab.storage.disk.NewFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/** The {@code backup} command. */
+@CommandLine.Command(
+        name = "backup",
+        description = "Download a backup of the store and the recipes from a running node on this machine."
+                + " It holds every write that was acknowledged before. Each server is tried once.",
+        defaultValueProvider = BackupCommand.LongerTimeout.class)
+final class BackupCommand extends ClientCommand {
+    @CommandLine.Option(
+            names = "--out",
+            required = true,
+            paramLabel = "FILE",
+            description = "The file to create. It must not exist.")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Path out;
+
+    /** A backup takes longer than the other commands' requests. */
+    static final class LongerTimeout implements CommandLine.IDefaultValueProvider {
+        @Override
+        public @Nullable String defaultValue(CommandLine.Model.ArgSpec argument) {
+            return argument instanceof CommandLine.Model.OptionSpec option
+                            && option.longestName().equals("--timeout")
+                    ? "60000"
+                    : null;
+        }
+    }
+
+    BackupCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    int run() throws Exception {
+        try (NewFile file = NewFile.create(nonEmpty("--out", out))) {
+            expect(readOnce((http, server, timeout) -> http.download(
+                    server, BackupRoute.PATH + "?timeout=" + timeout.toMillis(), file.temporary(), timeout)));
+            Zxid zxid = Backups.verify(file.temporary());
+            file.publish();
+            return printWritten(this, out, zxid);
+        }
+    }
+
+    /** Prints the result of {@code backup} or {@code salvage}. */
+    static int printWritten(Command command, Path file, Zxid zxid) throws IOException {
+        long bytes = Files.size(file);
+        command.terminal
+                .out()
+                .println(
+                        command.json
+                                ? Json.write(Json.object("zxid", zxid, "file", file.toString(), "bytes", bytes))
+                                : "wrote " + file + ": the state up to " + zxid + ", " + bytes + " bytes");
+        return ExitStatus.DONE;
+    }
+}

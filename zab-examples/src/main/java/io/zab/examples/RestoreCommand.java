@@ -1,0 +1,105 @@
+package io.zab.examples;
+
+import io.zab.Backups;
+import io.zab.Zxid;
+import io.zab.examples.json.Json;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/** The {@code restore} command. */
+@CommandLine.Command(
+        name = "restore",
+        description = "Create the first data directory of a new cluster from a backup. Everything after the backup is"
+                + " lost. Without --accept-loss-after, it only verifies the backup and says what would be lost.")
+final class RestoreCommand extends Command {
+    @CommandLine.Option(names = "--from", required = true, paramLabel = "FILE", description = "The backup.")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Path from;
+
+    @CommandLine.Option(
+            names = "--data",
+            required = true,
+            paramLabel = "DIR",
+            description = "The data directory to create. It must be missing or empty.")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Path data;
+
+    @CommandLine.Option(
+            names = "--name",
+            required = true,
+            paramLabel = "NAME",
+            description = "The new cluster's name. Prefer one that differs from the old cluster's.")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private String name;
+
+    @CommandLine.Option(names = "--id", required = true, paramLabel = "N", description = "The restored node's id.")
+    private int id;
+
+    @CommandLine.Option(
+            names = "--accept-loss-after",
+            paramLabel = "ZXID",
+            description = "The backup's zxid, such as 7:1234. Confirms that all later writes are lost.")
+    private @Nullable String acceptLossAfter;
+
+    @CommandLine.Option(
+            names = "--epoch-above",
+            paramLabel = "EPOCH",
+            defaultValue = "0",
+            description = "The highest epoch that any earlier cluster has used. Needed only if the clock is unreliable"
+                    + " or an earlier restore was ahead of it.")
+    private long epochAbove;
+
+    RestoreCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    int run() {
+        nonEmpty("--from", from);
+        nonEmpty("--data", data);
+        inRange("--epoch-above", epochAbove, 0, Long.MAX_VALUE);
+        if (acceptLossAfter == null) {
+            Zxid zxid = Backups.verify(from);
+            throw new CommandFailed(
+                    ExitStatus.MISUSED,
+                    "The backup is intact. " + Backups.describeLoss(zxid) + System.lineSeparator()
+                            + "Nothing was written. To restore, add --accept-loss-after " + zxid);
+        }
+        try {
+            Zxid zxid = Zxid.parse(acceptLossAfter);
+            print(zxid, Backups.restore(from, data, name, id, zxid, epochAbove));
+            return ExitStatus.DONE;
+        } catch (IllegalArgumentException e) {
+            throw misused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void print(Zxid zxid, long epoch) {
+        String loss = Backups.describeLoss(zxid);
+        if (json) {
+            terminal.out()
+                    .println(Json.write(Json.object(
+                            "zxid",
+                            zxid,
+                            "epoch",
+                            epoch,
+                            "cluster",
+                            name,
+                            "id",
+                            id,
+                            "data",
+                            data.toString(),
+                            "warning",
+                            loss)));
+            return;
+        }
+        terminal.out()
+                .println(
+                        "restored " + data + " as node " + id + " of cluster " + name + "; its epochs exceed " + epoch);
+        terminal.out().println(loss);
+        terminal.out()
+                .println("Start all nodes with --dynamic --name " + name + ", the others with empty directories."
+                        + " Then add them with members --add, before you admit clients.");
+    }
+}
