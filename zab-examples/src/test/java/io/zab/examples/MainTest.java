@@ -62,7 +62,21 @@ class MainTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"demo", "node", "keygen", "put", "get", "delete", "status", "lock", "verify", "bench", "simulate"
+            strings = {
+                "demo",
+                "node",
+                "keygen",
+                "put",
+                "get",
+                "delete",
+                "status",
+                "lock",
+                "verify",
+                "backup",
+                "salvage",
+                "restore",
+                "bench",
+                "simulate"
             })
     void everyCommandPrintsHelp(String command) {
         assertThat(run(command, "--help")).isZero();

@@ -1,0 +1,205 @@
+package io.zab.runtime;
+
+import static io.zab.runtime.BackupNodes.NOW;
+import static io.zab.runtime.BackupNodes.ONE;
+import static io.zab.runtime.BackupNodes.THREE;
+import static io.zab.runtime.BackupNodes.contents;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.Backups;
+import io.zab.DataDirectoryException;
+import io.zab.StartException;
+import io.zab.ZabException;
+import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
+import io.zab.Zxid;
+import io.zab.runtime.BackupNodes.Running;
+import io.zab.runtime.BackupNodes.State;
+import io.zab.storage.Inspection;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(120)
+class SalvageTest {
+    @TempDir
+    Path root;
+
+    private BackupNodes nodes;
+    private Path file;
+
+    @BeforeEach
+    void createNodes() throws IOException {
+        nodes = new BackupNodes(root);
+        file = Files.createDirectory(root.resolve("backups")).resolve("backup");
+    }
+
+    @AfterEach
+    void closeNodes() {
+        nodes.close();
+    }
+
+    private Zxid salvage(String directory) {
+        return Backups.salvage(root.resolve(directory), new Journal(), List.of(BackupNodes.sum()), file);
+    }
+
+    /** Fills several segments of the directory "1", stops its node and returns the state. */
+    private State fill(long snapshotEvery) {
+        Running source =
+                nodes.start("1", 1, ONE, new Journal(), builder -> builder.snapshotEvery(snapshotEvery, 1 << 30));
+        for (int i = 0; i < 12; i++) {
+            source.write(i + "x".repeat(20_000));
+        }
+        State state = source.state();
+        source.node().close();
+        return state;
+    }
+
+    private Path newestSegment() throws IOException {
+        try (Stream<Path> segments = Files.list(root.resolve("1/log"))) {
+            return segments.max(Path::compareTo).orElseThrow();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 9, 100_000})
+    void replaysSnapshotAndLogOfSeveralRunsWithoutChangingTheDirectory(long snapshotEvery) throws IOException {
+        fill(snapshotEvery);
+        State state = fill(snapshotEvery);
+        Map<String, String> before = contents(root.resolve("1"));
+
+        assertThat(salvage("1")).isEqualTo(Inspection.of(root.resolve("1")).last());
+
+        assertThat(contents(root.resolve("1"))).isEqualTo(before);
+        assertThat(nodes.stateOf(file)).isEqualTo(state);
+    }
+
+    @Test
+    void leavesOutATornTailWithoutRepairingIt() throws IOException {
+        State state = fill(100_000);
+        Files.writeString(newestSegment(), "torn".repeat(300), StandardOpenOption.APPEND);
+        Map<String, String> before = contents(root.resolve("1"));
+
+        salvage("1");
+
+        assertThat(contents(root.resolve("1"))).isEqualTo(before);
+        assertThat(nodes.stateOf(file)).isEqualTo(state);
+    }
+
+    @Test
+    void observerCanBeSalvaged() {
+        nodes.start("1", 1, THREE);
+        nodes.start("2", 2, THREE);
+        nodes.start("3", 3, THREE).write("from 3");
+        Running observer = nodes.start("9", 9, THREE, new Journal(), ZabNodeBuilder::observer);
+        observer.write("from 9");
+        State state = observer.state();
+        nodes.close();
+
+        salvage("9");
+
+        assertThat(nodes.stateOf(file)).isEqualTo(state);
+    }
+
+    @Test
+    void restoredDirectoryThatNeverRanCanBeSalvaged() throws IOException {
+        State state = fill(100_000);
+        Zxid zxid = salvage("1");
+        nodes.restore(file, "restored", NOW, 0);
+        Files.delete(file);
+
+        assertThat(salvage("restored")).isEqualTo(zxid);
+        assertThat(nodes.stateOf(file)).isEqualTo(state);
+    }
+
+    @Test
+    void refusesDirectoryOfRunningNode() {
+        Running source = nodes.start("1", 1, ONE);
+
+        assertThatThrownBy(() -> salvage("1"))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContainingAll("stopped node", "in use");
+        assertThat(file.getParent()).isEmptyDirectory();
+        source.write("still serving");
+    }
+
+    @Test
+    void refusesCorruptDirectoryWithoutQuarantiningIt() throws IOException {
+        fill(100_000);
+        Path first = root.resolve("1/log/0000000000000000-1.log");
+        byte[] bytes = Files.readAllBytes(first);
+        bytes[70] ^= 1;
+        Files.write(first, bytes);
+        Map<String, String> before = contents(root);
+
+        assertThatThrownBy(() -> salvage("1"))
+                .isInstanceOf(DataDirectoryException.class)
+                .hasMessageContaining("is corrupt at offset");
+        assertThat(contents(root)).isEqualTo(before);
+    }
+
+    @Test
+    void refusesDirectoryWithoutHistory() throws IOException {
+        nodes.start("lonely", 1, THREE).node().close();
+        Files.createDirectory(root.resolve("empty"));
+        Map<String, String> before = contents(root);
+
+        for (String directory : List.of("lonely", "empty", "missing")) {
+            assertThatThrownBy(() -> salvage(directory)).isInstanceOf(DataDirectoryException.class);
+        }
+        assertThat(contents(root)).isEqualTo(before);
+    }
+
+    @Test
+    void refusesExistingFileAndFileInsideTheDirectory() throws IOException {
+        fill(100_000);
+        Files.writeString(file, "precious");
+        Map<String, String> before = contents(root);
+
+        assertThatThrownBy(() -> salvage("1")).hasMessageContaining("already exists");
+        file = root.resolve("1/log/backup");
+        assertThatThrownBy(() -> salvage("1")).hasMessageContaining("is inside");
+        assertThat(contents(root)).isEqualTo(before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 100_000})
+    void refusesToLeaveOutAStateMachine(long snapshotEvery) {
+        fill(snapshotEvery);
+        Path directory = root.resolve("1");
+
+        assertThatThrownBy(() -> Backups.salvage(directory, new Journal(), file))
+                .isInstanceOf(ZabException.class)
+                .hasMessageContainingAll("mount 1 (\"sum\")", "all mounts");
+        assertThatThrownBy(() -> Backups.salvage(directory, null, List.of(BackupNodes.sum()), file))
+                .isInstanceOf(ZabException.class)
+                .hasMessageContaining("stateMachine(...)");
+        assertThat(file.getParent()).isEmptyDirectory();
+    }
+
+    @Test
+    void mountServesOnlyOneSalvageOrNode() {
+        fill(100_000);
+        var used = BackupNodes.sum();
+        Backups.salvage(root.resolve("1"), new Journal(), List.of(used), file);
+
+        assertThatThrownBy(
+                        () -> Backups.salvage(root.resolve("1"), new Journal(), List.of(used), root.resolve("again")))
+                .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> ZabNode.builder().mount(used).start())
+                .isInstanceOf(StartException.class)
+                .hasMessageContaining("create a new one");
+    }
+}

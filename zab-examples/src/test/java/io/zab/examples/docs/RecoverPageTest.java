@@ -1,0 +1,70 @@
+package io.zab.examples.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.Backups;
+import io.zab.Storage;
+import io.zab.ZabNode;
+import io.zab.Zxid;
+import io.zab.examples.kv.KvStore;
+import io.zab.recipes.Coordination;
+import io.zab.testkit.cluster.TestCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The examples in docs/how-to/recover.md. The restore waits for the real clock. */
+@Timeout(120)
+@Tag("long")
+class RecoverPageTest {
+    private static Zxid backUp(ZabNode node, Path file) throws Exception {
+        Zxid zxid = node.admin().backup(file, Duration.ofMinutes(5)).get();
+        return zxid;
+    }
+
+    private static Zxid salvage(Path survivor, Path file) {
+        Zxid zxid = Backups.salvage(
+                survivor, new KvStore(), List.of(Coordination.create().mount()), file);
+        return zxid;
+    }
+
+    private static long restore(Path file, Path dataDir) {
+        Zxid zxid = Backups.verify(file);
+        System.out.println(Backups.describeLoss(zxid)); // Let the operator confirm this.
+        long epoch = Backups.restore(file, dataDir, "orders-2", 1, zxid, 0);
+        return epoch;
+    }
+
+    private static TestCluster<Coordination> start(String name, Path dataDir) {
+        return TestCluster.start(1, builder -> {
+            Coordination zab = Coordination.create();
+            builder.cluster(name)
+                    .storage(Storage.directory(dataDir))
+                    .stateMachine(new KvStore())
+                    .mount(zab.mount());
+            return zab;
+        });
+    }
+
+    @Test
+    void salvagedStateIsRestoredWithHigherTokens(@TempDir Path root) throws Exception {
+        Zxid backedUp;
+        try (TestCluster<Coordination> old = start("orders", root.resolve("old"))) {
+            backedUp = backUp(old.node(1), root.resolve("backup"));
+            old.get(1).counter("ids").addAndGet(42).get();
+        }
+
+        assertThat(salvage(root.resolve("old"), root.resolve("salvaged"))).isGreaterThan(backedUp);
+        long epoch = restore(root.resolve("salvaged"), root.resolve("new"));
+
+        try (TestCluster<Coordination> restored = start("orders-2", root.resolve("new"))) {
+            assertThat(restored.get(1).counter("ids").get().get()).isEqualTo(42);
+            assertThat(new Zxid(restored.get(1).lock("billing").acquire().get().token()).epoch())
+                    .isGreaterThan(epoch);
+        }
+    }
+}
