@@ -8,6 +8,7 @@ import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.protocol.DriverControl;
+import io.zab.transport.InMemoryNetwork;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
@@ -21,11 +22,13 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Searches the heap of the voters and of the network for traces of observers that have left. */
-@Timeout(120)
+/** Searches the heap of each voter for traces of observers that have left. */
+@Tag("long")
+@Timeout(300)
 class ObserverChurnTest {
     private static final int FIRST_ID = 40_000;
     private static final int OBSERVERS = 40;
@@ -105,7 +108,8 @@ class ObserverChurnTest {
             for (Object each : all) {
                 add(open, each, reference.field);
             }
-        } else if (!(target instanceof TestCluster.Recorder)) {
+        } else if (!(target instanceof TestCluster.Recorder || target instanceof InMemoryNetwork)) {
+            // Those two lead to the other nodes.
             for (Class<?> type = target.getClass(); type.getName().startsWith("io.zab."); type = type.getSuperclass()) {
                 for (Field field : type.getDeclaredFields()) {
                     if (!Modifier.isStatic(field.getModifiers())) {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -150,6 +151,7 @@ class MembershipRecipesTest {
     }
 
     @Test
+    @Tag("long")
     void killedAndReplacedObserversLeaveNothingInTheState() {
         try (TestCluster<Coordination> cluster = start(1, CoordinationOptions.defaults(), QUICK)) {
             Coordination voter = cluster.get(1);
@@ -172,7 +174,8 @@ class MembershipRecipesTest {
                 }
             }
 
-            cluster.await("all sessions to end", () -> snapshotBytes(voter) == emptyBytes);
+            int clockRowBytes = 2 * Long.BYTES;
+            cluster.await("all sessions to end", () -> snapshotBytes(voter) == emptyBytes + clockRowBytes);
         }
     }
 

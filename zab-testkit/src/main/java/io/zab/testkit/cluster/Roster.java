@@ -1,5 +1,6 @@
 package io.zab.testkit.cluster;
 
+import io.zab.Members;
 import io.zab.NodeStatus;
 import io.zab.PeerId;
 import io.zab.Storage;
@@ -28,7 +29,7 @@ final class Roster {
 
     private final SortedMap<Integer, Entry> entries = new TreeMap<>();
     private List<Integer> voters;
-    /** The commit point of the node that reported {@link #voters}. */
+    /** The end of the durable log of the node that reported {@link #voters}. */
     private Zxid votersAt = Zxid.NONE;
 
     private int lastId;
@@ -70,9 +71,14 @@ final class Roster {
     /** Takes the voters from a node if it knows more than all earlier ones. A test may change them through any node. */
     synchronized void learnVoters(ZabNode node) {
         NodeStatus status = node.status();
-        if (status.formed() && !status.committedZxid().isBefore(votersAt)) {
-            votersAt = status.committedZxid();
-            voters = node.admin().members().voters().stream().map(PeerId::value).toList();
+        Members members = node.admin().members();
+        // Without a pending change, the members reflect the whole durable log. They may lag behind the commit point,
+        // which the apply thread also publishes.
+        if (status.formed()
+                && members.pendingVoters().isEmpty()
+                && !status.durableZxid().isBefore(votersAt)) {
+            votersAt = status.durableZxid();
+            voters = members.voters().stream().map(PeerId::value).toList();
         }
     }
 
