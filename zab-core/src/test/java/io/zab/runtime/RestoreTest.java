@@ -131,6 +131,7 @@ class RestoreTest {
     }
 
     @Test
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void oldNodeCannotJoinEvenUnderTheSameClusterName() throws IOException {
         Running source = nodes.start("old-1", 1, THREE);
         nodes.start("old-2", 2, THREE);
@@ -146,6 +147,10 @@ class RestoreTest {
         ZabNode old = nodes.start("old-2", 2, THREE).node();
         restored.write("new");
 
+        while (old.status().peers().stream()
+                .noneMatch(peer -> String.valueOf(peer.trouble()).contains("two clusters were formed"))) {
+            restored.node().readBarrier().join();
+        }
         assertThatThrownBy(restored.node().admin().change(VoterChange.create().add(2), Duration.ofMillis(500))::join)
                 .hasMessageContaining("were not changed");
         assertThat(old.status().ready()).isFalse();
