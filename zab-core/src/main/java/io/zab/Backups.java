@@ -93,6 +93,8 @@ public final class Backups {
      * {@code epochAbove} if in doubt, and whenever an earlier restore was ahead of the clock: it then either used
      * {@code epochAbove} or logged a warning.
      *
+     * <p>The new zxids exceed 2<sup>53</sup>, so a system that stores them as floating-point numbers rounds them.
+     *
      * <p>If the process crashes during a restore, delete the directory and repeat the restore.
      *
      * @param file the backup, which is not changed

@@ -99,7 +99,6 @@ final class RestoreCommand extends Command {
                         "restored " + data + " as node " + id + " of cluster " + name + "; its epochs exceed " + epoch);
         terminal.out().println(loss);
         terminal.out()
-                .println("Start all nodes with --dynamic --name " + name + ", the others with empty directories."
-                        + " Then add them with members --add, before you admit clients.");
+                .println("Start it with --id " + id + " --name " + name + ". It is the only voter of the new cluster.");
     }
 }
