@@ -180,6 +180,7 @@ final class FrameReader {
                     READ_INDEX_REPLY,
                     PING,
                     PONG,
+                    ADDRESSES,
                     GOODBYE -> true;
             default -> false;
         };

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Converts a {@link Hello} to and from its wire form. */
+/** Converts a {@link Hello} to and from its wire form, and encodes refusals. */
 final class HelloCodec {
     /** The first four bytes of every connection: "ZABP". */
     static final int MAGIC = 0x5A414250;
@@ -49,6 +49,12 @@ final class HelloCodec {
             out.setFormation(ValueCodec.uuid(formation.value()));
         }
         return Wire.Frame.newBuilder().setHello(out).build();
+    }
+
+    static Wire.Frame refusal(Wire.Refusal.Kind kind, String reason) {
+        return Wire.Frame.newBuilder()
+                .setRefusal(Wire.Refusal.newBuilder().setKind(kind).setWhy(ValueCodec.text(reason)))
+                .build();
     }
 
     static Hello decode(Wire.Hello in) throws MalformedFrameException {

@@ -95,7 +95,7 @@ final class InboundHandshake implements Phase {
         TlsConnection tls = open().tls();
         String impostor = tls == null ? null : tls.identify(received);
         if (impostor != null) {
-            open().send(NettyEndpoint.refusal(Wire.Refusal.Kind.MISMATCH, TlsFailures.IDENTITY_REFUSAL));
+            open().send(HelloCodec.refusal(Wire.Refusal.Kind.MISMATCH, TlsFailures.IDENTITY_REFUSAL));
             fail(impostor);
             return;
         }
@@ -157,7 +157,7 @@ final class InboundHandshake implements Phase {
         if (ended) {
             return;
         }
-        open().send(NettyEndpoint.refusal(kind, reason));
+        open().send(HelloCodec.refusal(kind, reason));
         abandon();
         if (kind != Wire.Refusal.Kind.CROSSED) {
             endpoint.reportError(LinkErrorReporter.Kind.REFUSED, subject(), name() + " is refused: " + reason);

@@ -8,6 +8,7 @@ import io.zab.message.Message;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkLoss;
 import io.zab.transport.netty.wire.Wire;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -15,6 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +73,7 @@ final class Link implements Phase {
     private List<Message> received = new ArrayList<>();
     private boolean draining;
     private boolean pongOwed;
+    private Wire.@Nullable Frame addressesOwed;
     private boolean down;
     private long heardNanos = System.nanoTime();
 
@@ -101,7 +104,18 @@ final class Link implements Phase {
         checkSilence();
     }
 
+    @Nullable
+    SocketAddress remote() {
+        return connection.remote();
+    }
+
     // ---- Writing
+
+    /** Sends an {@code Addresses} frame. It replaces one that is still waiting, so a stalled link keeps only one. */
+    void announce(Wire.Frame addresses) {
+        addressesOwed = addresses;
+        writable();
+    }
 
     /** Sends a message. Thread-safe. */
     void send(Message message) {
@@ -151,6 +165,11 @@ final class Link implements Phase {
                 if (pongOwed) {
                     pongOwed = false;
                     connection.send(PONG);
+                }
+                Wire.Frame addresses = addressesOwed;
+                if (addresses != null) {
+                    addressesOwed = null;
+                    connection.send(addresses);
                 }
                 // Flush after each buffer, so that the socket takes its bytes and it can be filled again.
                 if (!down && takeInbox()) {
@@ -220,6 +239,7 @@ final class Link implements Phase {
                 writable();
             }
             case PONG -> completePings(true);
+            case ADDRESSES -> connector.announced(this, frame.getAddresses());
             case GOODBYE -> onGoodbye(frame.getGoodbye());
             default -> {
                 Message message = MessageDecoder.decode(connector.peer, frame, raw);

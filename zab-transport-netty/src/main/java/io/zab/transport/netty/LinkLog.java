@@ -3,6 +3,9 @@ package io.zab.transport.netty;
 import io.zab.PeerId;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkLoss;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +21,7 @@ final class LinkLog {
     private final LogRate dialOnlyDown = new LogRate();
     private final LogRate dialOnlyPlaintext = new LogRate();
     private final LogRate dialOnlyTimeouts = new LogRate();
+    private boolean warnedOfLoopback;
 
     LinkLog(PeerId self) {
         this.self = self;
@@ -44,6 +48,22 @@ final class LinkLog {
 
     void down(Hello theirs, LinkLoss loss, String reason) {
         log(theirs, dialOnlyDown, false, "link to " + name(theirs) + " is down, " + loss + ": " + reason);
+    }
+
+    /** Warns if this peer listens on loopback but has remote peers. Debian maps a host's own name to loopback. */
+    void warnOfLoopback(SocketAddress listening, InetAddress other) {
+        if (warnedOfLoopback || other.isLoopbackAddress()) {
+            return;
+        }
+        if (listening instanceof InetSocketAddress own && own.getAddress().isLoopbackAddress()) {
+            warnedOfLoopback = true;
+            LOG.warn(
+                    "Peer {}: listening only on {}, which other hosts cannot reach, but connecting to {}. Set the"
+                            + " listen address with NettyTransport.builder().bindHost(\"0.0.0.0\")",
+                    self,
+                    own,
+                    other);
+        }
     }
 
     private void log(Hello theirs, LogRate dialOnlyRate, boolean warn, String text) {

@@ -16,7 +16,6 @@ import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
 import io.zab.transport.Waiting;
-import io.zab.transport.netty.wire.Wire;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -62,6 +61,7 @@ final class NettyEndpoint implements Endpoint {
     private final LinkErrorReporter linkErrors;
     private final LinkLog linkLog;
     private final PeerConnectors connectors;
+    private final AddressBook addressBook;
     private final int level;
 
     private final @Nullable EndpointTls tls;
@@ -76,7 +76,6 @@ final class NettyEndpoint implements Endpoint {
     // Confined to the event loop.
     private final Set<Channel> channels = new HashSet<>();
     private @Nullable Channel server;
-    private boolean warnedOfLoopback;
     private final PendingHandshakes inboundHandshakes;
     private long linkNumbers;
     private long helloNumbers;
@@ -101,6 +100,7 @@ final class NettyEndpoint implements Endpoint {
         this.linkLog = new LinkLog(self);
         this.inboundHandshakes = new PendingHandshakes(tls != null, level);
         this.connectors = new PeerConnectors(this, self, addresses);
+        this.addressBook = new AddressBook(this, addresses.get(self), transport.forgetMillis());
     }
 
     // ---- Start
@@ -225,6 +225,10 @@ final class NettyEndpoint implements Endpoint {
         return connectors;
     }
 
+    AddressBook addressBook() {
+        return addressBook;
+    }
+
     /** Drops a connector if it is unused after the current task, which may be replacing one connection by another. */
     void releaseLater(PeerConnector connector) {
         execute(() -> {
@@ -239,7 +243,9 @@ final class NettyEndpoint implements Endpoint {
     }
 
     ChannelFuture connect(InetSocketAddress address, OutboundHandshake phase) {
-        warnOfLoopback(address.getAddress());
+        if (server != null) {
+            linkLog.warnOfLoopback(server.localAddress(), address.getAddress());
+        }
         return new Bootstrap()
                 .group(loop)
                 .channelFactory(transport.sockets())
@@ -253,23 +259,6 @@ final class NettyEndpoint implements Endpoint {
                     }
                 })
                 .connect(address);
-    }
-
-    /** Warns if this peer listens on loopback but has remote peers. Debian maps a host's own name to loopback. */
-    private void warnOfLoopback(InetAddress other) {
-        if (warnedOfLoopback || server == null || other.isLoopbackAddress()) {
-            return;
-        }
-        if (server.localAddress() instanceof InetSocketAddress own
-                && own.getAddress().isLoopbackAddress()) {
-            warnedOfLoopback = true;
-            LOG.warn(
-                    "Peer {}: listening only on {}, which other hosts cannot reach, but connecting to {}. Set the"
-                            + " listen address with NettyTransport.builder().bindHost(\"0.0.0.0\")",
-                    self,
-                    own,
-                    other);
-        }
     }
 
     Future<?> schedule(Runnable task, long delay, TimeUnit unit) {
@@ -313,12 +302,6 @@ final class NettyEndpoint implements Endpoint {
                 + " of the wire protocol, the other side " + min + " to " + max + ". Upgrade the older one";
     }
 
-    static Wire.Frame refusal(Wire.Refusal.Kind kind, String reason) {
-        return Wire.Frame.newBuilder()
-                .setRefusal(Wire.Refusal.newBuilder().setKind(kind).setWhy(ValueCodec.text(reason)))
-                .build();
-    }
-
     // ---- Links
 
     void linkUp(PeerConnector connector, Hello mine, Hello theirs, long helloNumber, Connection connection) {
@@ -330,6 +313,9 @@ final class NettyEndpoint implements Endpoint {
         connector.linkUp(link);
         links.put(connector.peer, link);
         linkErrors.forget(connector.peer);
+        if (connection.level() > 1) {
+            addressBook.onLinkUp(link);
+        }
         if (connection.tls() == null) {
             plaintextLinks.add(connector.peer);
         }
@@ -342,6 +328,7 @@ final class NettyEndpoint implements Endpoint {
         if (links.remove(link.connector.peer, link)) {
             plaintextLinks.remove(link.connector.peer);
         }
+        addressBook.onLinkDown(link);
         linkLog.down(link.theirs, loss, reason);
         listener.linkDown(link.connector.peer, link.number, loss, reason);
     }
@@ -396,6 +383,7 @@ final class NettyEndpoint implements Endpoint {
             return;
         }
         closed = true;
+        addressBook.close();
         if (server != null) {
             var unused = server.close();
         }

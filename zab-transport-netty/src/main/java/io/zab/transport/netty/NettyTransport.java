@@ -19,10 +19,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +50,7 @@ public final class NettyTransport implements Transport {
     private final @Nullable Tls tls;
     private final boolean allowPlaintext;
     private final long reloadMillis;
+    private final long forgetMillis;
     private final EventLoops loops;
     private final @Nullable ChannelFactory<SocketChannel> sockets;
     private final NameLookup names;
@@ -68,6 +66,7 @@ public final class NettyTransport implements Transport {
         this.tls = builder.tls;
         this.allowPlaintext = builder.allowPlaintext;
         this.reloadMillis = builder.reloadMillis;
+        this.forgetMillis = builder.forgetMillis;
         this.loops = new EventLoops(builder.threads, builder.epoll);
         this.sockets = builder.sockets;
         this.names = new NameLookup(builder.names);
@@ -149,27 +148,7 @@ public final class NettyTransport implements Transport {
 
     private InetSocketAddress bindAddress(PeerAddress own) {
         String host = bindHost == null ? own.host() : bindHost;
-        int port = bindPort == 0 ? own.port() : bindPort;
-        try {
-            InetAddress[] found = names.lookup(host).get(ownNameMillis, TimeUnit.MILLISECONDS);
-            return new InetSocketAddress(found[0], port);
-        } catch (TimeoutException e) {
-            throw new StartException(
-                    "Peer " + own.peer() + " cannot listen on " + host + ":" + port
-                            + ": the host name was not found within "
-                            + ownNameMillis + " ms. Check this host's DNS, or set the listen address with "
-                            + "NettyTransport.builder().bindHost(\"0.0.0.0\")",
-                    e);
-        } catch (ExecutionException e) {
-            throw new StartException(
-                    "Peer " + own.peer() + " cannot listen on " + host + ":" + port
-                            + ": the host name could not be looked up. Correct peers(...), or set the listen address"
-                            + " with NettyTransport.builder().bindHost(\"0.0.0.0\")",
-                    e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StartException("Interrupted while looking up " + host, e);
-        }
+        return PortBinder.resolve(own.peer(), host, bindPort == 0 ? own.port() : bindPort, names, ownNameMillis);
     }
 
     /**
@@ -233,6 +212,10 @@ public final class NettyTransport implements Transport {
         return handshakeMillis;
     }
 
+    long forgetMillis() {
+        return forgetMillis;
+    }
+
     long bindMillis() {
         return bindMillis;
     }
@@ -260,6 +243,7 @@ public final class NettyTransport implements Transport {
         private @Nullable Tls tls;
         private boolean allowPlaintext;
         private long reloadMillis = 10_000;
+        private long forgetMillis = 600_000;
         private int threads = Math.min(2, Runtime.getRuntime().availableProcessors());
         private boolean epoll = true;
         private @Nullable ChannelFactory<SocketChannel> sockets;
@@ -381,6 +365,12 @@ public final class NettyTransport implements Transport {
         /** Sets the interval between checks for new keys. */
         Builder reloadMillis(long millis) {
             reloadMillis = millis;
+            return this;
+        }
+
+        /** Sets how long a learned address is kept while it is unreachable. */
+        Builder forgetMillis(long millis) {
+            forgetMillis = millis;
             return this;
         }
 

@@ -145,7 +145,7 @@ final class OutboundHandshake implements Phase {
         TlsConnection tls = open.tls();
         String impostor = tls == null ? null : tls.identify(theirs);
         if (impostor != null) {
-            open.send(NettyEndpoint.refusal(Wire.Refusal.Kind.MISMATCH, TlsFailures.IDENTITY_REFUSAL));
+            open.send(HelloCodec.refusal(Wire.Refusal.Kind.MISMATCH, TlsFailures.IDENTITY_REFUSAL));
             tlsFailed(impostor);
             return;
         }
@@ -178,7 +178,7 @@ final class OutboundHandshake implements Phase {
     private void refuse(Wire.Refusal.Kind kind, String why) {
         Connection open = connection;
         if (open != null) {
-            open.send(NettyEndpoint.refusal(kind, why));
+            open.send(HelloCodec.refusal(kind, why));
         }
         abandon();
         connector.onOutboundEnded(this);

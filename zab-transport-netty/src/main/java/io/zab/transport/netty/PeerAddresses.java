@@ -33,7 +33,11 @@ final class PeerAddresses {
         return configured != null;
     }
 
-    boolean isLearned() {
+    boolean isConfigured(PeerAddress address) {
+        return address.equals(configured);
+    }
+
+    private boolean isLearned() {
         return learned != null;
     }
 

@@ -80,6 +80,14 @@ final class PeerConnector {
         }
     }
 
+    /** Skips the backoff, because a new address is known. */
+    void dialNow() {
+        if (redial != null) {
+            redial.cancel(false);
+        }
+        dial();
+    }
+
     private void dialLater() {
         if (!addresses.isKnown()) {
             endpoint.releaseLater(this);
@@ -208,6 +216,10 @@ final class PeerConnector {
 
     void messages(Link from, List<Message> messages) {
         endpoint.listener().messages(peer, from.number, messages);
+    }
+
+    void announced(Link from, Wire.Addresses frame) throws MalformedFrameException {
+        endpoint.addressBook().onAnnouncement(from, frame);
     }
 
     void linkDown(Link down, LinkLoss loss, String reason) {

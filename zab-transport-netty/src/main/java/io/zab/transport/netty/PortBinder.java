@@ -8,12 +8,39 @@ import io.netty.util.concurrent.Promise;
 import io.zab.PeerId;
 import io.zab.StartException;
 import io.zab.transport.Waiting;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Binds an endpoint's port while its node starts. */
 final class PortBinder {
     private PortBinder() {}
+
+    /** Looks up the address to listen on, or throws a {@link StartException} that says what to correct. */
+    static InetSocketAddress resolve(PeerId self, String host, int port, NameLookup names, long millis) {
+        try {
+            InetAddress[] found = names.lookup(host).get(millis, TimeUnit.MILLISECONDS);
+            return new InetSocketAddress(found[0], port);
+        } catch (TimeoutException e) {
+            throw new StartException(
+                    "Peer " + self + " cannot listen on " + host + ":" + port
+                            + ": the host name was not found within "
+                            + millis + " ms. Check this host's DNS, or set the listen address with "
+                            + "NettyTransport.builder().bindHost(\"0.0.0.0\")",
+                    e);
+        } catch (ExecutionException e) {
+            throw new StartException(
+                    "Peer " + self + " cannot listen on " + host + ":" + port
+                            + ": the host name could not be looked up. Correct peers(...), or set the listen address"
+                            + " with NettyTransport.builder().bindHost(\"0.0.0.0\")",
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StartException("Interrupted while looking up " + host, e);
+        }
+    }
 
     /** Returns the listening channel, or throws a {@link StartException} that says what to correct. */
     static Channel bind(

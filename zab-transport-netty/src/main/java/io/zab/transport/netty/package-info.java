@@ -13,6 +13,9 @@
  * connection. Then read {@link io.zab.transport.netty.Link}, which carries the messages. {@code wire.proto} defines the
  * messages and their framing.
  *
+ * <p>At feature level 2, {@code PeerConnectors} also has connectors for peers that are not configured, and
+ * {@code AddressBook} exchanges the addresses of listening peers.
+ *
  * <p>TLS sits below the framing. Start at {@link io.zab.transport.netty.EndpointTls}, which joins two groups of classes:
  *
  * <ul>
