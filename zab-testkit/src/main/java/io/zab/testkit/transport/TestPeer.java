@@ -32,6 +32,7 @@ public final class TestPeer implements LinkListener, AutoCloseable {
     private final List<LinkEvent> events = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private final Map<Integer, Long> up = new HashMap<>();
+    private final Map<Long, Integer> levels = new HashMap<>();
     private final Set<Long> numbers = new HashSet<>();
     private final Set<Long> busy = new HashSet<>();
     private final Endpoint endpoint;
@@ -39,11 +40,18 @@ public final class TestPeer implements LinkListener, AutoCloseable {
     private volatile @Nullable Consumer<LinkEvent> reaction;
     private boolean closed;
     private int seen;
+    private int idInUseCalls;
 
     /** Opens an endpoint. */
     public TestPeer(Transport transport, Hello hello, SortedMap<PeerId, PeerAddress> addresses) {
         this.hello = hello;
         this.endpoint = transport.open(() -> this.hello, addresses, this);
+    }
+
+    /** Opens an endpoint at a feature level. */
+    public TestPeer(Transport transport, Hello hello, SortedMap<PeerId, PeerAddress> addresses, int level) {
+        this.hello = hello;
+        this.endpoint = transport.open(() -> this.hello, addresses, this, level);
     }
 
     /** Sets the hello for future handshakes. */
@@ -75,6 +83,21 @@ public final class TestPeer implements LinkListener, AutoCloseable {
     public synchronized long link(int peer) {
         await("a link to peer " + peer, () -> up.containsKey(peer));
         return up.getOrDefault(peer, 0L);
+    }
+
+    /** Returns the feature level of the link to {@code peer}, waiting until one is up. */
+    public synchronized int level(int peer) {
+        return levels.getOrDefault(link(peer), 1);
+    }
+
+    /** Returns how often the transport has called {@link #idInUse}. */
+    public synchronized int idInUseCalls() {
+        return idInUseCalls;
+    }
+
+    /** Waits until the transport has called {@link #idInUse}. */
+    public synchronized void awaitIdInUse() {
+        await("idInUse()", () -> idInUseCalls > 0);
     }
 
     /** Returns whether a link to {@code peer} is currently up. */
@@ -154,6 +177,14 @@ public final class TestPeer implements LinkListener, AutoCloseable {
     // ---- The listener
 
     @Override
+    public void linkUp(long link, Hello theirs, int level) {
+        synchronized (this) {
+            levels.put(link, level);
+        }
+        linkUp(link, theirs);
+    }
+
+    @Override
     public void linkUp(long link, Hello theirs) {
         int peer = theirs.peer().value();
         enter(link);
@@ -196,6 +227,12 @@ public final class TestPeer implements LinkListener, AutoCloseable {
     @Override
     public void unreachable(@Nullable PeerId peer, String reason) {
         leave(0, new LinkEvent.Unreachable(peer == null ? 0 : peer.value(), reason));
+    }
+
+    @Override
+    public synchronized void idInUse() {
+        idInUseCalls++;
+        notifyAll();
     }
 
     private synchronized void mustBeUp(PeerId peer, long link, String what) {

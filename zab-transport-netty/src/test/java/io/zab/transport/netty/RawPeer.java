@@ -77,11 +77,12 @@ final class RawPeer implements AutoCloseable {
         return ready();
     }
 
-    void readPreface() throws IOException {
+    /** Returns the highest version that the other side offers. */
+    int readPreface() throws IOException {
         if (in.readInt() != HelloCodec.MAGIC) {
             throw new AssertionError("no preface");
         }
-        in.readInt();
+        return in.readInt() & 0xFFFF;
     }
 
     /** Reads the next frame and skips its raw bytes. */

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -33,7 +34,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the peers of a TLS test, and records the log. After each test it closes the peers, and checks that no thread is
+ * Opens the peers of a TLS or level 2 test, and records the log. After each test it closes the peers, and checks that no thread is
  * left and that the log has no error, no private key and no password.
  */
 final class TlsPeers implements BeforeEachCallback, AfterEachCallback {
@@ -70,8 +71,21 @@ final class TlsPeers implements BeforeEachCallback, AfterEachCallback {
     }
 
     TestPeer open(Hello own, NettyTransport.Builder builder, SortedMap<PeerId, PeerAddress> where) {
+        return open(own, builder, where, 1);
+    }
+
+    /** Opens a peer at level 2. It is dial-only unless {@code listed} has its id. */
+    TestPeer openDynamic(int id, NettyTransport.Builder builder, PeerAddress... listed) {
+        SortedMap<PeerId, PeerAddress> where = new TreeMap<>();
+        for (PeerAddress address : listed) {
+            where.put(address.peer(), address);
+        }
+        return open(DynamicPeers.listing(id, listed), builder, where, 2);
+    }
+
+    private TestPeer open(Hello own, NettyTransport.Builder builder, SortedMap<PeerId, PeerAddress> where, int level) {
         NettyTransport transport = builder.build();
-        TestPeer peer = new TestPeer(transport, own, where);
+        TestPeer peer = new TestPeer(transport, own, where, level);
         transports.put(own.peer().value(), transport);
         peers.add(peer);
         return peer;
