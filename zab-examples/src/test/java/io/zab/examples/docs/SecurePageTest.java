@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
 import io.zab.examples.kv.KvStore;
 import io.zab.examples.machine.FreePorts;
 import io.zab.transport.netty.NettyTransport;
@@ -73,6 +74,26 @@ class SecurePageTest {
                 .containsAnyOf("alert bad certificate", "alert certificate required");
     }
 
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
+    void observersShareOneOpenSslCertificate() throws Exception {
+        assumeTrue(sh("openssl version").matches("(?s)OpenSSL [3-9].*"), "needs OpenSSL 3");
+        sh(script("openssl req"));
+        sh(script("zab://example/observer"));
+        Tls shared = Tls.pem(keys.resolve("observer.pem"), keys.resolve("observer.key"), keys.resolve("ca.pem"));
+
+        for (int id = 1; id <= 3; id++) {
+            nodes.add(builder(withCertificate(id)).id(id).dynamicMembership().start());
+        }
+        for (int i = 0; i < 2; i++) {
+            nodes.add(builder(NettyTransport.builder().tls(shared).build())
+                    .observer()
+                    .start());
+        }
+
+        awaitSecured();
+    }
+
     private static NettyTransport withSharedKey(Path keyFile) {
         Tls tls = Tls.sharedKey(keyFile);
         NettyTransport transport = NettyTransport.builder().tls(tls).build();
@@ -88,16 +109,22 @@ class SecurePageTest {
 
     private void startCluster(IntFunction<NettyTransport> transport) throws Exception {
         for (int id = 1; id <= 3; id++) {
-            transports.add(transport.apply(id));
-            nodes.add(ZabNode.builder()
-                    .cluster("example")
-                    .id(id)
-                    .peers("1=127.0.0.1:%d,2=127.0.0.1:%d,3=127.0.0.1:%d".formatted(ports.toArray()))
-                    .dataDir(keys.resolve("data-" + id))
-                    .transport(transports.get(id - 1))
-                    .stateMachine(new KvStore())
-                    .start());
+            nodes.add(builder(transport.apply(id)).id(id).start());
         }
+        awaitSecured();
+    }
+
+    private ZabNodeBuilder builder(NettyTransport transport) {
+        transports.add(transport);
+        return ZabNode.builder()
+                .cluster("example")
+                .peers("1=127.0.0.1:%d,2=127.0.0.1:%d,3=127.0.0.1:%d".formatted(ports.toArray()))
+                .dataDir(keys.resolve("data-" + transports.size()))
+                .transport(transport)
+                .stateMachine(new KvStore());
+    }
+
+    private void awaitSecured() throws Exception {
         for (ZabNode node : nodes) {
             node.awaitReady(Duration.ofSeconds(60));
         }
