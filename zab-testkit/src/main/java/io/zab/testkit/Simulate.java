@@ -42,6 +42,8 @@ public final class Simulate {
               --until=EVENT        Stop after this event.
               --default-timeouts   Use the production timeouts in every seed instead of one in eight.
               --beyond-budget      End each run with a loss of quorum, then restore the directories.
+              --membership         Also change the voters, replace observers and mix feature levels. --peers
+                                   is then the initial number of voters.
               --mishandled         Simulate operator errors with data directories instead. Single-threaded;
                                    takes only the seed options, --failures and --trace.
             Reducing a run:
@@ -145,6 +147,7 @@ public final class Simulate {
             case "--failures" -> failuresMax = Integer.parseInt(value);
             case "--beyond-budget" -> choose(Worlds.BEYOND_BUDGET, name);
             case "--default-timeouts" -> choose(Worlds.DEFAULT_TIMEOUTS, name);
+            case "--membership" -> choose(Worlds.MEMBERSHIP, name);
             case "--mishandled" -> mishandled = true;
             case "--trace" -> trace = true;
             case "--hashes" -> hashes = true;

@@ -13,6 +13,7 @@ import io.zab.message.RecordKind;
 import io.zab.message.Recovered;
 import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
+import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -151,8 +152,7 @@ final class AskedLog {
 
     /** Whether the directory is a voting member of a bootstrapped cluster, whatever commits are known (rule B5). */
     boolean surelyCounts(PeerId peer, StorageId storage) {
-        return isFormed()
-                && configurations.tailMap(sealed()).values().stream().allMatch(each -> each.binds(peer, storage));
+        return isFormed() && mayBeActive().stream().allMatch(each -> each.binds(peer, storage));
     }
 
     boolean surelyCounts(Session session) {
@@ -161,6 +161,19 @@ final class AskedLog {
 
     /** Whether the session's peer is a learner, whatever commits are known. */
     boolean isLearner(Session session) {
-        return isFormed() && !configurations.lastEntry().getValue().binds(session.peer, session.storage);
+        StorageId registered =
+                isFormed() ? configurations.lastEntry().getValue().voters().get(session.peer) : null;
+        return registered != null && !registered.equals(session.storage);
+    }
+
+    /** Whether the peer is an observer, whatever commits are known (rule O1). */
+    boolean isObserver(PeerId peer) {
+        return isFormed()
+                && mayBeActive().stream().noneMatch(each -> each.voters().containsKey(peer));
+    }
+
+    /** Returns the newest sealed configuration and all later ones. */
+    Collection<Configuration> mayBeActive() {
+        return configurations.tailMap(sealed()).values();
     }
 }

@@ -7,6 +7,7 @@ import io.zab.message.HistoryRange;
 import io.zab.message.Message;
 import io.zab.message.StorageId;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -47,12 +48,13 @@ final class BeginsAnEpochOnce extends PeerInvariant {
     void steps(FailoverStep.Kind kind, @Nullable PeerId other) {
         if (kind == FailoverStep.Kind.HISTORY_FIXED) {
             HistoryRange history = it.log.range();
-            long able = it.term.promises.values().stream()
+            List<PeerId> able = it.term.promises.values().stream()
                     .filter(each -> each.rejection != Message.Rejection.ROLLED_BACK)
                     .filter(each -> each.promise().commits().stream().noneMatch(history::lacks))
-                    .count();
-            if (!it.isMajority(able + 1)) {
-                throw broken("starts an epoch that only %d others can follow", able);
+                    .map(each -> each.peer)
+                    .toList();
+            if (!it.isMajority(able.stream())) {
+                throw broken("starts an epoch that only peers %s can follow", able);
             }
         }
     }

@@ -27,7 +27,9 @@ final class ExtendsTimeouts extends PeerInvariant {
     @Override
     void took(Link from, Message message) {
         boolean acknowledges = message instanceof Message.Ack || message instanceof Message.ChunkReceived;
+        // An observer must not prolong an attempt that lacks voters.
         if (acknowledges
+                && it.voters().contains(from.peer)
                 && from.session != null
                 && ((Message.InSession) message).session() == from.session.info.session()) {
             acknowledgedAt = it.now;

@@ -4,13 +4,14 @@ import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.message.Message;
+import io.zab.message.PeerState;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A looking peer follows a connected leader whose epoch is above its accepted epoch, unless it has just left that
- * leader. The quorum may need it.
+ * leader. The quorum may need it. A dial-only observer waits until the leader is established.
  */
 final class FollowsAnnouncedLeader extends PeerInvariant {
 
@@ -37,6 +38,7 @@ final class FollowsAnnouncedLeader extends PeerInvariant {
             if (notification != null
                     && link.peer.equals(notification.leader())
                     && notification.epoch() > it.log.promise().epoch()
+                    && (it.settings.listens() || notification.state() == PeerState.LEADING_ESTABLISHED)
                     && it.isTwoWay(link)
                     && !hasJustLeft(link.peer)) {
                 throw broken("does not follow %s, which leads epoch %d", link, notification.epoch());

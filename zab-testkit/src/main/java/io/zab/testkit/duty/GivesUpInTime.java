@@ -26,7 +26,9 @@ final class GivesUpInTime extends PeerInvariant {
 
     @Override
     void unlinked() {
-        if (it.term.leads() && !it.term.established && !it.isMajority(it.links.size() + 1)) {
+        if (it.term.leads()
+                && !it.term.established
+                && !it.isMajority(it.links.stream().map(link -> link.peer))) {
             throw broken("waits for a quorum, but is connected only to %s", it.links);
         }
     }

@@ -10,6 +10,9 @@ final class Link {
     final PeerId peer;
     final long number;
     final Opening process;
+    /** False if the other side is dial-only. */
+    final boolean listens;
+
     long heardAt;
     /** Until the other side reports otherwise, the handshake proves that the link works both ways. */
     boolean hearsBack = true;
@@ -19,7 +22,8 @@ final class Link {
     @Nullable
     Session session;
 
-    Link(PeerId peer, long number, Opening process, long now) {
+    Link(PeerId peer, long number, Opening process, boolean listens, long now) {
+        this.listens = listens;
         this.peer = peer;
         this.number = number;
         this.process = process;

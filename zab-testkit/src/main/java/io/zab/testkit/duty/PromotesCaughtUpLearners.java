@@ -42,7 +42,7 @@ final class PromotesCaughtUpLearners extends PeerInvariant {
     private boolean awaitsNoVoter() {
         List<Session> counting =
                 it.sessions().stream().filter(it.log::surelyCounts).toList();
-        return it.isMajority(counting.size() + 1)
+        return it.isMajority(counting.stream().map(each -> each.peer))
                 && counting.stream()
                         .allMatch(each -> !each.acknowledged.isBefore(it.log.sealedAt())
                                 || each.diskWaitNanos > it.timings.diskStall().toNanos());

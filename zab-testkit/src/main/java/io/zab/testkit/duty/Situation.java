@@ -3,6 +3,7 @@ package io.zab.testkit.duty;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.Zxid;
+import io.zab.message.Configuration;
 import io.zab.message.Message;
 import io.zab.message.PeerState;
 import io.zab.message.Recovered;
@@ -11,6 +12,8 @@ import io.zab.protocol.PeerSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +60,25 @@ final class Situation {
         return now - then > limit.toNanos();
     }
 
-    boolean isMajority(long peers) {
-        return 2 * peers > settings.voters().size();
+    /** Returns the voters of the newest configuration, which every quorum needs, or the listed peers before the seal. */
+    Set<PeerId> voters() {
+        Configuration newest = log.configuration();
+        return newest == null || !log.isFormed()
+                ? settings.voters()
+                : newest.voters().keySet();
+    }
+
+    /** Whether this peer and {@code others} are a majority of the {@link #voters}. */
+    boolean isMajority(Stream<PeerId> others) {
+        return isMajority(others, voters());
+    }
+
+    boolean isMajority(Stream<PeerId> others, Set<PeerId> voters) {
+        return 2
+                        * Stream.concat(others, Stream.of(self))
+                                .filter(voters::contains)
+                                .count()
+                > voters.size();
     }
 
     @Nullable
@@ -122,7 +142,8 @@ final class Situation {
                 && in.session() == session.info.session()
                 && in.epoch() == term.epoch) {
             session.takes(message);
-            if (message instanceof Message.AckEpoch) {
+            // A leader ignores what a dial-only observer reports (rule O2).
+            if (message instanceof Message.AckEpoch && from.listens) {
                 term.promises.put(from.peer, session);
                 promising = session;
             }

@@ -4,6 +4,7 @@ import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.protocol.Mark;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,10 +66,15 @@ final class StaysForItsSuccessor extends PeerInvariant {
     }
 
     private boolean surelyReachesAQuorum() {
-        long others = it.links.stream()
+        List<PeerId> others = it.links.stream()
                 .filter(link -> it.log.surelyCounts(link.peer, link.process.storage()))
-                .count();
-        return it.term.role != Role.STOPPED && it.log.isFormed() && it.isMajority(1 + others);
+                .map(link -> link.peer)
+                .toList();
+        return it.term.role != Role.STOPPED
+                && it.log.isFormed()
+                && it.log.mayBeActive().stream()
+                        .allMatch(each ->
+                                it.isMajority(others.stream(), each.voters().keySet()));
     }
 
     private void leaves() {

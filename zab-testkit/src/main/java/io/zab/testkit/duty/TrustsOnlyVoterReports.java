@@ -108,6 +108,7 @@ final class TrustsOnlyVoterReports extends PeerInvariant {
     private boolean mayStopIt(Session reporter) {
         return !divergentSessions.contains(reporter)
                 && !it.log.isLearner(reporter)
+                && !it.log.isObserver(reporter.peer)
                 && reporter.promise().witnessed().stream()
                         .anyMatch(each -> each.isOf(it.self, it.storage) && each.exceeds(ownPromise, ownEnd));
     }

@@ -12,6 +12,7 @@ import io.zab.message.Recovered;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
+import java.util.SortedSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -84,9 +85,14 @@ public final class WatchedPeer {
 
     /** Calls {@link Peer#linkUp}. The previous link must have been reported down. */
     public void linkUp(PeerId other, long number, Opening theirs) {
-        Link link = new Link(other, number, theirs, it.now);
+        linkUp(other, number, theirs, 1, it.settings.voters());
+    }
+
+    /** Calls {@link Peer#linkUp} with the link's level and the other side's listed peers. */
+    public void linkUp(PeerId other, long number, Opening theirs, int level, SortedSet<PeerId> listed) {
+        Link link = new Link(other, number, theirs, listed.contains(other), it.now);
         it.links.add(link);
-        peer.linkUp(other, number, theirs);
+        peer.linkUp(other, number, theirs, level, listed);
         duties.all.forEach(duty -> duty.linked(link));
     }
 

@@ -2,23 +2,26 @@ package io.zab.testkit.model;
 
 import io.zab.PeerId;
 import io.zab.message.Message;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Tracks when a process last received a session message from each peer. Times are in protocol time, which follows the
  * clock but counts a pause of the process as at most one heartbeat interval.
  */
 public final class Hearing {
-    private final long[] heard;
+    private long[] heard;
     private final int self;
     private final long heartbeat;
     private final long silenceMax;
     private long now;
     private long clock;
 
-    /** Creates the tracker for a new process that has heard from no peer. Peers are numbered from 1 to {@code size}. */
-    public Hearing(int self, int size, long heartbeatNanos, long leaderTimeoutNanos, long clockNanos) {
+    /** Creates the tracker for a new process that has heard from no peer.  */
+    public Hearing(int self, long heartbeatNanos, long leaderTimeoutNanos, long clockNanos) {
         this.self = self;
-        heard = new long[size + 1];
+        heard = new long[self + 1];
         heartbeat = heartbeatNanos;
         // A leader checks for silent followers only ten times per heartbeat interval.
         silenceMax = leaderTimeoutNanos + heartbeatNanos / 10;
@@ -35,16 +38,21 @@ public final class Hearing {
     /** Records a received message. Link-level messages such as pings do not count. */
     public void heard(PeerId from, Message message) {
         if (message instanceof Message.InSession || message instanceof Message.FollowerInfo) {
+            if (from.value() >= heard.length) {
+                heard = Arrays.copyOf(heard, from.value() + 1);
+            }
             heard[from.value()] = now;
         }
     }
 
-    /** Returns the number of peers heard from within the leader timeout, including this one. */
-    public int lately() {
-        int count = 0;
+    /** Returns the peers heard from within the leader timeout, including this one. */
+    public Set<PeerId> lately() {
+        Set<PeerId> peers = new TreeSet<>();
         for (int peer = 1; peer < heard.length; peer++) {
-            count += peer == self || now - heard[peer] <= silenceMax ? 1 : 0;
+            if (peer == self || now - heard[peer] <= silenceMax) {
+                peers.add(PeerId.of(peer));
+            }
         }
-        return count;
+        return peers;
     }
 }

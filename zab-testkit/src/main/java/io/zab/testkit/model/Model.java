@@ -10,6 +10,7 @@ import io.zab.message.Message;
 import io.zab.message.Opening;
 import io.zab.message.Promise;
 import io.zab.message.Recovered;
+import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,6 +18,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,12 +38,19 @@ public final class Model {
     private final Map<Long, ModelEpoch> epochs = new LinkedHashMap<>();
     private final List<ModelBatch> committed = new ArrayList<>();
     private final Sightings sightings = new Sightings();
+    private final VoterSets voterSets;
     private boolean anySeal;
     private boolean commitsMayBeMissing;
     private @Nullable String beyond;
 
     /** Creates the model of a new cluster of {@code size} peers, numbered from 1. */
     public Model(int size, List<? extends Observer> observers) {
+        this(size, size, observers);
+    }
+
+    /** Creates the model of {@code size} peers, of which the first {@code founders} bootstrap the cluster. */
+    public Model(int size, int founders, List<? extends Observer> observers) {
+        this.voterSets = new VoterSets(this, founders);
         this.peers = new ModelPeer[size + 1];
         this.observer = new Observers(observers);
         for (int id = 1; id <= size; id++) {
@@ -57,7 +66,7 @@ public final class Model {
         return observer;
     }
 
-    /** Returns the number of voters. */
+    /** Returns the number of peers, including observers. */
     public int size() {
         return peers.length - 1;
     }
@@ -70,6 +79,11 @@ public final class Model {
     /** Returns all peers, ordered by id. */
     public List<ModelPeer> peers() {
         return Arrays.asList(peers).subList(1, peers.length);
+    }
+
+    /** Returns the current and possible future sets of voters. */
+    public VoterSets voterSets() {
+        return voterSets;
     }
 
     /** Returns the last committed batch. */
@@ -99,18 +113,38 @@ public final class Model {
 
     /** Whether a quorum of intact directories would remain if {@code peer} lost its directory. */
     public boolean mayForget(ModelPeer peer) {
-        long others =
-                peers().stream().filter(one -> one != peer && one.impaired()).count();
-        return others < size() - (size() / 2 + 1);
+        return voterSets.keepMajorities(peer);
     }
 
     /**
-     * Whether the sender's directory is a voting member for a peer that holds {@code history}. It must be registered in
-     * the newest sealed or committed configuration and in all later ones. Before the first seal, every directory is.
+     * Whether the sender's directory is a voting member for a peer that holds {@code history}. Rule M1 applies to
+     * the newest sealed or committed configuration and all later ones. Before the first seal, every directory is.
      */
     public boolean counts(Sender sender, ModelBatch history) {
-        PeerId peer = PeerId.of(sender.peer().id());
-        return !history.sealed() || deciding(history).stream().allMatch(one -> one.binds(peer, sender.storage()));
+        return counts(sender.peer().peerId(), sender.storage(), history);
+    }
+
+    /** Like {@link #counts(Sender, ModelBatch)}, for any directory of a peer. */
+    public boolean counts(PeerId peer, StorageId storage, ModelBatch history) {
+        return !history.sealed() || Quorums.registers(deciding(history), peer, storage);
+    }
+
+    /** Whether these peers are a quorum for {@code history}. Until it has a seal, all founders are needed (rule B3). */
+    public boolean isQuorum(Set<PeerId> peers, ModelBatch history) {
+        return history.sealed() ? isMajority(peers, history) : peers.containsAll(voterSets.founders());
+    }
+
+    /** Whether these peers are a majority of each deciding configuration, or of the founders before the first seal. */
+    public boolean isMajority(Set<PeerId> peers, ModelBatch history) {
+        if (!history.sealed()) {
+            return Quorums.isMajority(peers, voterSets.founders());
+        }
+        for (Configuration configuration : deciding(history)) {
+            if (!Quorums.isMajority(peers, configuration.voters().keySet())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns what running processes have observed about other directories. */
@@ -218,6 +252,7 @@ public final class Model {
                 epoch.add(batch);
             }
             anySeal |= batch.seals();
+            voterSets.created(batch);
         }
         if (made) {
             observer.broadcast(peer, batch);
@@ -370,11 +405,18 @@ public final class Model {
         observer.recovered(peer);
     }
 
+    /** Records the settings of a starting process of {@code peer}. */
+    public void runsAs(ModelPeer peer, PeerId id, boolean dialOnly) {
+        peer.peerId = id;
+        peer.dialOnly = dialOnly;
+    }
+
     /** Records that the process of {@code peer} has ended. */
     public void crashed(ModelPeer peer) {
         peer.alive = false;
         peer.role = Role.LOOKING;
         sightings.forget(peer);
+        voterSets.crashed(peer);
         observer.crashed(peer);
     }
 

@@ -6,6 +6,8 @@ import io.zab.message.Batch;
 import io.zab.message.Configuration;
 import io.zab.message.LogRecord;
 import io.zab.message.RecordKind;
+import java.util.Collections;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,8 +149,7 @@ public final class ModelBatch {
                 at != null;
                 at = at.parent == null ? null : at.parent.configured) {
             Configuration configuration = at.configuration();
-            if (configuration != null
-                    && !configuration.binds(PeerId.of(sender.peer().id()), sender.storage())) {
+            if (configuration != null && !configuration.binds(sender.peer().peerId(), sender.storage())) {
                 return false;
             }
             if (at.last.equals(sealedConfiguration)) {
@@ -161,6 +162,24 @@ public final class ModelBatch {
     /** Whether this is a configuration change after bootstrap. */
     public boolean rebinds() {
         return ownConfiguration != null && !isEpochRecord();
+    }
+
+    /** Returns the ids in the newest configuration of the history up to this batch, or none. */
+    public Set<PeerId> voters() {
+        Configuration newest = configuration();
+        return newest == null ? Collections.emptySet() : newest.voters().keySet();
+    }
+
+    /** Whether this is a configuration that lists other ids than the previous one. */
+    public boolean changesVoters() {
+        return rebinds() && parent != null && !voters().equals(parent.voters());
+    }
+
+    /** Returns the history before the newest configuration if that is a voter change without a seal, otherwise null. */
+    public @Nullable ModelBatch beforePendingChange() {
+        return configured != null && configured.changesVoters() && !configured.last.equals(sealedConfiguration)
+                ? configured.parent
+                : null;
     }
 
     /** Returns the epoch that first committed this batch, or 0 if it is not committed. */

@@ -86,22 +86,13 @@ public final class ModelEpoch {
         return next;
     }
 
-    /** Counts the voters that hold the next batch in a directory registered in all of {@code deciding} (rule B5). */
+    /** Counts the voters that hold the next batch in a directory that is a voting member (rule M1). */
     private int holders(Configuration configuration, List<Configuration> deciding) {
         int holders = 0;
         for (Map.Entry<PeerId, StorageId> voter : configuration.voters().entrySet()) {
             boolean holds = held.getOrDefault(voter.getValue(), 0) > committed;
-            holders += holds && isBound(voter.getKey(), voter.getValue(), deciding) ? 1 : 0;
+            holders += holds && Quorums.registers(deciding, voter.getKey(), voter.getValue()) ? 1 : 0;
         }
         return holders;
-    }
-
-    private static boolean isBound(PeerId peer, StorageId storage, List<Configuration> deciding) {
-        for (Configuration configuration : deciding) {
-            if (!configuration.binds(peer, storage)) {
-                return false;
-            }
-        }
-        return true;
     }
 }

@@ -11,7 +11,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** The model's view of one voter: its log, its accepted epoch and its applied state. */
+/** The model's view of one peer: its log, its accepted epoch and its applied state. */
 public final class ModelPeer {
     record Pending(long number, StoreOp op, @Nullable ModelBatch batch) {}
 
@@ -29,20 +29,33 @@ public final class ModelPeer {
     boolean rotten;
     boolean rolledBack;
     boolean condemned;
+    PeerId peerId;
+    boolean dialOnly;
     ModelBatch applied;
     Role role = Role.LOOKING;
     boolean alive;
 
     ModelPeer(int id, ModelBatch root) {
         this.id = id;
+        this.peerId = PeerId.of(id);
         this.asked = new ModelLog(root);
         this.durable = new ModelLog(root);
         this.applied = root;
     }
 
-    /** Returns the peer id. */
+    /** Returns the number of the machine, which is normally the peer id. */
     public int id() {
         return id;
+    }
+
+    /** Returns the id that the latest process used. A dial-only observer may use the id of another machine. */
+    public PeerId peerId() {
+        return peerId;
+    }
+
+    /** Whether the latest process was a dial-only observer. */
+    public boolean dialOnly() {
+        return dialOnly;
     }
 
     /** Returns the log including operations that are not yet durable. */

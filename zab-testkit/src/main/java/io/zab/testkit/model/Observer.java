@@ -10,6 +10,7 @@ import io.zab.message.Message;
 import io.zab.message.Promise;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.PeerStatus;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,6 +106,9 @@ public interface Observer {
 
     /** A request was applied as part of a snapshot, so its result is unavailable. */
     default void resultLost(ModelPeer peer, long request) {}
+
+    /** A request to change the voters has an outcome. {@code voters} is the reported result of a success. */
+    default void changed(ModelChange change, ModelChange.Result result, Set<PeerId> voters) {}
 
     /** A client submitted a read at {@code peer}. */
     default void readAsked(ModelPeer peer, ModelRead read) {}

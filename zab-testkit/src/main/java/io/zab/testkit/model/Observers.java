@@ -90,6 +90,13 @@ final class Observers implements Observer {
     }
 
     @Override
+    public void changed(ModelChange change, ModelChange.Result result, Set<PeerId> voters) {
+        for (Observer observer : observers) {
+            observer.changed(change, result, voters);
+        }
+    }
+
+    @Override
     public void attach(Model model) {
         for (Observer observer : observers) {
             observer.attach(model);

@@ -9,7 +9,7 @@ import io.zab.testkit.model.ModelPeer;
 
 /**
  * B5, B7: a configuration is sealed only after it is committed, and a peer reports being a voting member only if a
- * committed configuration registers its directory.
+ * committed configuration registers its directory. An added voter is one as soon as the change is in its log (M1).
  */
 final class BindingUsedOnlyOnceCommitted extends Predicate {
     BindingUsedOnlyOnceCommitted() {
@@ -34,6 +34,12 @@ final class BindingUsedOnlyOnceCommitted extends Predicate {
     public void status(ModelPeer peer, PeerStatus status) {
         StorageId storage = peer.storage();
         if (storage == null || !status.formed() || !status.counts()) {
+            return;
+        }
+        ModelBatch before = peer.asked().tip().beforePendingChange();
+        if (before != null
+                && !before.voters().contains(peer.peerId())
+                && peer.countsIn(peer.asked().tip())) {
             return;
         }
         for (ModelBatch at = model().committed().configured(); at != null; ) {

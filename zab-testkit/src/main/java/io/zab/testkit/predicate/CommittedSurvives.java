@@ -36,7 +36,7 @@ final class CommittedSurvives extends Predicate {
             }
         }
         check(
-                without < Model.quorum(last, model().size()),
+                without < Model.quorum(last, model().voterSets().committed().size()),
                 "a quorum of %d voting members lacks the committed %s: %s",
                 without,
                 last,

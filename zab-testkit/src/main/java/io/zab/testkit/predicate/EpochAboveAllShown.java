@@ -46,9 +46,9 @@ final class EpochAboveAllShown extends Predicate {
     public void delivered(ModelPeer to, Sender from, Message message) {
         if (to.role() == Role.LEADING && message instanceof Message.FollowerInfo info) {
             shown.computeIfAbsent(to.id(), id -> new LinkedHashMap<>())
-                    .put(PeerId.of(from.peer().id()), new Shown(from, info.promise()));
+                    .put(from.peer().peerId(), new Shown(from, info.promise()));
         } else if (message instanceof Message.Notify notify && notify.state() == PeerState.LOOKING) {
-            forget(to, PeerId.of(from.peer().id()));
+            forget(to, from.peer().peerId());
         }
     }
 

@@ -1,7 +1,9 @@
 package io.zab.testkit.predicate;
 
+import io.zab.PeerId;
 import io.zab.testkit.model.Hearing;
 import io.zab.testkit.model.ModelPeer;
+import java.util.Set;
 
 /**
  * An established leader has heard from a majority within the leader timeout. Otherwise it must step down, so that its
@@ -14,10 +16,10 @@ final class LeaderHearsAQuorum extends Predicate {
 
     @Override
     public void leads(ModelPeer leader, Hearing hearing, long epochRecordsMax) {
-        int lately = hearing.lately();
+        Set<PeerId> lately = hearing.lately();
         check(
-                2 * lately > model().size(),
-                "%s keeps leading, but recently heard from only %d peers, including itself",
+                model().isMajority(lately, leader.asked().tip()),
+                "%s keeps leading, but recently heard only from peers %s",
                 leader,
                 lately);
     }

@@ -1,8 +1,6 @@
 package io.zab.testkit.predicate;
 
-import io.zab.PeerId;
 import io.zab.message.Configuration;
-import io.zab.message.StorageId;
 import io.zab.testkit.model.Model;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelEpoch;
@@ -10,7 +8,7 @@ import io.zab.testkit.model.ModelPeer;
 
 /**
  * B5, B6: only a voting member creates records, and only voting members count towards establishing a leader. A learner
- * never does, whatever its log holds.
+ * never does, whatever its log holds. A removed voter may lead until its removal is sealed, and finish that epoch (M5).
  */
 final class LearnersAreInNoQuorum extends Predicate {
     LearnersAreInNoQuorum() {
@@ -19,7 +17,20 @@ final class LearnersAreInNoQuorum extends Predicate {
 
     @Override
     public void broadcast(ModelPeer leader, ModelBatch batch) {
-        check(leader.countsIn(batch), "%s creates %s, but is not a voting member in that history", leader, batch);
+        ModelEpoch epoch = model().epoch(batch.epoch());
+        boolean removed = epoch != null
+                && mayLead(leader, epoch.first())
+                && !batch.voters().contains(leader.peerId());
+        check(
+                leader.countsIn(batch) || removed,
+                "%s creates %s, but is not a voting member in that history",
+                leader,
+                batch);
+    }
+
+    private static boolean mayLead(ModelPeer peer, ModelBatch epochRecord) {
+        ModelBatch before = epochRecord.beforePendingChange();
+        return peer.countsIn(epochRecord) || before != null && peer.countsIn(before);
     }
 
     @Override
@@ -32,14 +43,14 @@ final class LearnersAreInNoQuorum extends Predicate {
         long holders =
                 configuration.voters().values().stream().filter(epoch::heldBy).count();
         check(
-                holders >= Model.quorum(epoch.first(), model().size()),
+                holders >= Model.quorum(epoch.first(), configuration.voters().size()),
                 "%s is established in epoch %d, whose record only %d voting members stored",
                 peer,
                 number,
                 holders);
-        StorageId storage = peer.storage();
+
         check(
-                storage != null && configuration.binds(PeerId.of(peer.id()), storage),
+                mayLead(peer, epoch.first()),
                 "%s is established in epoch %d without being a voting member",
                 peer,
                 number);

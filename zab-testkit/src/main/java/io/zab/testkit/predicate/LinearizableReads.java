@@ -69,7 +69,7 @@ final class LinearizableReads extends Predicate {
             }
         }
         Arrays.sort(promised, 0, count);
-        int quorum = Model.quorum(committed, model().size());
+        int quorum = Model.quorum(committed, model().voterSets().committed().size());
         return count < quorum ? 0 : promised[count - quorum];
     }
 

@@ -4,7 +4,10 @@ import io.zab.message.Configuration;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 
-/** S29, B7: a new configuration follows a sealed one, and changes nothing but the directory of one voter. */
+/**
+ * S29, B7, M2: a new configuration follows a sealed one, so at most two are active. It changes either the directory of
+ * one voter or the set of voters, and nothing else.
+ */
 final class OnePendingConfiguration extends Predicate {
     OnePendingConfiguration() {
         super("S29");
@@ -29,14 +32,14 @@ final class OnePendingConfiguration extends Predicate {
             return;
         }
         long changed = after.voters().entrySet().stream()
+                .filter(voter -> before.voters().containsKey(voter.getKey()))
                 .filter(voter -> !before.binds(voter.getKey(), voter.getValue()))
                 .count();
         check(
-                changed == 1
-                        && before.voters().keySet().equals(after.voters().keySet())
+                changed == (batch.changesVoters() ? 0 : 1)
                         && before.formation().equals(after.formation())
                         && before.payloadBytesMax() == after.payloadBytesMax(),
-                "%s replaces %s with %s, but may change exactly one directory",
+                "%s replaces %s with %s, but may change either one directory or the set of voters",
                 leader,
                 before,
                 after);

@@ -47,6 +47,8 @@ public final class Predicates {
                 new BindingUsedOnlyOnceCommitted(),
                 new OnePendingConfiguration(),
                 new LearnersAreInNoQuorum(),
+                new VotersChangeOnRequest(),
+                new DialOnlyObserversStayPassive(),
                 new StatusTellsTheTruth(),
                 new ClientPromises(),
                 new OneRecordPerRequest(),

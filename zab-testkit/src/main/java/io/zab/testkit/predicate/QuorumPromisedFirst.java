@@ -1,10 +1,8 @@
 package io.zab.testkit.predicate;
 
 import io.zab.PeerId;
-import io.zab.message.Configuration;
 import io.zab.message.Promise;
 import io.zab.message.StorageId;
-import io.zab.testkit.model.Model;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 import java.util.LinkedHashMap;
@@ -12,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * S9: an epoch record is created only after a quorum has durably accepted that epoch and leader. During bootstrap, all
@@ -53,19 +52,19 @@ final class QuorumPromisedFirst extends Predicate {
             return;
         }
         ModelBatch history = leader.asked().tip();
-        Configuration configuration = history.configuration();
+
         TreeMap<Integer, Set<StorageId>> promised = holders.getOrDefault(leader.promised(), new TreeMap<>());
-        long count = promised.entrySet().stream()
-                .filter(one -> !history.sealed()
-                        || configuration != null
-                                && one.getValue().stream()
-                                        .anyMatch(storage -> configuration.binds(PeerId.of(one.getKey()), storage)))
-                .count();
+        Set<PeerId> members = new TreeSet<>();
+        promised.forEach((id, directories) -> {
+            if (directories.stream().anyMatch(storage -> model().counts(PeerId.of(id), storage, history))) {
+                members.add(PeerId.of(id));
+            }
+        });
         check(
-                count >= Model.quorum(history, model().size()),
-                "%s creates %s, but only %d voting members have durably accepted the epoch",
+                model().isQuorum(members, history),
+                "%s creates %s, but only the voting members %s have durably accepted the epoch",
                 leader,
                 batch,
-                count);
+                members);
     }
 }

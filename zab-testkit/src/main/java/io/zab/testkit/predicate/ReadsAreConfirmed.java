@@ -5,15 +5,15 @@ import io.zab.Reason;
 import io.zab.Role;
 import io.zab.Zxid;
 import io.zab.message.Message;
-import io.zab.testkit.model.Model;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.ModelRead;
 import io.zab.testkit.model.Sender;
-import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,7 +80,7 @@ final class ReadsAreConfirmed extends Predicate {
         }
         if (message instanceof Message.ReadIndex asks) {
             leads.asked
-                    .computeIfAbsent(PeerId.of(from.peer().id()), id -> new LinkedHashMap<>())
+                    .computeIfAbsent(from.peer().peerId(), id -> new LinkedHashMap<>())
                     .put(asks.id(), leads.beats);
         } else if (message instanceof Message.HeartbeatAck ack) {
             leads.answered.merge(from, ack.sequence(), Math::max);
@@ -105,18 +105,14 @@ final class ReadsAreConfirmed extends Predicate {
 
     private void checkConfirmed(ModelPeer leader, Leadership leads, long before, Object reply) {
         ModelBatch tip = leader.asked().tip();
-        BitSet others = new BitSet();
+        Set<PeerId> confirmed = new TreeSet<>();
+        confirmed.add(leader.peerId());
         leads.answered.forEach((sender, beat) -> {
             if (beat > before && model().counts(sender, tip)) {
-                others.set(sender.peer().id());
+                confirmed.add(sender.peer().peerId());
             }
         });
-        int confirmed = 1 + others.cardinality();
-        check(
-                confirmed >= Model.quorum(tip, model().size()),
-                "%s answers %s, confirmed by only %d voting members",
-                leader,
-                reply,
-                confirmed);
+
+        check(model().isQuorum(confirmed, tip), "%s answers %s, confirmed only by peers %s", leader, reply, confirmed);
     }
 }

@@ -6,7 +6,6 @@ import io.zab.Zxid;
 import io.zab.message.Message;
 import io.zab.message.Promise;
 import io.zab.message.StorageId;
-import io.zab.testkit.model.Model;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelEpoch;
 import io.zab.testkit.model.ModelPeer;
@@ -17,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,17 +34,14 @@ final class RolledBackDoesNotCount extends Predicate {
     private record Way(int from, int to) {}
 
     /**
-     * The voting members that accepted a leader's epoch, by category.
+     * The voting members that accepted a leader's epoch.
      *
-     * @param replaced intact directories whose peer has since reconnected with another directory
-     * @param misleading rolled-back directories that the leader could not detect
-     * @param couldBeKnown rolled-back directories that it could detect
+     * @param all all of them
+     * @param counted all but the rolled-back directories that the leader could detect
+     * @param sound the intact directories whose peer has not since reconnected with another directory
+     * @param misleading whether any is rolled back without the leader being able to detect it
      */
-    private record Promises(int quorum, int sound, int replaced, int misleading, int couldBeKnown) {
-        int counted() {
-            return sound + replaced + misleading;
-        }
-    }
+    private record Promises(Set<PeerId> all, Set<PeerId> counted, Set<PeerId> sound, boolean misleading) {}
 
     /** What a leader has received during its term. */
     private static final class Leadership {
@@ -234,12 +231,12 @@ final class RolledBackDoesNotCount extends Predicate {
         }
         Promises promises = promises(leader, leadership, sender(leader, own));
         check(
-                promises.counted() >= promises.quorum || promises.counted() + promises.couldBeKnown < promises.quorum,
-                "%s opens epoch %d with %d valid acceptances and %d from detectably rolled-back directories",
+                isQuorum(promises.counted, leader) || !isQuorum(promises.all, leader),
+                "%s opens epoch %d with acceptances from %s, but all except %s are detectably rolled back",
                 leader,
                 epoch,
-                promises.counted(),
-                promises.couldBeKnown);
+                promises.all,
+                promises.counted);
         beyondIfMisled(leader, promises, "opens epoch " + epoch);
     }
 
@@ -258,31 +255,40 @@ final class RolledBackDoesNotCount extends Predicate {
     }
 
     private void beyondIfMisled(ModelPeer leader, Promises promises, String does) {
-        if (promises.sound < promises.quorum && promises.misleading > 0) {
+        if (promises.misleading && !isQuorum(promises.sound, leader)) {
             model().beyond(leader + " " + does + " by counting an undetectably rolled-back directory");
         }
+    }
+
+    private boolean isQuorum(Set<PeerId> peers, ModelPeer leader) {
+        return model().isQuorum(peers, leader.asked().tip());
     }
 
     private Promises promises(ModelPeer leader, Leadership leadership, Sender own) {
         ModelBatch history = leader.asked().tip();
         TreeMap<Integer, Sender> promisers = new TreeMap<>(leadership.promisers);
         promisers.put(leader.id(), own);
-        int sound = 0;
-        int replaced = 0;
-        int misleading = 0;
-        int couldBeKnown = 0;
+        Set<PeerId> all = new TreeSet<>();
+        Set<PeerId> counted = new TreeSet<>();
+        Set<PeerId> sound = new TreeSet<>();
+        boolean misleading = false;
         for (Sender promiser : promisers.values()) {
             if (!model().counts(promiser, history)) {
                 continue;
             }
             boolean couldKnow = promiser.rolledBack() && couldKnow(leader, leadership, promiser);
             boolean gone = leadership.replaced.contains(promiser.peer().id());
-            sound += promiser.rolledBack() || gone ? 0 : 1;
-            replaced += !promiser.rolledBack() && gone ? 1 : 0;
-            misleading += promiser.rolledBack() && !couldKnow ? 1 : 0;
-            couldBeKnown += couldKnow ? 1 : 0;
+            PeerId id = promiser.peer().peerId();
+            all.add(id);
+            if (!couldKnow) {
+                counted.add(id);
+            }
+            if (!promiser.rolledBack() && !gone) {
+                sound.add(id);
+            }
+            misleading |= promiser.rolledBack() && !couldKnow;
         }
-        return new Promises(Model.quorum(history, model().size()), sound, replaced, misleading, couldBeKnown);
+        return new Promises(all, counted, sound, misleading);
     }
 
     @Override

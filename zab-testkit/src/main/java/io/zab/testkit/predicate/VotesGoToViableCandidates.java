@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,7 +67,7 @@ final class VotesGoToViableCandidates extends Predicate {
 
     @Override
     public void delivered(ModelPeer to, Sender from, Message message) {
-        Touch touch = touches.get(new Pair(to.id(), PeerId.of(from.peer().id())));
+        Touch touch = touches.get(new Pair(to.id(), from.peer().peerId()));
         if (touch == null) {
             return;
         }
@@ -96,7 +97,7 @@ final class VotesGoToViableCandidates extends Predicate {
                     "%s follows peer %s, which has not said that it leads",
                     peer,
                     leader);
-            check(touch.isTwoWay(PeerId.of(peer.id())), "%s follows peer %s, which does not hear it", peer, leader);
+            check(touch.isTwoWay(peer.peerId()), "%s follows peer %s, which does not hear it", peer, leader);
         } else if (reason == Reason.HANDED_OVER) {
             touch.latest = null; // Its claim to lead is outdated.
         }
@@ -120,14 +121,17 @@ final class VotesGoToViableCandidates extends Predicate {
 
     private void checkCandidate(ModelPeer from, Message.Notify now) {
         PeerId self = PeerId.of(from.id());
-        int touched = 1;
+        Set<PeerId> touched = new TreeSet<>();
+        touched.add(self);
         for (PeerId other : now.heard()) {
             Touch touch = touches.get(new Pair(from.id(), other));
-            touched += touch == null || touch.isTwoWay(self) ? 1 : 0;
+            if (touch == null || touch.isTwoWay(self)) {
+                touched.add(other);
+            }
         }
         check(
-                2 * touched > model().size(),
-                "%s is a candidate, but is connected both ways to only %d peers",
+                model().isMajority(touched, from.asked().tip()),
+                "%s is a candidate, but is connected both ways only to peers %s",
                 from,
                 touched);
     }

@@ -28,6 +28,13 @@ public interface Worlds {
     Worlds BEYOND_BUDGET = (plan, trace, kept) -> Simulation.beyondBudget(
             new Options(plan.seed(), plan.peers(), plan.steps(), plan.reduction(), Setup.DRAWN), trace, kept);
 
+    /** Like {@link #OWN}, but with voter changes, observers and mixed feature levels. */
+    Worlds MEMBERSHIP = (plan, trace, kept) -> new Simulation(
+            Options.withMembership(plan.seed(), plan.peers(), plan.steps(), plan.reduction()),
+            Workload.REGISTERS,
+            trace,
+            kept);
+
     /**
      * Creates a simulation without starting it.
      *

@@ -1,11 +1,13 @@
 package io.zab.testkit.scenario;
 
+import io.zab.PeerId;
 import io.zab.message.Message;
 import io.zab.testkit.disk.SimDisk;
 import io.zab.testkit.sim.SimProcess;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,6 +22,11 @@ final class Actor {
     SimProcess process;
 
     int starts;
+    /** The listed peers of the next process. */
+    SortedSet<PeerId> listed;
+    /** The outcome of the latest voter change requested here, as {@code expect} names it. */
+    String change = "none";
+
     /** A backup of the directory, or null. */
     @Nullable
     SimDisk copy;
@@ -46,7 +53,8 @@ final class Actor {
     /** The peers to which no link is established. */
     final TreeSet<Integer> cutFrom = new TreeSet<>();
 
-    Actor(int id) {
+    Actor(int id, SortedSet<PeerId> listed) {
+        this.listed = listed;
         this.id = id;
         this.disk = new SimDisk("disk" + id, new SplittableRandom(id));
     }

@@ -2,7 +2,9 @@ package io.zab.testkit.scenario;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
+import io.zab.protocol.ChangeOutcome;
 import io.zab.testkit.duty.WatchedPeer;
+import io.zab.testkit.model.ModelChange;
 import io.zab.testkit.predicate.Predicates;
 import io.zab.testkit.sim.SimProcess;
 import java.nio.ByteBuffer;
@@ -38,6 +40,26 @@ final class Callers {
 
     void transfer(Actor actor, Words words) {
         actor.live().clients().transfer(words.count() > 0 ? PeerId.of(words.number(0)) : null);
+    }
+
+    void change(Actor actor, Words words) {
+        SimProcess process = actor.live();
+        ModelChange change = world.model().voterSets().request(process.model(), words.ids("add"), words.ids("remove"));
+        actor.change = "pending";
+        process.changes().submit(change, words.has("settingsUpdated"), deadline(words), outcome -> {
+            String detail;
+            if (outcome instanceof ChangeOutcome.Applied applied) {
+                actor.change = "applied";
+                detail = "voters " + applied.members().voters();
+            } else if (outcome instanceof ChangeOutcome.NotApplied refused) {
+                actor.change = "refused";
+                detail = refused.reason();
+            } else {
+                actor.change = "unknown";
+                detail = ((ChangeOutcome.Unknown) outcome).reason();
+            }
+            world.chronicle.add(actor.id + ": " + change + " " + actor.change + ": " + detail);
+        });
     }
 
     void leave(Actor actor) {

@@ -4,6 +4,7 @@ import io.zab.Zxid;
 import io.zab.protocol.PeerStatus;
 import io.zab.testkit.model.ModelBatch;
 import io.zab.testkit.model.ModelPeer;
+import java.util.Collections;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,8 @@ final class Expectations {
             case "committed" -> isCommitted(words.zxid(1));
             case "uncommitted" -> !isCommitted(words.zxid(1));
             case "agreement" -> allAgree();
+            case "voters" ->
+                world.model().voterSets().possible().equals(Collections.singleton(Words.parseIds(words.at(1))));
             default -> peer(world.actor(words.number(0)), words.rest());
         };
     }
@@ -44,6 +47,7 @@ final class Expectations {
             case "lacks" -> lacks(actor, words.zxid(1));
             case "knows" -> actor.live().status().committed().equals(words.zxid(1));
             case "applied" -> actor.live().status().applied().equals(words.zxid(1));
+            case "change" -> actor.change.equals(words.at(1));
             case "ready" -> actor.live().status().ready();
             case "unready" -> !actor.live().status().ready();
             default -> Sight.role(actor).equals(words.toString());

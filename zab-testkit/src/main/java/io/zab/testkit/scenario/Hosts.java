@@ -14,9 +14,12 @@ import io.zab.testkit.sim.SimDirectories;
 import io.zab.testkit.sim.SimProcess;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The scenario commands for processes and disks. */
 final class Hosts {
@@ -37,19 +40,25 @@ final class Hosts {
             segmentBytes = 300;
         }
         limits = withEpochOf(words.option("epochRecords", limits.epochRecordsMax()));
-        world.begin(new Model(size, Predicates.all()));
-        for (int id = 1; id <= size; id++) {
-            Actor actor = new Actor(id);
+        world.level = words.option("spares") == null ? 1 : 2;
+        int all = size + (int) words.option("spares", 0);
+        world.begin(new Model(all, size, Predicates.all()));
+        for (int id = 1; id <= all; id++) {
+            Actor actor = new Actor(id, upTo(id <= size ? size : all));
             actor.disk.tellMarks(mark -> world.mark(actor.id, mark));
             world.actors.put(id, actor);
         }
         world.chronicle.quiet = true;
-        for (Actor actor : world.actors.values()) {
+        for (Actor actor : world.actors.headMap(size, true).values()) {
             start(actor);
         }
         world.runAtOnce();
         world.linkAll();
         world.chronicle.quiet = false;
+    }
+
+    private static SortedSet<PeerId> upTo(int last) {
+        return IntStream.rangeClosed(1, last).mapToObj(PeerId::of).collect(Collectors.toCollection(TreeSet::new));
     }
 
     private PeerSettings.Limits withEpochOf(long records) {
@@ -67,8 +76,11 @@ final class Hosts {
     }
 
     /** Starts the peer and connects it to all peers that are not cut off from it. */
-    void restart(Actor actor) throws IOException {
+    void restart(Actor actor, Words words) throws IOException {
         requireDown(actor);
+        if (words.option("peers") != null) {
+            actor.listed = words.ids("peers");
+        }
         try {
             start(actor);
         } catch (SimulatedCrash crash) {
@@ -88,11 +100,11 @@ final class Hosts {
         actor.starts++;
         SplittableRandom mine = new SplittableRandom(actor.id * 1000L + actor.starts);
         var store = SimDirectories.PRODUCTION.open(actor.disk, PeerId.of(actor.id), segmentBytes, mine);
-        TreeSet<PeerId> voters = new TreeSet<>();
-        world.actors.keySet().forEach(id -> voters.add(PeerId.of(id)));
+
         BootId boot = new BootId(new UUID(random.nextLong(), random.nextLong()));
-        PeerSettings settings = new PeerSettings(PeerId.of(actor.id), voters, 0, boot, 1 << 20, timings(), limits);
-        SimProcess process = new SimProcess(world, settings, actor.starts, store, mine);
+        PeerSettings settings =
+                new PeerSettings(PeerId.of(actor.id), actor.listed, 0, boot, 1 << 20, timings(), limits, world.level);
+        SimProcess process = new SimProcess(world, actor.id, settings, actor.starts, store, mine);
         actor.process = process;
         process.start();
     }

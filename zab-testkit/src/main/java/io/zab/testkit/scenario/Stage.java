@@ -54,7 +54,7 @@ final class Stage {
             case "damage" -> hosts.corrupt(actor(words), words.at(1));
             case "copy" -> hosts.copy(actor(words));
             case "putback" -> hosts.rollBack(actor(words));
-            case "restart" -> hosts.restart(actor(words));
+            case "restart" -> hosts.restart(actor(words), words);
             case "pause" -> actor(words).paused = true;
             case "resume" -> actor(words).paused = false;
             case "elect" -> elect(words);
@@ -65,6 +65,7 @@ final class Stage {
             case "propose" -> callers.propose(actor(words), words.rest());
             case "read" -> callers.read(actor(words), words.rest());
             case "transfer" -> callers.transfer(actor(words), words.rest());
+            case "change" -> callers.change(actor(words), words.rest());
             case "leave" -> callers.leave(actor(words));
             case "deliver" -> wires.deliver(words);
             case "exchange" -> wires.exchange(words);

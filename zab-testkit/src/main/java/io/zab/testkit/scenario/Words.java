@@ -1,8 +1,11 @@
 package io.zab.testkit.scenario;
 
+import io.zab.PeerId;
 import io.zab.Zxid;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The words of a scenario command. Quoted text is one word. */
@@ -84,6 +87,21 @@ final class Words {
     long option(String name, long absent) {
         String value = option(name);
         return value == null ? absent : number(value);
+    }
+
+    /** Returns the ids in the value of {@code name=}, or none. */
+    SortedSet<PeerId> ids(String name) {
+        String value = option(name);
+        return value == null ? new TreeSet<>() : parseIds(value);
+    }
+
+    /** Parses a list such as {@code 1,2,4}. */
+    static SortedSet<PeerId> parseIds(String list) {
+        SortedSet<PeerId> ids = new TreeSet<>();
+        for (String id : list.split(",", -1)) {
+            ids.add(PeerId.of(number(id)));
+        }
+        return ids;
     }
 
     static int number(String word) {

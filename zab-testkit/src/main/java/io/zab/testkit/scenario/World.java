@@ -5,6 +5,7 @@ import io.zab.PeerId;
 import io.zab.message.Message;
 import io.zab.testkit.model.Model;
 import io.zab.testkit.sim.Environment;
+import io.zab.testkit.sim.Handshake;
 import io.zab.testkit.sim.SimProcess;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -20,6 +21,9 @@ final class World implements Environment {
     final TreeMap<Integer, Actor> actors = new TreeMap<>();
     final Chronicle chronicle = new Chronicle();
     int snapshotEvery = Integer.MAX_VALUE;
+    /** The feature level of all peers. */
+    int level = 1;
+
     /** The peers whose processes have ended but are not yet taken down, and whether each loses power. */
     private TreeMap<Integer, Boolean> gone = new TreeMap<>();
 
@@ -58,7 +62,7 @@ final class World implements Environment {
     void link(Actor a, Actor b) {
         SimProcess left = a.process;
         SimProcess right = b.process;
-        if (left != null && right != null) {
+        if (left != null && right != null && (level == 1 || Handshake.refusal(left, right) == null)) {
             up(a, b, right);
             up(b, a, left);
             runAtOnce();
@@ -70,10 +74,7 @@ final class World implements Environment {
         mine.links.put(theirs.id, link);
         mine.incoming.put(theirs.id, new ArrayDeque<>());
         SimProcess process = mine.live();
-        process.input(core -> {
-            model().meets(process.model(), other.sender(), other.opening());
-            core.linkUp(PeerId.of(theirs.id), link, other.opening());
-        });
+        process.input(core -> Handshake.linkUp(model(), core, link, process, other));
     }
 
     void unlink(Actor a, Actor b) {

@@ -56,6 +56,16 @@ record Aim(Enum<?> at, int percent, @Nullable Beginning beginning) {
         };
     }
 
+    /** Chooses a trigger within a voter change: its configuration or its seal. */
+    static Aim atChanges(SplittableRandom random) {
+        int percent = (int) Options.log(random, 10, 80);
+        return switch (random.nextInt(3)) {
+            case 0 -> new Aim(Moment.CONFIGURATION_SENT, percent, Beginning.REBINDING);
+            case 1 -> new Aim(Moment.CONFIGURATION_SENT, percent, null);
+            default -> new Aim(Mark.PROMOTED, percent, null);
+        };
+    }
+
     private static <T> T any(T[] of, SplittableRandom random) {
         return of[random.nextInt(of.length)];
     }

@@ -4,9 +4,12 @@ import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.protocol.PeerStatus;
 import io.zab.testkit.model.Model;
+import io.zab.testkit.model.Quorums;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Inspects the peers of the healthy quorum for the liveness checks, and describes what each is waiting for. */
@@ -46,17 +49,23 @@ final class CoreState {
         return status.role() == Role.LEADING
                 && status.established()
                 && !simulation.machines().isPaused(process.id())
-                && 2 * followers(process.id(), status.epoch()) > options.peers;
+                && model.voterSets().committed().contains(process.model().peerId())
+                && Quorums.isMajority(
+                        followers(process.id(), status.epoch()),
+                        model.voterSets().committed());
     }
 
-    private int followers(int leader, long epoch) {
-        int followers = 1;
+    private Set<PeerId> followers(int leader, long epoch) {
+        Set<PeerId> followers = new TreeSet<>();
+        followers.add(PeerId.of(leader));
         for (int id = 1; id <= options.peers; id++) {
             SimProcess process = simulation.process(id);
             if (process != null && id != leader && !simulation.machines().isPaused(id)) {
                 PeerStatus status = process.status();
                 boolean follows = PeerId.of(leader).equals(status.leader()) && status.epoch() == epoch;
-                followers += follows && status.established() ? 1 : 0;
+                if (follows && status.established()) {
+                    followers.add(PeerId.of(id));
+                }
             }
         }
         return followers;
@@ -111,8 +120,10 @@ final class CoreState {
     /** Describes each peer's state and its first unmet goal. */
     String told() {
         SimProcess leader = leader();
-        StringBuilder text = new StringBuilder(
-                "committed is " + model.committed().last() + (leader == null ? ", no leader has a quorum" : ""));
+        StringBuilder text = new StringBuilder("committed is "
+                + model.committed().last()
+                + (options.membership ? " with voters " + model.voterSets().committed() : "")
+                + (leader == null ? ", no leader has a quorum" : ""));
         List<Integer> concerned = leader == null ? healthyQuorum.peers() : servedBy(leader);
         for (int id = 1; id <= options.peers; id++) {
             Goal unmet = leader == null || !concerned.contains(id) ? null : unmet(id, leader.status(), Goal.AT_REST);

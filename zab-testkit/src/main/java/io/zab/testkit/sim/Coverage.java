@@ -29,6 +29,17 @@ public final class Coverage {
     private final long[] damages = new long[DamageVerdict.values().length];
     private final long[] rollBacks = new long[RollBack.values().length];
 
+    private final long[] membership = new long[MembershipEvent.values().length];
+
+    void hit(MembershipEvent event) {
+        membership[event.ordinal()]++;
+    }
+
+    /** Returns how often this event occurred. */
+    public synchronized long count(MembershipEvent event) {
+        return membership[event.ordinal()];
+    }
+
     void hit(Fault fault) {
         faults[fault.ordinal()]++;
     }
@@ -89,6 +100,9 @@ public final class Coverage {
         for (int i = 0; i < faults.length; i++) {
             faults[i] += run.faults[i];
             faultRuns[i] += run.faults[i] > 0 ? 1 : 0;
+        }
+        for (int i = 0; i < membership.length; i++) {
+            membership[i] += run.membership[i];
         }
         histories[0] += run.histories[0];
         histories[1] += run.histories[1];
@@ -157,6 +171,11 @@ public final class Coverage {
         for (RollBack what : RollBack.values()) {
             text.append(String.format(
                     Locale.ROOT, "  directories rolled back: %-13s %5d%n", what, rollBacks[what.ordinal()]));
+        }
+        if (Arrays.stream(membership).sum() > 0) {
+            for (MembershipEvent event : MembershipEvent.values()) {
+                text.append(String.format(Locale.ROOT, "  membership %-26s %8d%n", event, count(event)));
+            }
         }
         text.append(String.format(
                 Locale.ROOT, "  client histories linearizable: %d, undecided: %d%n", histories[0], histories[1]));

@@ -2,6 +2,7 @@ package io.zab.testkit.sim;
 
 import io.zab.FailoverStep;
 import io.zab.PeerId;
+import io.zab.Reason;
 import io.zab.message.Message;
 import io.zab.message.StoreOp;
 import io.zab.testkit.model.Model;
@@ -57,6 +58,11 @@ public interface Environment {
 
     /** Called when a process has closed itself after a storage or state machine failure. */
     void failed(SimProcess process, String why);
+
+    /** Whether a role change for this reason ends the process. A rollback always does. */
+    default boolean stopsItself(SimProcess process, Reason reason) {
+        return false;
+    }
 
     /** Returns the global model that the invariants check. */
     Model model();

@@ -172,6 +172,12 @@ final class Faults implements Later {
                 && (options.faultsWhileForming || simulation.model().committed().sealed());
     }
 
+    /** Heals the network and suspends the timed faults. Aimed faults continue. */
+    void pauseTimedFaults(long nanos) {
+        network.heal();
+        lieInWait(nanos);
+    }
+
     @Override
     public void calm(long nanos) {
         calmUntil = simulation.now() + nanos;

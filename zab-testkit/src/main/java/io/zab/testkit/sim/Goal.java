@@ -44,16 +44,18 @@ enum Goal {
                     && !process.leaving()
                     && clients.outstanding() == 0
                     && clients.unanswered() == 0
+                    && process.changes().unanswered() == 0
                     && status.requests() == 0
                     && clients.openReads() == 0
                     && status.reads() == 0;
         }
     },
-    /** B7: the peer is a voting member, even if its directory was replaced. */
+    /** B7: a voter is a voting member, even if its directory was replaced. An observer is not. */
     ITS_DIRECTORY_COUNTS("ItsDirectoryCounts", "B7") {
         @Override
         boolean isReached(SimProcess process, PeerStatus status, PeerStatus leader, Model model) {
-            return status.counts();
+            return status.counts()
+                    == model.voterSets().committed().contains(process.model().peerId());
         }
     },
     /** L6: the peer's threads have no work left. */

@@ -1,12 +1,17 @@
 package io.zab.testkit.sim;
 
+import io.zab.PeerId;
 import io.zab.testkit.model.Model;
 import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.model.Quorums;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -26,23 +31,41 @@ record HealthyQuorum(List<Integer> peers, int size) {
      * of peers with intact directories, plus some of the rest.
      */
     static HealthyQuorum draw(Options options, Model model, SplittableRandom random) {
-        TreeSet<Integer> core = new TreeSet<>();
-        List<Integer> rest = new ArrayList<>();
+
         boolean all =
                 random.nextBoolean() || options.healsAll || !model.committed().sealed();
+        if (all) {
+            return all(options.peers);
+        }
+        List<Integer> rest = new ArrayList<>();
+        TreeSet<Integer> core = majorities(model, random, rest);
+        rest.removeIf(peer -> random.nextInt(3) == 0 && core.add(peer));
+        return new HealthyQuorum(new ArrayList<>(core), options.peers);
+    }
+
+    /** Chooses a random quorum of peers with intact directories, and no other peer. */
+    static HealthyQuorum bare(Options options, Model model, RandomGenerator random) {
+        return new HealthyQuorum(new ArrayList<>(majorities(model, random, new ArrayList<>())), options.peers);
+    }
+
+    /** Returns a majority of every possible set of voters, and adds the other peers to {@code rest}. */
+    private static TreeSet<Integer> majorities(Model model, RandomGenerator random, List<Integer> rest) {
+        Set<Set<PeerId>> sets = model.voterSets().possible();
+        Set<PeerId> chosen = new TreeSet<>();
         List<ModelPeer> peers = new ArrayList<>(model.peers());
         for (int i = peers.size() - 1; i > 0; i--) {
             Collections.swap(peers, i, random.nextInt(i + 1));
         }
         for (ModelPeer peer : peers) {
-            if (all || !peer.impaired() && core.size() < options.peers / 2 + 1) {
-                core.add(peer.id());
+            PeerId id = PeerId.of(peer.id());
+            if (!peer.impaired()
+                    && sets.stream().anyMatch(voters -> voters.contains(id) && !Quorums.isMajority(chosen, voters))) {
+                chosen.add(id);
             } else {
                 rest.add(peer.id());
             }
         }
-        rest.removeIf(peer -> random.nextInt(3) == 0 && core.add(peer));
-        return new HealthyQuorum(new ArrayList<>(core), options.peers);
+        return chosen.stream().map(PeerId::value).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Returns all peers of a cluster. */

@@ -21,7 +21,7 @@ final class Liveness {
      * Allows for delays that do not scale with the timeouts: a peer backs off for at least a second after three failed
      * attempts, and a looking peer resends its vote every second.
      */
-    private static final long FIXED_NANOS = 3_000_000_000L;
+    static final long FIXED_NANOS = 3_000_000_000L;
 
     private static final int QUIET = 3;
     /** The number of leader changes tolerated because of peers outside the healthy quorum. */

@@ -13,9 +13,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.SortedSet;
 import java.util.SplittableRandom;
-import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +27,7 @@ final class Machines {
     private final Machine[] machines;
     private final CrashTrials trials;
     private final StartTrials starts;
+    private final Deployment deployment;
 
     /** Work deferred by a pause or a stall. */
     private record Parked(SimProcess process, Environment.Work work, Runnable action) {}
@@ -65,6 +64,7 @@ final class Machines {
         this.machines = new Machine[options.peers + 1];
         this.trials = new CrashTrials(options, model);
         this.starts = new StartTrials(options);
+        this.deployment = new Deployment(options, model);
         SplittableRandom clocks = Randoms.of(options.seed, "clocks");
         for (int id = 1; id <= options.peers; id++) {
             int usual = 1000 + (options.clockDrift == 0 ? 0 : clocks.nextInt(-options.clockDrift, options.clockDrift));
@@ -112,6 +112,10 @@ final class Machines {
         return trials;
     }
 
+    Deployment deployment() {
+        return deployment;
+    }
+
     // ---- Starting
 
     void startAll() {
@@ -153,9 +157,10 @@ final class Machines {
                     PeerId.of(machine.id),
                     options.segmentBytes,
                     Randoms.of(options.seed, "storage" + machine.id + "life" + machine.lives));
-            PeerSettings settings = settings(machine);
-            SimProcess process = new SimProcess(simulation, settings, machine.lives, store, own);
-            starts.beside(machine.disk, settings, store.recovered());
+            BootId boot = new BootId(new UUID(identities.nextLong(), identities.nextLong()));
+            PeerSettings settings = deployment.settings(machine.id, boot, store.recovered());
+            SimProcess process = new SimProcess(simulation, machine.id, settings, machine.lives, store, own);
+            starts.beside(machine.disk, PeerId.of(machine.id), settings, store.recovered());
             machine.process = process;
             if (wasRolledBack && !process.model().rolledBack()) {
                 simulation.coverage().hit(RollBack.SET_ASIDE);
@@ -193,20 +198,17 @@ final class Machines {
         restartLater(machine.id, 1 + random.nextLong(options.timings.heartbeat().toNanos()));
     }
 
-    private PeerSettings settings(Machine machine) {
-        SortedSet<PeerId> voters = new TreeSet<>();
-        for (int id = 1; id <= options.peers; id++) {
-            voters.add(PeerId.of(id));
+    /** Kills the process, and starts none until the machine is switched on or healed. */
+    void switchOff(int id, boolean wipe) {
+        machines[id].staysDown = true;
+        kill(id, false, wipe);
+    }
+
+    void switchOn(int id) {
+        if (machines[id].staysDown) {
+            machines[id].staysDown = false;
+            restartSoon(id);
         }
-        BootId boot = new BootId(new UUID(identities.nextLong(), identities.nextLong()));
-        return new PeerSettings(
-                PeerId.of(machine.id),
-                voters,
-                0,
-                boot,
-                Long.BYTES + options.payloadMax,
-                options.timings,
-                options.limits);
     }
 
     // ---- Faults
@@ -336,9 +338,13 @@ final class Machines {
 
     void closed(SimProcess process) {
         SimClients clients = process.clients();
-        if (clients.outstanding() > 0 || clients.unanswered() > 0 || clients.openReads() > 0) {
+        if (clients.outstanding()
+                        + clients.unanswered()
+                        + clients.openReads()
+                        + process.changes().unanswered()
+                > 0) {
             throw Violation.of(
-                    "L2", "%s closed with an unfinished request, read or leadership transfer", process.model());
+                    "L2", "%s closed with an unfinished request, read, change or leadership transfer", process.model());
         }
         simulation.note(process.id(), "is closed", "", 5);
         down(machines[process.id()], false);

@@ -38,7 +38,13 @@ public final class Options {
     private static final int DEFAULT_PACE = 5;
 
     final long seed;
+    /** The number of machines, including spares and observers. */
     final int peers;
+
+    final Layout layout;
+    /** Whether an {@link Operator} changes the voters and replaces observers. */
+    final boolean membership;
+
     final int steps;
     final PeerSettings.Timings timings;
     final boolean defaultTimeouts;
@@ -109,16 +115,36 @@ public final class Options {
      * Derives the options from the seed, omitting what {@code reduction} removes and keeping what {@code setup} fixes.
      */
     public Options(long seed, int peers, int steps, Reduction reduction, Setup setup) {
+        this(seed, peers, steps, reduction, setup, false);
+    }
+
+    /**
+     * Derives the options of a run with voter changes, observers and mixed feature levels.
+     *
+     * @param founders the initial number of voters, or 0 to let the seed choose
+     */
+    public static Options withMembership(long seed, int founders, int steps, Reduction reduction) {
+        return new Options(seed, founders, steps, reduction, Setup.DRAWN, true);
+    }
+
+    private Options(long seed, int peers, int steps, Reduction reduction, Setup setup, boolean membership) {
+        this.membership = membership;
         this.reduction = reduction;
         this.healsAll = setup.healsAll();
         SplittableRandom random = Randoms.of(seed, "options");
         this.seed = seed;
         int drawn = PEERS[random.nextInt(PEERS.length)];
-        this.peers = peers == 0 ? drawn : peers;
-        this.aim = setup.faults() == null ? Aim.draw(Randoms.of(seed, "aim"), this.peers) : null;
+        this.layout = membership
+                ? Layout.draw(Randoms.of(seed, "layout"), peers)
+                : new Layout(peers == 0 ? drawn : peers, 0, 0);
+        this.peers = layout.size();
+        SplittableRandom aims = Randoms.of(seed, "aim");
+        this.aim = membership && aims.nextBoolean()
+                ? Aim.atChanges(aims)
+                : setup.faults() == null ? Aim.draw(aims, this.peers) : null;
         Aim.Beginning beginning = aim == null ? null : aim.beginning();
         // Give rare procedures time to occur. A larger cluster needs more events for the same progress.
-        this.steps = beginning == null ? steps : steps * Math.max(2, this.peers / 2 + 1);
+        this.steps = beginning == null && !membership ? steps : steps * Math.max(2, this.peers / 2 + 1);
         PeerSettings.Timings odd = oddTimings(random);
         this.defaultTimeouts = setup.defaultTimeouts()
                 || setup.equals(Setup.DRAWN)
@@ -271,7 +297,8 @@ public final class Options {
                 faults.append(' ').append(fault).append('=').append(faultWeights[fault.ordinal()]);
             }
         }
-        return "seed=" + seed + " peers=" + peers + " steps=" + steps + "\n  " + timings + "\n  " + limits
+        return "seed=" + seed + " peers=" + peers + (membership ? " " + layout : "") + " steps=" + steps + "\n  "
+                + timings + "\n  " + limits
                 + "\n  micros: tick="
                 + tickNanos / 1000 + " hop=" + hopNanos / 1000 + " net=" + netNanos / 1000 + "+"
                 + netJitterNanos / 1000 + (stragglers ? " with stragglers" : "") + " redial=" + redialNanos / 1000

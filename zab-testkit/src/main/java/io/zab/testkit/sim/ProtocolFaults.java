@@ -62,7 +62,7 @@ final class ProtocolFaults {
     /** Makes the peer a candidate and all running peers its followers. Consumes no random numbers. */
     void coupOfAll(int id) {
         SimProcess process = simulation.process(id);
-        if (process != null) {
+        if (process != null && process.settings().listens()) {
             process.input(core -> core.peer().declareCandidate());
             for (int other = 1; other <= options.peers; other++) {
                 SimProcess follower = simulation.process(other);
@@ -75,7 +75,7 @@ final class ProtocolFaults {
 
     void coup(int id) {
         SimProcess process = simulation.process(id);
-        if (process == null) {
+        if (process == null || !process.settings().listens()) {
             return;
         }
         process.input(core -> core.peer().declareCandidate());

@@ -103,6 +103,7 @@ final class RollBackFault {
                 || !copy.storage.equals(victim.storage())
                 || victim.rotten()
                 || victim.rolledBack()
+                || !model.voterSets().surelyVotes(victim)
                 || !model.mayForget(victim)) {
             return false;
         }

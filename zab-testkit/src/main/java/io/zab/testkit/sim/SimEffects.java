@@ -11,6 +11,8 @@ import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Barrier;
+import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Dropped;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Mark;
@@ -147,6 +149,12 @@ final class SimEffects implements Effects {
         clients.transferred(wish, why);
     }
 
+    @Override
+    public void changed(ChangeRequest request, ChangeOutcome outcome) {
+        stirred++;
+        process.changes().changed(request, outcome);
+    }
+
     // ---- Notifications
 
     @Override
@@ -162,7 +170,7 @@ final class SimEffects implements Effects {
         leads = false;
         environment.model().role(model, from, to, reason);
         environment.model().tell().turned(model, to, reason, leader);
-        if (reason == Reason.ROLLED_BACK) {
+        if (reason == Reason.ROLLED_BACK || environment.stopsItself(process, reason)) {
             process.condemned();
         }
     }

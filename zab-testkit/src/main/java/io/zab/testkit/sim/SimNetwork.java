@@ -1,7 +1,6 @@
 package io.zab.testkit.sim;
 
 import io.zab.PeerId;
-import io.zab.message.FormationId;
 import io.zab.message.Message;
 import io.zab.testkit.model.Sender;
 import java.util.ArrayDeque;
@@ -155,27 +154,46 @@ final class SimNetwork {
 
     // ---- Called by processes
 
-    void send(SimProcess from, PeerId to, long link, Message message) {
-        Connection connection = pairs[from.id()][to.value()].connection;
+    void send(SimProcess from, long link, Message message) {
+        Connection connection = intact(from, link);
         if (connection == null) {
             return;
         }
-        End mine = from.id() < to.value() ? connection.low : connection.high;
-        if (connection.broken || mine.process != from || mine.link != link) {
-            return;
+        if (connection.low.process == from) {
+            connection.pair.forth.send(connection, connection.low, connection.high, message);
+        } else {
+            connection.pair.back.send(connection, connection.high, connection.low, message);
         }
-        Channel channel = from.id() < to.value() ? connection.pair.forth : connection.pair.back;
-        channel.send(connection, mine, mine == connection.low ? connection.high : connection.low, message);
     }
 
-    void disconnect(SimProcess from, PeerId to, long link, String why) {
-        Connection connection = pairs[from.id()][to.value()].connection;
-        if (connection != null && !connection.broken) {
-            End mine = from.id() < to.value() ? connection.low : connection.high;
-            if (mine.process == from && mine.link == link) {
-                connection.shatter(why, mine == connection.low ? 0 : delay(), mine == connection.low ? delay() : 0);
+    void disconnect(SimProcess from, long link, String why) {
+        Connection connection = intact(from, link);
+        if (connection != null) {
+            boolean low = connection.low.process == from;
+            connection.shatter(why, low ? 0 : delay(), low ? delay() : 0);
+        }
+    }
+
+    /** Returns the unbroken connection that the process knows by this link number, or null. */
+    private @Nullable Connection intact(SimProcess process, long link) {
+        for (Pair pair : pairs[process.id()]) {
+            End end = pair == null ? null : pair.endOf(process);
+            if (end != null && end.link == link) {
+                return pair.connection == null || pair.connection.broken ? null : pair.connection;
             }
         }
+        return null;
+    }
+
+    /** Whether the process still has a link to this id, which the transport never gives it twice. */
+    private boolean isLinked(SimProcess process, PeerId id) {
+        for (Pair pair : pairs[process.id()]) {
+            End end = pair == null ? null : pair.endOf(process);
+            if (end != null && !end.down && end.other.equals(id)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -343,7 +361,9 @@ final class SimNetwork {
             process.message(other, link, message);
             Message again = options.stale == 0
                     ? null
-                    : channel(other.value(), process.id()).echo.behind(message, flight.from.process, process);
+                    : channel(flight.from.process.id(), process.id())
+                            .echo
+                            .behind(message, flight.from.process, process);
             if (again != null) {
                 simulation.note(process.id(), "stale " + from, again, 0);
                 process.staleMessage(other, link, again);
@@ -368,8 +388,7 @@ final class SimNetwork {
             simulation.note(process.id(), "link up " + other, link, link);
             process.input(core -> {
                 simulation.model().tell().linked(process.model(), other, true);
-                simulation.model().meets(process.model(), theirs.sender(), theirs.opening());
-                core.linkUp(other, link, theirs.opening());
+                Handshake.linkUp(simulation.model(), core, link, process, theirs);
             });
             while (!early.isEmpty()) {
                 deliver(early.remove());
@@ -401,8 +420,8 @@ final class SimNetwork {
 
         Connection(Pair pair, SimProcess lowProcess, SimProcess highProcess) {
             this.pair = pair;
-            this.low = new End(lowProcess, PeerId.of(highProcess.id()));
-            this.high = new End(highProcess, PeerId.of(lowProcess.id()));
+            this.low = new End(lowProcess, highProcess.settings().self());
+            this.high = new End(highProcess, lowProcess.settings().self());
         }
 
         void shatter(String why, long lowNotices, long highNotices) {
@@ -436,6 +455,12 @@ final class SimNetwork {
             this.b = b;
         }
 
+        @Nullable
+        End endOf(SimProcess process) {
+            End end = connection == null ? null : process.id() == a ? connection.low : connection.high;
+            return end != null && end.process == process ? end : null;
+        }
+
         void forget(Connection gone) {
             if (connection == gone && gone.low.down && gone.high.down) {
                 connection = null;
@@ -452,7 +477,8 @@ final class SimNetwork {
 
         private void dial() {
             dialling = false;
-            if (connection != null) {
+            // Two dial-only observers never connect.
+            if (connection != null || a > options.layout.listening()) {
                 return;
             }
             SimProcess lowProcess = simulation.process(a);
@@ -463,10 +489,15 @@ final class SimNetwork {
                 dialLater();
                 return;
             }
-            FormationId lowFormation = lowProcess.formation();
-            FormationId highFormation = highProcess.formation();
-            if (lowFormation != null && highFormation != null && !lowFormation.equals(highFormation)) {
-                simulation.note(a, "refuses " + b, "other formation", 0);
+            String refusal = Handshake.refusal(lowProcess, highProcess);
+            if (refusal == null
+                    && (isLinked(lowProcess, highProcess.settings().self())
+                            || isLinked(highProcess, lowProcess.settings().self()))) {
+                refusal = "the id is in use";
+                simulation.coverage().hit(MembershipEvent.ID_REFUSED);
+            }
+            if (refusal != null) {
+                simulation.note(a, "refuses " + b, refusal, 0);
                 dialLater();
                 return;
             }

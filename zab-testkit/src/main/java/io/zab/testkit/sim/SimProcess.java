@@ -37,12 +37,14 @@ import org.jspecify.annotations.Nullable;
 public final class SimProcess {
     private final Environment environment;
     private final ModelPeer model;
+    private final PeerSettings settings;
     private final PeerId id;
     private final int life;
     private final Opening opening;
     private final boolean rolledBack;
     private final Queued bounds;
     private final SimClients clients;
+    private final SimChanges changes;
     private final SimLogThread log;
     private final SimApplyThread apply;
     private final SimEffects effects;
@@ -62,13 +64,16 @@ public final class SimProcess {
     private ModelBatch provenBySlot;
     private boolean isMetaTwofold;
 
-    /** Creates a process on an opened directory. */
-    public SimProcess(Environment environment, PeerSettings settings, int life, Store store, RandomGenerator random)
+    /** Creates a process on an opened directory. Its machine's number differs from its id only in an id collision. */
+    public SimProcess(
+            Environment environment, int machine, PeerSettings settings, int life, Store store, RandomGenerator random)
             throws IOException {
         this.environment = environment;
-        this.id = settings.self();
+        this.settings = settings;
+        this.id = PeerId.of(machine);
         this.model = environment.model().peer(id.value());
         this.life = life;
+        environment.model().runsAs(model, settings.self(), !settings.listens());
         Recovered found = store.recovered();
         this.opening = Opening.of(found, settings.boot());
         environment.model().recovered(model, found, OpenedLog.content(store));
@@ -77,7 +82,8 @@ public final class SimProcess {
         this.provenBySlot = provenByGroups;
         this.bounds = new Queued(settings.limits(), settings.payloadBytesMax());
         this.clients = new SimClients(this, environment);
-        this.apply = new SimApplyThread(this, environment, store, id, settings.boot());
+        this.changes = new SimChanges(this, environment);
+        this.apply = new SimApplyThread(this, environment, store, settings.self(), settings.boot());
         this.log = new SimLogThread(this, environment, store);
         this.effects = new SimEffects(this, environment, log, apply, clients);
         this.watched = new WatchedPeer(settings, found, effects, random);
@@ -85,7 +91,6 @@ public final class SimProcess {
         this.epochRecordsMax = settings.limits().epochRecordsMax();
         this.hearing = new Hearing(
                 id(),
-                settings.voters().last().value(),
                 settings.timings().heartbeat().toNanos(),
                 settings.timings().leaderTimeout().toNanos(),
                 clock());
@@ -93,9 +98,19 @@ public final class SimProcess {
 
     // ---- Accessors
 
-    /** Returns the peer id. */
+    /** Returns the number of the machine. */
     public int id() {
         return id.value();
+    }
+
+    /** Returns the settings of the peer. */
+    public PeerSettings settings() {
+        return settings;
+    }
+
+    /** Returns the tracker of this process's voter changes. */
+    public SimChanges changes() {
+        return changes;
     }
 
     /** Returns the incarnation number, starting at 1. */
@@ -247,7 +262,7 @@ public final class SimProcess {
         }
     }
 
-    /** Called when the peer marks its directory as rolled back and stops participating. */
+    /** Called when the peer stops itself, for example because its directory was rolled back. */
     void condemned() {
         condemned = true;
     }

@@ -2,14 +2,17 @@ package io.zab.testkit.sim;
 
 import io.zab.FailoverStep;
 import io.zab.PeerId;
+import io.zab.Reason;
 import io.zab.message.Message;
 import io.zab.message.StoreOp;
 import io.zab.testkit.model.Mix;
 import io.zab.testkit.model.Model;
 import io.zab.testkit.model.ModelPeer;
+import io.zab.testkit.model.Observer;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.predicate.Predicates;
 import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -34,6 +37,9 @@ public final class Simulation implements Environment {
     private final SimNetwork network;
     private final Load load;
     private final Faults faults;
+    /** Null unless the run has voter changes and observers. */
+    private final @Nullable Operator operator;
+
     private final Timeline timeline;
     private final Coverage coverage = new Coverage();
     private final @Nullable ClientHistory history;
@@ -79,13 +85,18 @@ public final class Simulation implements Environment {
         Arrays.setAll(to, id -> "to " + id);
         this.messages = new long[options.peers + 1][options.peers + 1];
         this.beyondBudget = beyondBudget;
-        this.model = new Model(options.peers, beyondBudget ? Predicates.whateverIsLost() : Predicates.all());
+        List<Observer> observers = new ArrayList<>(beyondBudget ? Predicates.whateverIsLost() : Predicates.all());
+        if (options.membership) {
+            observers.add(new MembershipCounter(coverage));
+        }
+        this.model = new Model(options.peers, options.layout.founders(), observers);
         this.timeline = new Timeline(trace, kept);
         this.latencies = Randoms.of(options.timingSeed(), "latencies");
         this.machines = new Machines(this, options, model, latencies);
         this.network = new SimNetwork(this, options);
         this.load = new Load(this, options, workload);
         this.faults = new Faults(this, options);
+        this.operator = options.membership ? new Operator(this, options, faults) : null;
     }
 
     /**
@@ -121,6 +132,9 @@ public final class Simulation implements Environment {
             network.start();
             load.start();
             faults.start();
+            if (operator != null) {
+                operator.start();
+            }
         }
         while ((steps < options.steps || workload.needsMoreTime()) && steps < until && !isBeyond()) {
             step();
@@ -131,6 +145,9 @@ public final class Simulation implements Environment {
             Liveness liveness = new Liveness(this, options, model, load, healthyQuorum);
             liveness.check(until);
             healTime = liveness.time();
+            if (operator != null && healTime != null) {
+                operator.served();
+            }
         }
         if (isBeyond()) {
             return;
@@ -233,10 +250,14 @@ public final class Simulation implements Environment {
 
     /** Stops the load and new faults, and heals a quorum. Faults outside that quorum remain. */
     private HealthyQuorum heal(long until) {
+        HealthyQuorum last = operator == null ? null : operator.awaitSuccess(until);
         faults.stop();
         network.calm();
-        HealthyQuorum last =
-                beyondBudget ? HealthyQuorum.all(options.peers) : new LastQuorum(this, options, model).await(until);
+        if (operator != null) {
+            operator.finish();
+        } else {
+            last = beyondBudget ? HealthyQuorum.all(options.peers) : new LastQuorum(this, options, model).await(until);
+        }
         load.stop();
         HealthyQuorum healthyQuorum =
                 last != null ? last : HealthyQuorum.draw(options, model, Randoms.of(options.seed, "core"));
@@ -263,6 +284,10 @@ public final class Simulation implements Environment {
 
     Load load() {
         return load;
+    }
+
+    boolean faultsAreOn() {
+        return faults.areOn();
     }
 
     long nextLink(int id) {
@@ -322,7 +347,7 @@ public final class Simulation implements Environment {
     public void transmit(SimProcess from, PeerId to, long link, Message message) {
         messages[from.id()][to.value()]++;
         note(from.id(), this.to[to.value()], message, hash(message));
-        network.send(from, to, link, message);
+        network.send(from, link, message);
         faults.atMessage(from, to.value(), message);
     }
 
@@ -338,7 +363,7 @@ public final class Simulation implements Environment {
 
     @Override
     public void disconnect(SimProcess from, PeerId to, long link, String why) {
-        network.disconnect(from, to, link, why);
+        network.disconnect(from, link, why);
     }
 
     @Override
@@ -354,6 +379,15 @@ public final class Simulation implements Environment {
     @Override
     public void failed(SimProcess process, String why) {
         machines.failed(process, why);
+    }
+
+    @Override
+    public boolean stopsItself(SimProcess process, Reason reason) {
+        if (operator == null || reason != Reason.SUPERSEDED && reason != Reason.CONFIGURATION_REFUSED) {
+            return false;
+        }
+        operator.stopped(process, reason);
+        return true;
     }
 
     @Override

@@ -32,8 +32,7 @@ final class StartTrials {
         this.random = Randoms.of(options.seed, "starts that are tried");
     }
 
-    void beside(SimDisk disk, PeerSettings settings, Recovered found) throws IOException {
-        PeerId self = settings.self();
+    void beside(SimDisk disk, PeerId self, PeerSettings settings, Recovered found) throws IOException {
         switch (random.nextInt(EVERY)) {
             case 0 -> requireRefused(disk.copy(false, random), PeerId.of(self.value() + 1), "belongs to peer " + self);
             case 1 -> requireRefused(upgraded(disk.copy(false, random)), self, "has format 2");
@@ -79,7 +78,14 @@ final class StartTrials {
     private void withAnotherLimit(PeerSettings right, Recovered found) {
         int limit = right.payloadBytesMax() + (random.nextBoolean() ? 1 : -1);
         PeerSettings wrong = new PeerSettings(
-                right.self(), right.voters(), right.priority(), right.boot(), limit, right.timings(), right.limits());
+                right.self(),
+                right.voters(),
+                right.priority(),
+                right.boot(),
+                limit,
+                right.timings(),
+                right.limits(),
+                right.level());
         Peer twin = new Peer(wrong, found, new UnheededEffects(), random);
         twin.start(0);
         twin.endOfInput();
