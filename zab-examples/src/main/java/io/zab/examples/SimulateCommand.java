@@ -81,7 +81,14 @@ final class SimulateCommand extends Command {
     @CommandLine.Option(names = "--trace", description = "With --replay: print every event.")
     private boolean trace;
 
-    private final Worlds worlds;
+    @CommandLine.Option(
+            names = "--membership",
+            description =
+                    "Also change the voters, replace observers and mix feature levels. --peers is then the initial"
+                            + " number of voters.")
+    private boolean membership;
+
+    private Worlds worlds;
 
     SimulateCommand(Terminal terminal, Worlds worlds) {
         super(terminal);
@@ -90,6 +97,9 @@ final class SimulateCommand extends Command {
 
     @Override
     int run() throws Exception {
+        if (membership) {
+            worlds = Worlds.MEMBERSHIP;
+        }
         return replay == null ? runSeeds() : again(plan(replay));
     }
 

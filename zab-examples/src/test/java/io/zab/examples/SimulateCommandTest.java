@@ -94,6 +94,24 @@ class SimulateCommandTest {
     }
 
     @Test
+    void membershipOptionChangesVotersAndReportsTheCounts() {
+        assertThat(run(
+                        Worlds.OWN,
+                        "--membership",
+                        "--seed",
+                        "1",
+                        "--seeds",
+                        "3",
+                        "--steps",
+                        "2000",
+                        "--dir",
+                        "" + folder))
+                .isZero();
+
+        assertThat(out.toString(StandardCharsets.UTF_8)).contains("membership CHANGE_COMMITTED");
+    }
+
+    @Test
     void writesShrunkRunAndReplayCommandForEachFailure() throws IOException {
         assertThat(run(BROKEN, "--seed", "5", "--seeds", "1", "--threads", "1", "--dir", "" + folder))
                 .isEqualTo(1);

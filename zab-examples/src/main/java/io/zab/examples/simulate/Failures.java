@@ -71,7 +71,7 @@ final class Failures {
 
     private void reduce(int index, Failure failure, Path file, String whole) {
         Shrunk shrunk = Shrinker.shrink(worlds, failure, shrinkFor);
-        write(file, shrunk.told(worlds, Failures::replay) + "\n\n---- original run ----\n\n" + whole);
+        write(file, shrunk.told(worlds, this::replay) + "\n\n---- original run ----\n\n" + whole);
         synchronized (this) {
             kept.set(
                     index,
@@ -94,8 +94,9 @@ final class Failures {
         }
     }
 
-    static String replay(Plan plan) {
-        return "java -jar zab-examples.jar simulate --replay \"" + plan.words().replace("--", "") + "\"";
+    private String replay(Plan plan) {
+        return "java -jar zab-examples.jar simulate --replay \"" + plan.words().replace("--", "") + "\""
+                + (worlds == Worlds.MEMBERSHIP ? " --membership" : "");
     }
 
     private void write(Path file, String text) {

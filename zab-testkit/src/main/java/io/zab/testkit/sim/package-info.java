@@ -8,6 +8,7 @@
  *   <li>{@code Options} derives the parameters of a run from its seed.
  *   <li>{@code Machines} runs one {@code SimProcess} per peer, connected by {@code SimNetwork}.
  *   <li>{@code Load} submits requests, and {@code Faults} injects faults.
+ *   <li>{@code Operator} changes the voters, replaces observers and switches feature levels.
  *   <li>{@code ProcessHost} lets an application propose, read and set timers from inside its process.
  *   <li>{@code SimEffects} reports each peer's actions to the model, where the invariants check them.
  *   <li>{@code Liveness} checks recovery after healing.
