@@ -32,6 +32,12 @@ final class Link implements Phase {
     /** The minimum idle timeout, so that a process pause does not break links when the follower timeout is short. */
     private static final long SILENCE_NANOS_MIN = TimeUnit.SECONDS.toNanos(2);
 
+    /**
+     * The buffers that a link writes before the event loop reads and serves other links. Encryption can be slower than
+     * the socket, which then never pushes back.
+     */
+    private static final int BUFFERS_PER_TURN = 4;
+
     private static final Wire.Frame PING =
             Wire.Frame.newBuilder().setPing(Wire.Ping.getDefaultInstance()).build();
     private static final Wire.Frame PONG =
@@ -70,6 +76,7 @@ final class Link implements Phase {
     private final List<PingCallback> pendingPings = new ArrayList<>();
     private List<Message> received = new ArrayList<>();
     private boolean draining;
+    private boolean awaitingTurn;
     private boolean pongOwed;
     private boolean down;
     private long heardNanos = System.nanoTime();
@@ -140,13 +147,17 @@ final class Link implements Phase {
 
     @Override
     public void writable() {
-        if (draining || down) {
+        if (draining || awaitingTurn || down) {
             return;
         }
         draining = true;
         try {
             boolean written = true;
-            while (written && !down && channel.isWritable()) {
+            for (int buffers = 0; written && !down && channel.isWritable(); buffers++) {
+                if (buffers >= BUFFERS_PER_TURN && takeInbox()) {
+                    awaitTurn();
+                    break;
+                }
                 written = pongOwed;
                 if (pongOwed) {
                     pongOwed = false;
@@ -169,6 +180,18 @@ final class Link implements Phase {
         } finally {
             draining = false;
         }
+    }
+
+    /** Continues writing later. Unlike a plain task, a scheduled one runs only after the loop has polled for I/O. */
+    private void awaitTurn() {
+        awaitingTurn = true;
+        var unused = loop.schedule(
+                () -> {
+                    awaitingTurn = false;
+                    writable();
+                },
+                0,
+                TimeUnit.NANOSECONDS);
     }
 
     private boolean takeInbox() {

@@ -14,6 +14,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.local.LocalAddress;
@@ -32,6 +34,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -53,7 +56,12 @@ class LinkQueueTest {
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
     }
 
+    /** Returns a link whose queue limit is four payloads. */
     private Link link(ByteBufAllocator allocator) throws InterruptedException {
+        return link(allocator, 1);
+    }
+
+    private Link link(ByteBufAllocator allocator, long queueBytesMax) throws InterruptedException {
         LocalAddress address = new LocalAddress(LinkQueueTest.class);
         new ServerBootstrap()
                 .group(loop)
@@ -89,8 +97,14 @@ class LinkQueueTest {
                 NettyTransport.plaintext(), loop, PeerId.of(2), () -> mine, addresses, new NoListener());
         PeerConnector connector = endpoint.connector(ONE);
         assertThat(connector).isNotNull();
-        // The queue limit is four payloads.
-        return new Link(connector, 1, mine, hello(1), 1, new Connection(connected, new InboundHandshake(endpoint)), 1);
+        return new Link(
+                connector,
+                1,
+                mine,
+                hello(1),
+                1,
+                new Connection(connected, new InboundHandshake(endpoint)),
+                queueBytesMax);
     }
 
     @Test
@@ -112,6 +126,32 @@ class LinkQueueTest {
                 .startsWith(Wire.Frame.BodyCase.RECORDS)
                 .endsWith(Wire.Frame.BodyCase.GOODBYE)
                 .hasSize(2);
+    }
+
+    /** With TLS the sender is often slower than the socket, so the channel stays writable. */
+    @Test
+    void longBurstLetsTheLoopDoOtherWorkAndStillArrives() throws Exception {
+        Link link = link(ByteBufAllocator.DEFAULT, 16 << 20);
+        AtomicLong written = new AtomicLong();
+        channel.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+                written.addAndGet(((ByteBuf) message).readableBytes());
+                var unused = context.write(message, promise);
+            }
+        });
+
+        long writtenBeforeNextTask = loop.submit(() -> {
+                    for (int i = 0; i < 64; i++) {
+                        link.send(SampleMessages.records(i + 1, PAYLOAD_BYTES_MAX));
+                    }
+                    link.writable();
+                    return written.get();
+                })
+                .get();
+
+        assertThat(writtenBeforeNextTask).isBetween(1L, 512L << 10);
+        TlsPeers.await("all messages", () -> received.size() == 64);
     }
 
     @Test
