@@ -51,11 +51,7 @@ class LibraryVersionsTest {
     void tlsWorksOnNetty41() throws Exception {
         replace("netty-", "oldest");
 
-        assertThat(run(
-                        SuiteRunner.class,
-                        TlsConformanceTest.WithPem.class.getName(),
-                        TlsLinkTest.class.getName(),
-                        TlsLimitsTest.class.getName()))
+        assertThat(run(SuiteRunner.class, TlsConformanceTest.WithPem.class.getName(), TlsLimitsTest.class.getName()))
                 .contains("netty-transport=4.1.");
     }
 

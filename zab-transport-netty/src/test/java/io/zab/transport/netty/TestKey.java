@@ -56,7 +56,8 @@ record TestKey(PrivateKey key, List<X509Certificate> chain) {
     SSLContext context(TestAuthority... trusted) {
         try {
             KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
-            keys.init(keyStore(), PASSWORD.toCharArray());
+            // JKS protects a key far more cheaply than PKCS#12.
+            keys.init(keyStore("JKS"), PASSWORD.toCharArray());
             return context(keys.getKeyManagers(), trusted);
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);
@@ -76,8 +77,12 @@ record TestKey(PrivateKey key, List<X509Certificate> chain) {
     }
 
     KeyStore keyStore() {
+        return keyStore("PKCS12");
+    }
+
+    private KeyStore keyStore(String type) {
         try {
-            KeyStore store = KeyStore.getInstance("PKCS12");
+            KeyStore store = KeyStore.getInstance(type);
             store.load(null, null);
             store.setKeyEntry("node", key, PASSWORD.toCharArray(), chain.toArray(X509Certificate[]::new));
             return store;

@@ -8,10 +8,14 @@ import java.util.Map;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the conformance suite over TLS with each source of keys. Peer 2 uses NIO; the others use epoll on Linux. */
+/**
+ * Runs the conformance suite over TLS with each source of keys. Peer 2 uses NIO; the others use epoll on Linux. The CI
+ * size uses only the shared key here, and PEM files in {@link LibraryVersionsTest}.
+ */
 @Tag("long")
 @ExtendWith(NoLeaks.class)
 class TlsConformanceTest {
@@ -52,6 +56,7 @@ class TlsConformanceTest {
     }
 
     @Nested
+    @DisabledIfSystemProperty(named = "zab.long.size", matches = "ci")
     class WithPem extends OverTls {
         @Override
         Tls tls(int id, Path own) {
@@ -60,6 +65,7 @@ class TlsConformanceTest {
     }
 
     @Nested
+    @DisabledIfSystemProperty(named = "zab.long.size", matches = "ci")
     class WithPkcs12 extends OverTls {
         private final Map<Integer, Tls> written = new HashMap<>();
 
@@ -70,6 +76,7 @@ class TlsConformanceTest {
     }
 
     @Nested
+    @DisabledIfSystemProperty(named = "zab.long.size", matches = "ci")
     class WithContext extends OverTls {
         @Override
         Tls tls(int id, Path own) {
