@@ -368,9 +368,13 @@ final class Link implements Phase {
         if (!down) {
             down = true;
             inbox.clear();
-            readComplete();
-            connector.linkDown(this, loss, reason);
-            completePings(false);
+            try {
+                readComplete();
+            } finally {
+                // Even if the delivery fails. Otherwise the connector would keep this link and never reconnect.
+                connector.linkDown(this, loss, reason);
+                completePings(false);
+            }
         }
     }
 }

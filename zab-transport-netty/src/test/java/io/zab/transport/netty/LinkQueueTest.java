@@ -2,6 +2,7 @@ package io.zab.transport.netty;
 
 import static io.zab.transport.netty.HandshakeTest.hello;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -49,6 +50,7 @@ class LinkQueueTest {
     private final DefaultEventLoop loop = new DefaultEventLoop();
     private final List<Wire.Frame.BodyCase> received = new CopyOnWriteArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final List<LinkLoss> losses = new CopyOnWriteArrayList<>();
     private @Nullable Channel channel;
 
     @AfterEach
@@ -94,7 +96,7 @@ class LinkQueueTest {
         TreeMap<PeerId, PeerAddress> addresses = new TreeMap<>();
         addresses.put(ONE, new PeerAddress(ONE, "127.0.0.1", 7400));
         NettyEndpoint endpoint = new NettyEndpoint(
-                NettyTransport.plaintext(), loop, PeerId.of(2), () -> mine, addresses, new NoListener());
+                NettyTransport.plaintext(), loop, PeerId.of(2), () -> mine, addresses, new FailingListener());
         PeerConnector connector = endpoint.connector(ONE);
         assertThat(connector).isNotNull();
         return new Link(
@@ -192,6 +194,22 @@ class LinkQueueTest {
                 .get();
 
         assertThat(open).isFalse();
+    }
+
+    @Test
+    void reportsTheLossEvenIfDeliveringTheLastMessagesFails() throws Exception {
+        Link link = link(ByteBufAllocator.DEFAULT);
+        Wire.Frame message = Wire.Frame.newBuilder()
+                .setLinkPing(Wire.LinkPing.getDefaultInstance())
+                .build();
+        loop.submit(() -> {
+                    link.frame(message, new byte[0]);
+                    assertThatThrownBy(() -> link.lost("closed by a test")).hasMessage("thrown by a test");
+                    return null;
+                })
+                .sync();
+
+        assertThat(losses).containsExactly(LinkLoss.RESET);
     }
 
     /** Otherwise each pong would hold a buffer of its own. */
@@ -294,18 +312,23 @@ class LinkQueueTest {
         }
     }
 
-    private static final class NoListener implements LinkListener {
+    /** Records lost links, and fails to take any message. */
+    private final class FailingListener implements LinkListener {
         @Override
         public void linkUp(long link, Hello hello) {}
 
         @Override
-        public void message(PeerId from, long link, Message message) {}
+        public void message(PeerId from, long link, Message message) {
+            throw new IllegalStateException("thrown by a test");
+        }
 
         @Override
         public void heard(PeerId from, long link) {}
 
         @Override
-        public void linkDown(PeerId peer, long link, LinkLoss loss, String detail) {}
+        public void linkDown(PeerId peer, long link, LinkLoss loss, String detail) {
+            losses.add(loss);
+        }
 
         @Override
         public void unreachable(@Nullable PeerId peer, String reason) {}
