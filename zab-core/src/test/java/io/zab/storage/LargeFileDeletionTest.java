@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -57,10 +58,13 @@ class LargeFileDeletionTest {
     @Test
     void segmentStaysWholeWhileItsDeletionIsNotDurable() throws IOException {
         try (FileChannel segment = create("log/old")) {
+            // An earlier test's thread may not have ended yet.
+            Set<Thread> earlier = Thread.getAllStackTraces().keySet();
             disk.delete("log/old");
             disk.syncDirectory("snapshots");
             assertThat(Thread.getAllStackTraces().keySet())
-                    .noneMatch(thread -> thread.getName().equals("zab-reclaim"));
+                    .noneMatch(thread ->
+                            !earlier.contains(thread) && thread.getName().equals("zab-reclaim"));
             disk.close();
             assertThat(segment.size()).isEqualTo(BYTES);
         }
