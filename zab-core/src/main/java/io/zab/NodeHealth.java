@@ -102,8 +102,9 @@ public final class NodeHealth {
      * Returns whether the other nodes form a quorum without this one, as far as this node can tell.
      *
      * <p>Another node is counted if it is connected to this one, is a voting member, has the same leader, and has
-     * stored what this node knew to be committed about two seconds ago. A node without a leader cannot tell, so the
-     * check fails. It always fails on a running node in a cluster of one or two, and always passes on a stopped node.
+     * stored what this node knew to be committed about two seconds ago. One of the counted nodes must be connected to
+     * enough of the rest to lead a quorum. A node without a leader cannot tell, so the check fails. It always fails on
+     * a running node in a cluster of one or two, and always passes on a stopped node.
      *
      * <p>The result reserves nothing. All nodes of a healthy cluster pass, so restart only one at a time.
      */

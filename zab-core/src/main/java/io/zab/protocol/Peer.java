@@ -17,6 +17,7 @@ import io.zab.message.Sighting;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -410,6 +411,11 @@ public final class Peer {
     /** Returns the last zxid that each other voting member of this peer's epoch is known to have stored. */
     public Map<PeerId, Zxid> storedByOthers() {
         return Replicas.stored(context, role);
+    }
+
+    /** Returns the peers that each connected peer last reported hearing. */
+    public Map<PeerId, Set<PeerId>> heardByOthers() {
+        return Replicas.heard(context);
     }
 
     /** Returns an immutable view of the peer's current state. */

@@ -4,7 +4,9 @@ import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.message.Message;
 import io.zab.message.PeerState;
+import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -25,6 +27,17 @@ final class Replicas {
             }
         }
         return stored;
+    }
+
+    /** Returns the peers that each connected peer last reported hearing. A peer is absent until its first report. */
+    static Map<PeerId, Set<PeerId>> heard(PeerContext context) {
+        Map<PeerId, Set<PeerId>> heard = new TreeMap<>();
+        for (Links.Link link : context.links.all()) {
+            if (link.heardByRemote != null) {
+                heard.put(link.peer, Collections.unmodifiableSet(link.heardByRemote));
+            }
+        }
+        return heard;
     }
 
     private static @Nullable Zxid stored(Links.Link link, PeerContext context, PeerRole role) {

@@ -3,6 +3,7 @@ package io.zab.runtime;
 import io.zab.NodeHealth;
 import io.zab.NodeHealth.Check;
 import io.zab.NodeStatus;
+import io.zab.PeerId;
 import io.zab.Timeouts;
 import io.zab.Zxid;
 import java.time.Duration;
@@ -50,17 +51,31 @@ final class HealthChecks {
             return Check.failed("the node cannot tell whether the others form a quorum, because it has no established"
                     + " leader" + (status.missing() == null ? "" : ": " + status.missing()));
         }
+        List<PeerId> upToDate = new ArrayList<>();
         List<String> problems = new ArrayList<>();
         for (NodeStatus.Peer peer : status.peers()) {
             String problem = problem(peer, progress);
-            if (problem != null) {
+            if (problem == null) {
+                upToDate.add(peer.id());
+            } else {
                 problems.add("peer " + peer.id() + " " + problem);
             }
         }
-        int remaining = status.peers().size() - problems.size();
+        int remaining = upToDate.size();
+        if (remaining >= quorum && upToDate.stream().noneMatch(id -> reach(id, upToDate, progress) >= quorum)) {
+            return Check.failed("peers " + upToDate + " are up to date, but none is connected to enough of the others"
+                    + " to lead a quorum of " + quorum + ". Check the links between them");
+        }
         String reason = "a restart leaves " + remaining + " of " + voters + " nodes up to date, and a quorum needs "
                 + quorum + (problems.isEmpty() ? "" : ": " + String.join("; ", problems));
         return remaining >= quorum ? Check.passed(reason) : Check.failed(reason);
+    }
+
+    /** Returns how many of {@code peers} the candidate could lead, including itself. */
+    private static long reach(PeerId candidate, List<PeerId> peers, ReplicaTracker.Progress progress) {
+        return peers.stream()
+                .filter(id -> id.equals(candidate) || progress.areConnected(candidate, id))
+                .count();
     }
 
     /** Returns why a quorum cannot rely on this peer, or null if it can. */

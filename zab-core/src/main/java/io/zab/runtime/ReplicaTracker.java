@@ -6,6 +6,7 @@ import io.zab.Zxid;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerStatus;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -28,10 +29,17 @@ final class ReplicaTracker {
      * @param epoch the epoch in which this node is established, or 0
      * @param stored the last zxid that each member in that epoch is known to have stored
      * @param required a recent commit point; a member that has stored it is up to date
+     * @param heard the peers that each connected peer last reported hearing
      */
-    record Progress(long epoch, Map<PeerId, Zxid> stored, Zxid required) {}
+    record Progress(long epoch, Map<PeerId, Zxid> stored, Zxid required, Map<PeerId, Set<PeerId>> heard) {
+        /** Whether two other peers hear each other. */
+        boolean areConnected(PeerId a, PeerId b) {
+            return heard.getOrDefault(a, Set.of()).contains(b)
+                    && heard.getOrDefault(b, Set.of()).contains(a);
+        }
+    }
 
-    private static final Progress UNKNOWN = new Progress(0, Map.of(), Zxid.NONE);
+    private static final Progress UNKNOWN = new Progress(0, Map.of(), Zxid.NONE, Map.of());
 
     private volatile Progress progress = UNKNOWN;
 
@@ -74,6 +82,6 @@ final class ReplicaTracker {
             reported = status.durable();
             peer.announce();
         }
-        progress = new Progress(status.epoch(), peer.storedByOthers(), required);
+        progress = new Progress(status.epoch(), peer.storedByOthers(), required, peer.heardByOthers());
     }
 }

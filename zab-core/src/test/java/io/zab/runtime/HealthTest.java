@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -83,6 +84,40 @@ class HealthTest {
                 return !check.ok() || cluster.node(others.get(1)).status().role() == Role.LEADING;
             });
         }
+    }
+
+    @Test
+    void onlyNodeThatConnectsTheOtherTwoIsNotSafeToRestart() {
+        try (TestCluster cluster = TestCluster.ready("bridge")) {
+            awaitSafe(cluster, cluster.ids());
+            int leader = cluster.leader();
+            List<Integer> others =
+                    cluster.ids().stream().filter(id -> id != leader).toList();
+            cluster.network.cut(others.get(0), others.get(1));
+
+            // If the leadership has moved, the other follower is cut off from its leader, which is unsafe too.
+            awaitUnsafe(cluster, leader, "");
+
+            cluster.network.heal();
+            awaitSafe(cluster, cluster.ids());
+        }
+    }
+
+    @Test
+    void upToDatePeersMustHearEachOtherBothWays() {
+        NodeStatus status = status(true, peer(2, NOW, null), peer(3, NOW, null));
+        PeerId two = PeerId.of(2);
+        PeerId three = PeerId.of(3);
+        ReplicaTracker.Progress oneWay = new ReplicaTracker.Progress(
+                COMMIT.epoch(),
+                Map.of(two, COMMIT, three, COMMIT),
+                COMMIT,
+                Map.of(two, Set.of(status.id(), three), three, Set.of(status.id())));
+
+        NodeHealth.Check check = CHECKS.check(status, NOW, oneWay, false).safeToRestart();
+
+        assertThat(check.ok()).isFalse();
+        assertThat(check.reason()).contains("Check the links between them");
     }
 
     @Test
@@ -158,7 +193,9 @@ class HealthTest {
     private static ReplicaTracker.Progress progress(Map<Integer, Zxid> stored) {
         Map<PeerId, Zxid> byPeer = new HashMap<>();
         stored.forEach((id, zxid) -> byPeer.put(PeerId.of(id), zxid));
-        return new ReplicaTracker.Progress(COMMIT.epoch(), byPeer, COMMIT);
+        Map<PeerId, Set<PeerId>> heard = new HashMap<>();
+        byPeer.keySet().forEach(id -> heard.put(id, byPeer.keySet()));
+        return new ReplicaTracker.Progress(COMMIT.epoch(), byPeer, COMMIT, heard);
     }
 
     private static NodeStatus.Peer peer(int id, Duration silence, @Nullable Duration diskWait) {
