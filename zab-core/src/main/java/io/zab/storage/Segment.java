@@ -107,9 +107,7 @@ final class Segment {
         preallocation.onGroup(written - position);
         if (written > filled) {
             filled = preallocation.sizeFor(written);
-            if (filled > written) {
-                file.setSize(filled);
-            }
+            file.setSize(filled);
         }
     }
 

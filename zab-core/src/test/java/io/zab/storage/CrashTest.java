@@ -294,6 +294,25 @@ class CrashTest {
         }
     }
 
+    /** Such groups get no preallocated zeros, and each takes several writes. */
+    @Test
+    void powerLossDuringLargeGroupsRecoversToAnAllowedState() throws IOException {
+        List<Step> script = new ArrayList<>(List.of(promise(1), append(epoch(Zxid.NONE, 1)), sync()));
+        for (int i = 0; i < 3; i++) {
+            script.addAll(List.of(append(batch(z(1, i), 1, i < 2 ? 300_000 : 10)), sync()));
+        }
+        int operations = countOperations(script);
+        for (int crashAt = 1; crashAt <= operations; crashAt++) {
+            for (int variant = 0; variant < VARIANTS; variant++) {
+                CrashingDisk disk = new CrashingDisk();
+                List<State> possible = runUntilPowerLoss(disk, crashAt, EMPTY, script);
+                String where = "crash at operation " + crashAt + ", variant " + variant + ": " + last(disk);
+                CrashingDisk image = disk.afterPowerLoss(random(crashAt * 1000L + variant));
+                assertThat(recover(image, possible, where)).isNotNull();
+            }
+        }
+    }
+
     @Test
     void stateRecoveredAfterKillSurvivesLaterPowerLoss() throws IOException {
         int operations = countOperations();

@@ -24,6 +24,8 @@ import org.slf4j.LoggerFactory;
 
 class SimulationLoggingTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.zab");
+    private final Logger recovery = (Logger) LoggerFactory.getLogger("io.zab.storage.Recovery");
+    private final Level configuredRecoveryLevel = recovery.getLevel();
     private final ListAppender<ILoggingEvent> events = new ListAppender<>();
 
     private static class Stateless implements StateMachine {
@@ -47,11 +49,13 @@ class SimulationLoggingTest {
         logger.addAppender(events);
         logger.setAdditive(false);
         logger.setLevel(Level.TRACE);
+        recovery.setLevel(null);
     }
 
     @AfterEach
     void restoreLogger() {
         logger.setLevel(null);
+        recovery.setLevel(configuredRecoveryLevel);
         logger.setAdditive(true);
         logger.detachAppender(events);
     }
