@@ -32,7 +32,10 @@ final class KeyFile {
      * @param role what messages call the file, such as "key file"
      */
     static KeyFile read(String role, Path path) throws KeyException {
-        String name = "the " + role + " " + path;
+        String name = name(role, path);
+        if (PemFiles.looksLikePem(path.toString())) {
+            throw new KeyException(name + " was given as PEM text. Save the text in a file, and give that file's path");
+        }
         byte[] bytes;
         try {
             BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
@@ -62,6 +65,11 @@ final class KeyFile {
             throw new KeyException(name + " is larger than 4 MiB, which is too large for keys. Correct the path");
         }
         return new KeyFile(role, path, bytes);
+    }
+
+    /** Names a file for messages. It omits a path that is really the file's contents, which may be a private key. */
+    static String name(String role, Path path) {
+        return "the " + role + (PemFiles.looksLikePem(path.toString()) ? "" : " " + path);
     }
 
     Path path() {
@@ -102,6 +110,6 @@ final class KeyFile {
 
     @Override
     public String toString() {
-        return "the " + role + " " + path;
+        return name(role, path);
     }
 }

@@ -12,7 +12,7 @@ final class KeySources {
     private KeySources() {}
 
     static KeySource pem(Path chainPath, Path keyPath, Path trustedPath) {
-        return new KeySource("the certificate file " + chainPath, () -> {
+        return new KeySource(KeyFile.name("certificate file", chainPath), () -> {
             KeyFile chain = KeyFile.read("certificate file", chainPath);
             KeyFile key = KeyFile.read("key file", keyPath);
             KeyFile trusted = KeyFile.read("trust file", trustedPath);
@@ -26,7 +26,7 @@ final class KeySources {
     }
 
     static KeySource pkcs12(Path keysPath, char[] password, Path trustedPath, char[] trustPassword) {
-        return new KeySource("the key store " + keysPath, () -> {
+        return new KeySource(KeyFile.name("key store", keysPath), () -> {
             KeyFile keys = KeyFile.read("key store", keysPath);
             KeyFile trusted = KeyFile.read("trust store", trustedPath);
             return new KeySource.Contents(
@@ -39,7 +39,7 @@ final class KeySources {
     }
 
     static KeySource sharedKey(Path path) {
-        return new KeySource("the shared key file " + path, () -> {
+        return new KeySource(KeyFile.name("shared key file", path), () -> {
             KeyFile file = KeyFile.read("shared key file", path);
             return new KeySource.Contents(file.digest(), file.permissionWarnings(), () -> {
                 PrivateKey key = PemFiles.privateKey(file);

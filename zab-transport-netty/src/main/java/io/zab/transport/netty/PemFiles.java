@@ -40,6 +40,11 @@ final class PemFiles {
         return text(file).contains("-----BEGIN ");
     }
 
+    /** Returns whether {@code text} has the start of a PEM block, as it is or in Base64. */
+    static boolean looksLikePem(String text) {
+        return text.contains("-----BEGIN") || text.contains(BASE64_OF_BEGIN);
+    }
+
     /** Returns the file's distinct certificates, in order. There is at least one. */
     static List<X509Certificate> certificates(KeyFile file) throws KeyException {
         List<Block> blocks = blocks(file);

@@ -176,6 +176,25 @@ class KeyFilesTest {
         assertFails(pem(KEY.chainPem(), " ".repeat(5 << 20)), "tls.key is larger than 4 MiB");
     }
 
+    /** An environment variable such as ZAB_TLS_SHAREDKEY is easily set to the secret instead of its path. */
+    @Test
+    @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a path cannot hold a line break")
+    void doesNotQuoteAKeyThatWasGivenInsteadOfItsPath() {
+        Path chain = write("tls.crt", KEY.chainPem());
+        String base64 = Base64.getEncoder().encodeToString(KEY.keyPem().getBytes(StandardCharsets.US_ASCII));
+
+        for (Path text : List.of(Path.of(KEY.keyPem()), Path.of(base64))) {
+            for (Tls tls : List.of(
+                    Tls.sharedKey(text),
+                    Tls.pem(text, text, chain),
+                    Tls.pem(chain, text, chain),
+                    Tls.pkcs12(text, PASSWORD, chain, PASSWORD))) {
+                assertFails(tls, "was given as PEM text");
+                TlsPeers.assertNoSecret(tls.toString());
+            }
+        }
+    }
+
     @Test
     void namesWhatAFileHoldsInstead() {
         String base64 = Base64.getEncoder().encodeToString(KEY.keyPem().getBytes(StandardCharsets.US_ASCII));
