@@ -47,7 +47,7 @@ final class TlsOptions {
         }
         if (allowPlaintext) {
             throw command.misused(
-                    "--allow-plaintext needs --shared-key or --tls-cert. Without them, all links are" + " plaintext");
+                    "--allow-plaintext needs --shared-key or --tls-cert. Without them, all links are plaintext");
         }
         return NettyTransport.builder().build();
     }

@@ -269,8 +269,8 @@ public final class NettyTransport implements Transport {
          * migrate. The default is false. Without TLS this has no effect.
          *
          * <p>First restart the nodes one by one with TLS and this option. Such a node connects only with TLS, so the
-         * remaining plaintext nodes must be able to connect to it. When {@link SecurityStatus#plaintextLinks()} is empty
-         * on every node, restart each without this option. The cluster is not protected until then.
+         * remaining plaintext nodes must be able to connect to it. When {@link SecurityStatus#plaintextLinks()} is
+         * empty on every node, restart each without this option. The cluster is not protected until then.
          *
          * @param allow whether to accept unauthenticated connections
          * @return this builder

@@ -13,9 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to connect to a peer: resolve its name, connect, run TLS if configured, send a hello, receive its hello, send "ready". Each step
- * has a timeout. The attempt either yields a link or reports its end to the {@link PeerConnector}. Confined to the
- * event loop.
+ * One attempt to connect to a peer: resolve its name, connect, run TLS if configured, send a hello, receive its hello,
+ * send "ready". Each step has a timeout. The attempt either yields a link or reports its end to the
+ * {@link PeerConnector}. Confined to the event loop.
  */
 final class OutboundHandshake implements Phase {
     private final NettyEndpoint endpoint;

@@ -124,6 +124,9 @@ public final class Tls {
      * only if that holder may act as {@link Hello#peer()} of {@link Hello#cluster()}. It also receives this node's own
      * certificate and hello, at start and at each reload.
      *
+     * <p>A connecting node sends its hello before it can run the check. Any holder of a trusted certificate that
+     * answers at a peer's address therefore learns the cluster's name and its peer ids, but no data.
+     *
      * @param check thread-safe and non-blocking, because it runs on network threads; an exception refuses the peer
      */
     public Tls withIdentity(BiPredicate<X509Certificate, Hello> check) {

@@ -22,7 +22,7 @@ final class TlsFailures {
             + " set allowPlaintext(true) here until every node has TLS";
 
     static final String CLOSED_BEFORE_TLS =
-            ". If that peer runs without TLS, set tls(...) there; until then this node" + " needs allowPlaintext(true)";
+            ". If that peer runs without TLS, set tls(...) there; until then this node needs allowPlaintext(true)";
 
     static final String CLOSED_AFTER_TLS = ". That peer may have rejected this node's certificate; see its log";
 
@@ -78,7 +78,7 @@ final class TlsFailures {
                     : "it ended the TLS connection (" + message + "). See its log";
         }
         if (lower.contains("empty") && lower.contains("certificate chain")) {
-            return "it presented no certificate. Give it a key and a certificate from an authority that this node trusts";
+            return "it presented no certificate. Give it a key and a certificate that this node trusts";
         }
         return "TLS failed: " + message;
     }

@@ -13,7 +13,7 @@
  * connection. Then read {@link io.zab.transport.netty.Link}, which carries the messages. {@code wire.proto} defines the
  * messages and their framing.
  *
- * <p>TLS sits below the framing. Start at {@link io.zab.transport.netty.EndpointTls}, which joins two groups of classes:
+ * <p>TLS sits below the framing. Start at {@link io.zab.transport.netty.EndpointTls}, which joins two groups:
  *
  * <ul>
  *   <li>Connections: {@code TlsConnection}, {@code TlsHandler}, {@code HandshakeWorker} and {@code PeerIdentity}.
