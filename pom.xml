@@ -280,6 +280,8 @@
                 <compilerArgs combine.children="append">
                   <arg>-Werror</arg>
                   <arg>-Xdoclint:reference/private</arg>
+                  <!-- By default each concatenation generates classes on its first use, which would slow a failover. -->
+                  <arg>-XDstringConcat=inline</arg>
                 </compilerArgs>
               </configuration>
             </execution>

@@ -3,9 +3,16 @@ package io.zab.transport.netty;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.epoll.Epoll;
 import io.zab.StartException;
+import io.zab.Zxid;
+import io.zab.message.EpochEnds;
+import io.zab.message.HistoryRange;
+import io.zab.message.Message;
+import io.zab.message.Place;
+import io.zab.message.Sighting;
 import io.zab.transport.Hello;
 import io.zab.transport.netty.wire.Wire;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,9 +53,19 @@ final class Libraries {
             // This also loads the wire classes before the first handshake's timer starts, which takes seconds under a
             // small CPU limit.
             var unused = Wire.Frame.parseFrom(HelloCodec.encode(hello, 0).toByteArray());
-        } catch (LinkageError | IOException e) {
+            loadFailoverClasses(hello);
+        } catch (LinkageError | IOException | MalformedFrameException e) {
             throw unusableProtobuf(protobuf, e);
         }
+    }
+
+    /** Encodes and decodes an observation. The first election has none, so the first failover would load its classes. */
+    private static void loadFailoverClasses(Hello hello) throws IOException, MalformedFrameException {
+        Sighting seen = new Sighting(hello.peer(), hello.opening().storage(), 1, 1, Zxid.of(1, 0));
+        HistoryRange range = new HistoryRange(Zxid.NONE, EpochEnds.EMPTY);
+        Message ack = new Message.AckEpoch(1, 1, range, Place.NONE, Place.NONE, List.of(seen));
+        byte[] bytes = MessageEncoder.encode(ack).frame().build().toByteArray();
+        var unused = MessageDecoder.decode(hello.peer(), Wire.Frame.parseFrom(bytes), new byte[0]);
     }
 
     /** Fails if Netty's TLS classes are missing, as they may be in an application that excludes jars. */

@@ -310,7 +310,9 @@ final class Link implements Phase {
     private void completePings(boolean alive) {
         List<PingCallback> all = List.copyOf(pendingPings);
         pendingPings.clear();
-        all.forEach(callback -> callback.alive(alive));
+        for (PingCallback callback : all) {
+            callback.alive(alive);
+        }
     }
 
     private void checkSilence() {
@@ -367,12 +369,12 @@ final class Link implements Phase {
     private void goDown(LinkLoss loss, String reason) {
         if (!down) {
             down = true;
-            inbox.clear();
             try {
                 readComplete();
             } finally {
                 // Even if the delivery fails. Otherwise the connector would keep this link and never reconnect.
                 connector.linkDown(this, loss, reason);
+                inbox.clear();
                 completePings(false);
             }
         }
