@@ -7,7 +7,7 @@ import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One step of a failover, in words.
+ * One step of a failover, with the text that the page shows.
  *
  * @param micros the wall-clock time, in microseconds since 1970
  * @param node the node that took the step
