@@ -211,7 +211,7 @@ public final class SimClients {
         if (!transfers.removeIf(each -> each == transfer)) {
             throw new Violation("L2", "core", model + " completed a leadership transfer twice: " + transfer);
         }
-        String to = transfer.target() == null ? "anybody" : "peer " + transfer.target();
+        String to = transfer.target() == null ? "any peer" : "peer " + transfer.target();
         environment.note(
                 process.id(),
                 "transfer",
