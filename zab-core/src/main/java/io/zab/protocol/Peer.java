@@ -17,6 +17,7 @@ import io.zab.message.Sighting;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -419,6 +420,11 @@ public final class Peer {
     /** Returns the state of the connected observers. Only a leader knows their progress. */
     public List<PeerStatus.Other> observers() {
         return PeerStatus.others(PeerMembers.of(context).observers(), context, role);
+    }
+
+    /** Returns the peers that each connected peer last reported hearing. */
+    public Map<PeerId, Set<PeerId>> heardByOthers() {
+        return Replicas.heard(context);
     }
 
     /** Returns an immutable view of the peer's current state. */

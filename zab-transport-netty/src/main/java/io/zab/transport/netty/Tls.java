@@ -127,6 +127,9 @@ public final class Tls {
      * certificate and hello, at start and at each reload. For a certificate that observers share, require that
      * {@link Hello#listens()} is false.
      *
+     * <p>A connecting node sends its hello before it can run the check. Any holder of a trusted certificate that
+     * answers at a peer's address therefore learns the cluster's name and its peer ids, but no data.
+     *
      * @param check thread-safe and non-blocking, because it runs on network threads; an exception refuses the peer
      */
     public Tls withIdentity(BiPredicate<X509Certificate, Hello> check) {

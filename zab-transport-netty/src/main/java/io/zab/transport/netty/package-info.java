@@ -16,7 +16,7 @@
  * <p>At feature level 2, {@code PeerConnectors} also has connectors for peers that are not configured, and
  * {@code AddressBook} exchanges the addresses of listening peers.
  *
- * <p>TLS sits below the framing. Start at {@link io.zab.transport.netty.EndpointTls}, which joins two groups of classes:
+ * <p>TLS sits below the framing. Start at {@link io.zab.transport.netty.EndpointTls}, which joins two groups:
  *
  * <ul>
  *   <li>Connections: {@code TlsConnection}, {@code TlsHandler}, {@code HandshakeWorker} and {@code PeerIdentity}.

@@ -2,6 +2,7 @@ package io.zab.transport.netty;
 
 import static io.zab.transport.netty.HandshakeTest.hello;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -14,6 +15,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.local.LocalAddress;
@@ -32,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +50,7 @@ class LinkQueueTest {
     private final DefaultEventLoop loop = new DefaultEventLoop();
     private final List<Wire.Frame.BodyCase> received = new CopyOnWriteArrayList<>();
     private final CountDownLatch closed = new CountDownLatch(1);
+    private final List<LinkLoss> losses = new CopyOnWriteArrayList<>();
     private @Nullable Channel channel;
 
     @AfterEach
@@ -53,7 +58,12 @@ class LinkQueueTest {
         loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
     }
 
+    /** Returns a link whose queue limit is four payloads. */
     private Link link(ByteBufAllocator allocator) throws InterruptedException {
+        return link(allocator, 1);
+    }
+
+    private Link link(ByteBufAllocator allocator, long queueBytesMax) throws InterruptedException {
         LocalAddress address = new LocalAddress(LinkQueueTest.class);
         new ServerBootstrap()
                 .group(loop)
@@ -86,11 +96,17 @@ class LinkQueueTest {
         TreeMap<PeerId, PeerAddress> addresses = new TreeMap<>();
         addresses.put(ONE, new PeerAddress(ONE, "127.0.0.1", 7400));
         NettyEndpoint endpoint = new NettyEndpoint(
-                NettyTransport.plaintext(), loop, PeerId.of(2), () -> mine, addresses, new NoListener(), 1);
+                NettyTransport.plaintext(), loop, PeerId.of(2), () -> mine, addresses, new FailingListener(), 1);
         PeerConnector connector = endpoint.connectors().get(ONE);
         assertThat(connector).isNotNull();
-        // The queue limit is four payloads.
-        return new Link(connector, 1, mine, hello(1), 1, new Connection(connected, new InboundHandshake(endpoint)), 1);
+        return new Link(
+                connector,
+                1,
+                mine,
+                hello(1),
+                1,
+                new Connection(connected, new InboundHandshake(endpoint)),
+                queueBytesMax);
     }
 
     @Test
@@ -112,6 +128,32 @@ class LinkQueueTest {
                 .startsWith(Wire.Frame.BodyCase.RECORDS)
                 .endsWith(Wire.Frame.BodyCase.GOODBYE)
                 .hasSize(2);
+    }
+
+    /** With TLS the sender is often slower than the socket, so the channel stays writable. */
+    @Test
+    void longBurstLetsTheLoopDoOtherWorkAndStillArrives() throws Exception {
+        Link link = link(ByteBufAllocator.DEFAULT, 16 << 20);
+        AtomicLong written = new AtomicLong();
+        channel.pipeline().addLast(new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+                written.addAndGet(((ByteBuf) message).readableBytes());
+                var unused = context.write(message, promise);
+            }
+        });
+
+        long writtenBeforeNextTask = loop.submit(() -> {
+                    for (int i = 0; i < 64; i++) {
+                        link.send(SampleMessages.records(i + 1, PAYLOAD_BYTES_MAX));
+                    }
+                    link.writable();
+                    return written.get();
+                })
+                .get();
+
+        assertThat(writtenBeforeNextTask).isBetween(1L, 512L << 10);
+        TlsPeers.await("all messages", () -> received.size() == 64);
     }
 
     @Test
@@ -152,6 +194,22 @@ class LinkQueueTest {
                 .get();
 
         assertThat(open).isFalse();
+    }
+
+    @Test
+    void reportsTheLossEvenIfDeliveringTheLastMessagesFails() throws Exception {
+        Link link = link(ByteBufAllocator.DEFAULT);
+        Wire.Frame message = Wire.Frame.newBuilder()
+                .setLinkPing(Wire.LinkPing.getDefaultInstance())
+                .build();
+        loop.submit(() -> {
+                    link.frame(message, new byte[0]);
+                    assertThatThrownBy(() -> link.lost("closed by a test")).hasMessage("thrown by a test");
+                    return null;
+                })
+                .sync();
+
+        assertThat(losses).containsExactly(LinkLoss.RESET);
     }
 
     /** Otherwise each pong would hold a buffer of its own. */
@@ -254,18 +312,23 @@ class LinkQueueTest {
         }
     }
 
-    private static final class NoListener implements LinkListener {
+    /** Records lost links, and fails to take any message. */
+    private final class FailingListener implements LinkListener {
         @Override
         public void linkUp(long link, Hello hello) {}
 
         @Override
-        public void message(PeerId from, long link, Message message) {}
+        public void message(PeerId from, long link, Message message) {
+            throw new IllegalStateException("thrown by a test");
+        }
 
         @Override
         public void heard(PeerId from, long link) {}
 
         @Override
-        public void linkDown(PeerId peer, long link, LinkLoss loss, String detail) {}
+        public void linkDown(PeerId peer, long link, LinkLoss loss, String detail) {
+            losses.add(loss);
+        }
 
         @Override
         public void unreachable(@Nullable PeerId peer, String reason) {}
