@@ -4,6 +4,7 @@ import io.zab.PeerId;
 import io.zab.Zxid;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -68,7 +69,9 @@ final class ChangeGuards {
         if (!levelOne.isEmpty()) {
             return upgradeAdvice(levelOne);
         }
-        for (PeerId peer : after) {
+        // Added peers come first: if one cannot vote, advice to list it in the others' settings would mislead.
+        for (PeerId peer :
+                after.stream().sorted(Comparator.comparing(before::contains)).toList()) {
             String wrong = settingsProblem(peer, !before.contains(peer), after);
             if (wrong != null) {
                 return wrong;
