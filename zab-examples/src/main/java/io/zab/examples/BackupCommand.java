@@ -8,7 +8,6 @@ import io.zab.storage.disk.NewFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** The {@code backup} command. */
@@ -16,7 +15,7 @@ import picocli.CommandLine;
         name = "backup",
         description = "Download a backup of the store and the recipes from a running node on this machine."
                 + " It holds every write that was acknowledged before. Each server is tried once.",
-        defaultValueProvider = BackupCommand.LongerTimeout.class)
+        defaultValueProvider = ClientCommand.LongerTimeout.class)
 final class BackupCommand extends ClientCommand {
     @CommandLine.Option(
             names = "--out",
@@ -25,17 +24,6 @@ final class BackupCommand extends ClientCommand {
             description = "The file to create. It must not exist.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path out;
-
-    /** A backup takes longer than the other commands' requests. */
-    static final class LongerTimeout implements CommandLine.IDefaultValueProvider {
-        @Override
-        public @Nullable String defaultValue(CommandLine.Model.ArgSpec argument) {
-            return argument instanceof CommandLine.Model.OptionSpec option
-                            && option.longestName().equals("--timeout")
-                    ? "60000"
-                    : null;
-        }
-    }
 
     BackupCommand(Terminal terminal) {
         super(terminal);

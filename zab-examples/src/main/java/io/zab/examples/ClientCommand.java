@@ -32,8 +32,8 @@ abstract class ClientCommand extends Command {
                     + " still gets up to one second. Default: ${DEFAULT-VALUE}")
     private long timeoutMillis;
 
-    /** The HTTP status with which a node rejects a queue receipt that another node issued. */
-    private static final int MISDIRECTED = 421;
+    /** The HTTP status with which a node rejects a request that only another node can serve. */
+    static final int MISDIRECTED = 421;
 
     private static final long RETRY_MILLIS = 100;
     private static final long ATTEMPT_MIN_MILLIS = 1_000;
@@ -44,6 +44,17 @@ abstract class ClientCommand extends Command {
 
     ClientCommand(Terminal terminal) {
         super(terminal);
+    }
+
+    /** The default timeout of commands that wait for the whole state to be copied. */
+    static final class LongerTimeout implements CommandLine.IDefaultValueProvider {
+        @Override
+        public @Nullable String defaultValue(CommandLine.Model.ArgSpec argument) {
+            return argument instanceof CommandLine.Model.OptionSpec option
+                            && option.longestName().equals("--timeout")
+                    ? "60000"
+                    : null;
+        }
     }
 
     /** Sends the request once to one node. */
@@ -147,7 +158,7 @@ abstract class ClientCommand extends Command {
         }
     }
 
-    private List<URI> uris() {
+    final List<URI> uris() {
         try {
             return Addresses.servers(servers);
         } catch (IllegalArgumentException e) {

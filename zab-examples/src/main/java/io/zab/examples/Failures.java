@@ -61,6 +61,9 @@ final class Failures {
             thrown.printStackTrace(terminal.err());
             return ExitStatus.FAILED;
         }
+        if (thrown instanceof StartException) {
+            message = OptionNames.translate(message);
+        }
         // A FileSystemException's message may be only the file name; its class says what went wrong.
         terminal.err().println(thrown instanceof FileSystemException ? thrown.toString() : message);
         return status(thrown);

@@ -31,6 +31,7 @@ public final class Main implements Runnable {
             "get",
             "delete",
             "status",
+            "members",
             "lock",
             "queue",
             "config",
@@ -114,6 +115,7 @@ public final class Main implements Runnable {
             case "get" -> new GetCommand(terminal);
             case "delete" -> new DeleteCommand(terminal);
             case "status" -> new StatusCommand(terminal);
+            case "members" -> new MembersCommand(terminal);
             case "lock" -> new LockCommand(terminal);
             case "queue" -> QueueCommand.create(terminal);
             case "config" -> ConfigCommand.create(terminal);

@@ -1,16 +1,12 @@
 package io.zab.examples;
 
-import io.zab.NodeListener;
-import io.zab.Reason;
-import io.zab.Role;
-import io.zab.RoleChange;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
-import io.zab.examples.json.Json;
 import io.zab.examples.kv.BackupRoute;
 import io.zab.examples.kv.KvCommand;
 import io.zab.examples.kv.KvServer;
 import io.zab.examples.kv.KvStore;
+import io.zab.examples.kv.MembersRoute;
 import io.zab.examples.kv.Routes;
 import io.zab.examples.kv.SecureStatus;
 import io.zab.examples.recipes.OwnershipLog;
@@ -24,10 +20,10 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -39,27 +35,17 @@ import picocli.CommandLine;
             "",
             "Example (node 1 of 3):",
             "  node --id 1 --data DIR --http 8081 \\",
+            "       --cluster 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403",
+            "",
+            "Example (an observer; the voters run with --dynamic):",
+            "  node --observer --data DIR --http 8091 \\",
             "       --cluster 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403"
         })
 final class NodeCommand extends Command {
     private static final long LEASE_MAX_MILLIS = 86_400_000;
-    private static final DateTimeFormatter CLOCK =
-            DateTimeFormatter.ofPattern("HH:mm:ss.SSS").withZone(ZoneId.systemDefault());
 
-    @CommandLine.Option(
-            names = "--id",
-            required = true,
-            paramLabel = "N",
-            description = "This node's id. Must be listed in --cluster.")
-    private int id;
-
-    @CommandLine.Option(
-            names = "--cluster",
-            required = true,
-            paramLabel = "ID=HOST:PORT,...",
-            description = "The id and peer address of every node. Use the same list on all nodes.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private String cluster;
+    @CommandLine.Mixin
+    private final MembershipOptions membership = new MembershipOptions();
 
     @CommandLine.Option(
             names = "--data",
@@ -127,32 +113,36 @@ final class NodeCommand extends Command {
 
     @Override
     int run() throws Exception {
+        membership.check(this);
         if (data.toString().isEmpty()) {
             throw misused("--data is empty; specify a directory");
         }
         InetSocketAddress address = address(http);
         NettyTransport transport = tls.transport(this);
         Coordination zab = Coordination.create(coordinationOptions());
-        try (OwnershipLog ownership = openOwnershipLog();
+        AtomicInteger id = new AtomicInteger();
+        try (OwnershipLog ownership = openOwnershipLog(id::get);
                 Closing closing = new Closing()) {
             // Check the port first, so that nothing else has been touched if it is in use.
             KvServer server = server(address);
             addServer(closing, server::close);
             addNetwork(closing, transport::close);
             KvStore store = new KvStore();
-            ZabNode node = ZabNode.builder()
+            NodeEvents events = new NodeEvents(terminal, json, membership.id(), ended::complete);
+            ZabNode node = membership
+                    .applyTo(ZabNode.builder())
                     .cluster(name)
-                    .id(id)
-                    .peers(cluster)
                     .dataDir(data)
                     .transport(transport)
                     .stateMachine(store)
                     .mount(zab.mount())
                     .priority(priority)
                     .payloadBytesMax(KvCommand.PAYLOAD_BYTES_MAX)
-                    .listener(new EventPrinter())
+                    .listener(events)
                     .start();
             addNode(closing, node::close);
+            id.set(node.status().id().value());
+            events.started(id.get());
             RecipeRoutes recipes = new RecipeRoutes(node, zab, ownership);
             closing.last("the recipe routes", Duration.ofMillis(50), recipes::close);
             NodePage page = new NodePage(node, zab);
@@ -160,10 +150,11 @@ final class NodeCommand extends Command {
             Routes routes = SecureStatus.route(node, transport)
                     .or(recipes)
                     .or(BackupRoute.of(node, Path.of(System.getProperty("java.io.tmpdir"))))
+                    .or(new MembersRoute(node, membership.isDynamic()))
                     .or(page.routes())
                     .or(new MetricsRoute(node, zab, server, new TlsMetrics(node, transport)));
             serve(server, node, store, routes, address);
-            printAddress(server.address());
+            events.listening(name, server.address());
             if (untilStdinCloses) {
                 endWithStdin();
             }
@@ -186,7 +177,7 @@ final class NodeCommand extends Command {
         return options.lease(Duration.ofMillis(inRange("--lease", leaseMillis, min, LEASE_MAX_MILLIS)));
     }
 
-    private OwnershipLog openOwnershipLog() {
+    private OwnershipLog openOwnershipLog(IntSupplier id) {
         try {
             return ownershipLog == null ? OwnershipLog.disabled() : OwnershipLog.appendingTo(ownershipLog, id);
         } catch (IOException e) {
@@ -288,63 +279,5 @@ final class NodeCommand extends Command {
                 "stdin");
         thread.setDaemon(true);
         thread.start();
-    }
-
-    private void printAddress(InetSocketAddress address) {
-        String host = address.getAddress().getHostAddress();
-        String url = "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
-        if (json) {
-            print(Json.write(Json.object("id", id, "cluster", name, "http", url)));
-        } else {
-            print("node " + id + " of cluster " + name + " is listening at " + url);
-        }
-    }
-
-    private void print(String line) {
-        terminal.out().println(line);
-        terminal.out().flush();
-    }
-
-    /** Prints the node's events. */
-    private final class EventPrinter implements NodeListener {
-        private volatile boolean dataUnusable;
-
-        @Override
-        public void onRoleChange(RoleChange change) {
-            dataUnusable |= change.reason() == Reason.ROLLED_BACK || change.reason() == Reason.STORAGE_FAILED;
-            if (json) {
-                print(Json.write(Json.object(
-                        "at", change.at(),
-                        "id", id,
-                        "from", change.from(),
-                        "to", change.to(),
-                        "reason", change.reason(),
-                        "epoch", change.epoch(),
-                        "lastZxid", change.last())));
-                return;
-            }
-            String leader = change.to() == Role.FOLLOWING ? " node " + change.leader() : "";
-            print(CLOCK.format(change.at()) + " node " + id + ": " + change.from() + " -> " + change.to() + leader
-                    + ", epoch " + change.epoch() + ", last " + change.last() + ", " + change.reason()
-                    + detail(change));
-        }
-
-        private static String detail(RoleChange change) {
-            return change.detail().isEmpty() ? "" : ": " + change.detail();
-        }
-
-        @Override
-        public void onReady(boolean ready) {
-            if (!json) {
-                print("node " + id + (ready ? " serves requests" : " does not serve requests"));
-            }
-        }
-
-        @Override
-        public void onFatalError(@Nullable Throwable cause) {
-            terminal.err()
-                    .println(cause == null ? "node " + id + " stopped for an unknown reason" : cause.getMessage());
-            ended.complete(dataUnusable ? ExitStatus.DATA_UNUSABLE : ExitStatus.FAILED);
-        }
     }
 }

@@ -4,6 +4,8 @@ import io.zab.Backups;
 import io.zab.Zxid;
 import io.zab.examples.json.Json;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -99,6 +101,13 @@ final class RestoreCommand extends Command {
                         "restored " + data + " as node " + id + " of cluster " + name + "; its epochs exceed " + epoch);
         terminal.out().println(loss);
         terminal.out()
-                .println("Start it with --id " + id + " --name " + name + ". It is the only voter of the new cluster.");
+                .println("It is the only voter. Start it with: node --dynamic --id " + id + " --name " + name
+                        + ", and all planned voters in --cluster. Start the others likewise with empty directories, then run:"
+                        + " members --add "
+                        + IntStream.rangeClosed(1, 3)
+                                .filter(other -> other != id)
+                                .limit(2)
+                                .mapToObj(String::valueOf)
+                                .collect(Collectors.joining(",")));
     }
 }

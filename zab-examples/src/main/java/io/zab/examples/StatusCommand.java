@@ -32,7 +32,7 @@ final class StatusCommand extends ClientCommand {
         out.printf("node %s of cluster %s: %s", status.get("id"), status.get("cluster"), status.get("role"));
         Object leader = status.get("leader");
         out.println(leader == null ? ", no leader known" : ", leader " + leader + ", epoch " + status.get("epoch"));
-        Object missing = status.get("missing");
+        String missing = OptionNames.translate(String.valueOf(status.get("missing")));
         out.println("ready      " + (Boolean.TRUE.equals(status.get("ready")) ? "yes" : "no: " + missing));
         out.printf(
                 "zxids      logged %s, durable %s, committed %s, applied %s%n",
@@ -43,7 +43,14 @@ final class StatusCommand extends ClientCommand {
         out.printf(
                 "requests   %s outstanding, %s bytes%n",
                 status.get("outstandingRequests"), status.get("outstandingBytes"));
-        if (Boolean.FALSE.equals(status.get("counts"))) {
+        // A node of an earlier version reports no members.
+        Map<?, ?> members = status.get("members") instanceof Map<?, ?> reported ? reported : Map.of();
+        if (members.get("level") instanceof Long level && level > 1) {
+            MembersCommand.printMembers(out, members, status.get("id"));
+        }
+        if (MembersCommand.isObserver(members, status.get("id"))) {
+            out.println("voting     no: the node is an observer");
+        } else if (Boolean.FALSE.equals(status.get("counts"))) {
             out.println("voting     no: the node is a learner until the leader registers its data directory");
         }
         if (status.get("quarantine") != null) {
@@ -67,7 +74,9 @@ final class StatusCommand extends ClientCommand {
                     peer.get("id"), Boolean.TRUE.equals(peer.get("connected")) ? "connected" : "not connected");
             printIfPresent(out, ", last contact ", peer.get("lastContactMillis"), " ms ago");
             printIfPresent(out, ", acknowledged ", peer.get("acknowledged"), "");
-            printIfPresent(out, ": ", peer.get("trouble"), "");
+            if (peer.get("trouble") instanceof String trouble) {
+                out.print(": " + OptionNames.translate(trouble));
+            }
             out.println(Boolean.FALSE.equals(peer.get("counts")) ? " (learner, not voting)" : "");
         }
         for (Map<?, ?> change : list(status.get("roleChanges"))) {

@@ -11,6 +11,7 @@ final class CommandRun {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final FutureTask<Integer> status;
+    private final Thread thread;
     private volatile boolean outputClosed;
 
     CommandRun(String... arguments) {
@@ -22,7 +23,7 @@ final class CommandRun {
         };
         Terminal terminal = new Terminal(results, new PrintStream(err, true, StandardCharsets.UTF_8));
         status = new FutureTask<>(() -> Main.run(terminal, arguments));
-        Thread thread = new Thread(status, "command");
+        thread = new Thread(status, "command");
         thread.setDaemon(true);
         thread.start();
     }
@@ -30,6 +31,16 @@ final class CommandRun {
     /** Waits for the exit status. */
     int status() throws Exception {
         return status.get(120, TimeUnit.SECONDS);
+    }
+
+    /** Interrupts the command and waits for its end. A node closes gracefully. */
+    void stop() throws Exception {
+        thread.interrupt();
+        status();
+    }
+
+    boolean hasEnded() {
+        return status.isDone();
     }
 
     /** Acts as if the reader of stdout had gone. */

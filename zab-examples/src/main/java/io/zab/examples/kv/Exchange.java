@@ -72,6 +72,7 @@ final class Exchange {
                 headersOnly ? "GET" : request.getMethod(),
                 OpaquePaths.reveal(request.getHttpURI().getPath()),
                 KvRequest.parseQuery(query == null ? null : OpaquePaths.reveal(query)),
+                query,
                 name -> joined(headers.getValuesList(name)),
                 NO_BODY,
                 Duration.ZERO,

@@ -77,6 +77,7 @@ final class Exchanges {
     boolean isOverloadedFor(String path) {
         return inFlight.size() > bounds.waitingRequests()
                 && !path.equals("/status")
+                && !path.equals(MembersRoute.PATH)
                 && !path.equals("/metrics")
                 && !path.equals("/")
                 && !path.startsWith("/live/")

@@ -51,7 +51,7 @@ final class KvApi implements Routes {
             return now(KvReply.error(
                     404,
                     "Unknown path " + request.path()
-                            + "; use /kv/{key}, /status, /dump, /entries, /locks, /queues, /config, /work,"
+                            + "; use /kv/{key}, /status, /members, /dump, /entries, /locks, /queues, /config, /work,"
                             + " /metrics, /health/live, /health/ready or /health/safe-to-restart"));
         }
         if (!request.method().equals("GET")) {

@@ -1,9 +1,12 @@
 package io.zab.examples.kv;
 
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP request, independent of the server implementation. Immutable. */
@@ -14,6 +17,7 @@ public final class KvRequest {
     private final String method;
     private final String path;
     private final Map<String, String> query;
+    private final @Nullable String rawQuery;
     private final Function<String, @Nullable String> headers;
     private final byte[] body;
     private final Duration waited;
@@ -31,6 +35,7 @@ public final class KvRequest {
                 method,
                 path,
                 query,
+                null,
                 name -> name.equalsIgnoreCase("If-Match")
                         ? ifMatch
                         : name.equalsIgnoreCase("If-None-Match") ? ifNoneMatch : null,
@@ -43,6 +48,7 @@ public final class KvRequest {
             String method,
             String path,
             Map<String, String> query,
+            @Nullable String rawQuery,
             Function<String, @Nullable String> headers,
             byte[] body,
             Duration waited,
@@ -50,6 +56,7 @@ public final class KvRequest {
         this.method = method;
         this.path = path;
         this.query = query;
+        this.rawQuery = rawQuery;
         this.headers = headers;
         this.body = body;
         this.waited = waited;
@@ -58,7 +65,7 @@ public final class KvRequest {
 
     /** Returns a copy with a body, for a request that has waited for memory. */
     KvRequest with(byte[] newBody, Duration newWaited) {
-        return new KvRequest(method, path, query, headers, newBody, newWaited, fromLoopback);
+        return new KvRequest(method, path, query, rawQuery, headers, newBody, newWaited, fromLoopback);
     }
 
     /** Returns whether the client connected from a loopback address. */
@@ -79,6 +86,15 @@ public final class KvRequest {
     /** Returns the raw query parameters. The last of a repeated name wins. */
     public Map<String, String> query() {
         return query;
+    }
+
+    /** Returns whether {@link #query()} has dropped a value, because its name occurs again. */
+    boolean repeatsParameter() {
+        List<String> names = Stream.of(rawQuery == null ? new String[0] : rawQuery.split("&", -1))
+                .filter(parameter -> !parameter.isEmpty())
+                .map(parameter -> parameter.split("=", 2)[0])
+                .toList();
+        return new HashSet<>(names).size() < names.size();
     }
 
     /** Returns a header, or null. The name is case-insensitive, and repeated headers are joined with commas. */

@@ -8,7 +8,7 @@ import io.zab.transport.netty.SecurityStatus;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Serves {@code /status} with the key {@code security}, which describes the node's links. */
+/** Serves {@code /status} with the keys {@code security}, which describes the node's links, and {@code members}. */
 public final class SecureStatus {
     private SecureStatus() {}
 
@@ -17,6 +17,7 @@ public final class SecureStatus {
         return Routes.get("/status", request -> {
             Map<String, @Nullable Object> status = StatusJson.of(node.status());
             status.put("security", json(transport.security()));
+            status.put("members", MembersRoute.json(node.admin().members()));
             return KvReply.json(200, status);
         });
     }

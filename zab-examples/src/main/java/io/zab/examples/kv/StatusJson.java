@@ -79,7 +79,7 @@ final class StatusJson {
                 "detail", step.detail());
     }
 
-    private static @Nullable Integer number(@Nullable PeerId id) {
+    static @Nullable Integer number(@Nullable PeerId id) {
         return id == null ? null : id.value();
     }
 }

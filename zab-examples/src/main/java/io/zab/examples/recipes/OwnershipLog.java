@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,21 +27,26 @@ public final class OwnershipLog implements AutoCloseable {
     private record Interval(String resource, Instant from, Instant lastValid) {}
 
     private final Map<Hold, Interval> open = new HashMap<>();
-    private final int node;
+    private final IntSupplier node;
     private @Nullable OutputStream out;
 
-    private OwnershipLog(@Nullable OutputStream out, int node) {
+    private OwnershipLog(@Nullable OutputStream out, IntSupplier node) {
         this.out = out;
         this.node = node;
     }
 
     /** Returns a log that records nothing. */
     public static OwnershipLog disabled() {
-        return new OwnershipLog(null, 0);
+        return new OwnershipLog(null, () -> 0);
     }
 
     /** Opens a log. It is unbuffered, so its lines survive {@code kill -9}. */
     public static OwnershipLog appendingTo(Path file, int node) throws IOException {
+        return appendingTo(file, () -> node);
+    }
+
+    /** Like {@link #appendingTo(Path, int)}, for a node that has its id only once it has started. */
+    public static OwnershipLog appendingTo(Path file, IntSupplier node) throws IOException {
         return new OwnershipLog(new FileOutputStream(file.toFile(), true), node);
     }
 
@@ -84,7 +90,7 @@ public final class OwnershipLog implements AutoCloseable {
         }
         String line = Json.write(Json.object(
                 "resource", interval.resource(),
-                "node", node,
+                "node", node.getAsInt(),
                 "pid", ProcessHandle.current().pid(),
                 "token", hold.token(),
                 "from", interval.from(),

@@ -16,7 +16,7 @@ class AdminGuardTest {
             "/admin", (request, threads) -> CompletableFuture.completedFuture(KvReply.json(200, "done")));
 
     private static KvRequest request(String path, boolean fromLoopback, Map<String, String> headers) {
-        return new KvRequest("POST", path, Map.of(), headers::get, new byte[0], Duration.ZERO, fromLoopback);
+        return new KvRequest("POST", path, Map.of(), null, headers::get, new byte[0], Duration.ZERO, fromLoopback);
     }
 
     private int status(boolean fromLoopback, Map<String, String> headers) {

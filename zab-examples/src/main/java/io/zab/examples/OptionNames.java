@@ -1,0 +1,15 @@
+package io.zab.examples;
+
+/** Rewrites the library's advice, which names Java methods, in terms of this program's options. */
+final class OptionNames {
+    private OptionNames() {}
+
+    static String translate(String message) {
+        return message.replace("dynamicMembership()", "--dynamic")
+                .replace("observer()", "--observer")
+                .replace("settingsUpdated()", "--settings-updated")
+                .replace("peers(...)", "--cluster")
+                .replaceAll("\\bid\\(\\.\\.\\.\\)", "--id")
+                .replaceAll("\\bid\\((-?[0-9]+)\\)", "--id $1");
+    }
+}

@@ -1,0 +1,91 @@
+package io.zab.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.examples.json.JsonReader;
+import io.zab.examples.kv.RawClient;
+import io.zab.examples.machine.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Runs command lines as the documentation writes them, in this JVM. It replaces the ports 74xx and 80xx with free ones,
+ * and resolves paths against a directory.
+ */
+final class LocalShell implements AutoCloseable {
+    private static final Pattern PORT = Pattern.compile("(?<=^|,|127\\.0\\.0\\.1:)(74|80)[0-9]{2}(?=,|$)");
+    private static final List<String> PATH_OPTIONS =
+            List.of("--data", "--out", "--from", "--shared-key", "--ownership-log");
+
+    private final Path directory;
+    private final Deque<Integer> freePorts = new ArrayDeque<>(FreePorts.find(30));
+    private final Map<Integer, Integer> ports = new HashMap<>();
+    private final List<CommandRun> started = new ArrayList<>();
+    private final Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
+
+    LocalShell(Path directory) throws IOException {
+        this.directory = directory;
+    }
+
+    int port(int documented) {
+        return ports.computeIfAbsent(documented, unused -> freePorts.remove());
+    }
+
+    /** Starts a node and waits until it serves HTTP. */
+    CommandRun node(String options) {
+        CommandRun node = start("node " + options);
+        RawClient.await(
+                "the start of node " + options,
+                () -> node.hasEnded() || node.out().contains("http://"));
+        assertThat(node.hasEnded()).as(node::err).isFalse();
+        return node;
+    }
+
+    /** Runs a command and checks its exit status. */
+    CommandRun run(int status, String line) throws Exception {
+        CommandRun run = start(line);
+        assertThat(run.status()).as(() -> line + ": " + run.err()).isEqualTo(status);
+        return run;
+    }
+
+    /** Runs a client command with a generous timeout, and returns its JSON result. */
+    Map<String, Object> json(String line) throws Exception {
+        return JsonReader.parseObject(run(0, line + " --json --timeout 60000").out());
+    }
+
+    private CommandRun start(String line) {
+        String[] words = line.split(" +");
+        for (int i = 1; i < words.length; i++) {
+            words[i] = PATH_OPTIONS.contains(words[i - 1])
+                    ? directory.resolve(words[i]).toString()
+                    : PORT.matcher(words[i]).replaceAll(match -> "" + port(Integer.parseInt(match.group())));
+        }
+        CommandRun run = new CommandRun(words);
+        started.add(run);
+        return run;
+    }
+
+    /** Stops all commands that still run. */
+    void stopAll() throws Exception {
+        for (CommandRun run : started) {
+            run.stop();
+        }
+        started.clear();
+    }
+
+    @Override
+    public void close() throws Exception {
+        try {
+            stopAll();
+        } finally {
+            Thread.setDefaultUncaughtExceptionHandler(handler);
+        }
+    }
+}

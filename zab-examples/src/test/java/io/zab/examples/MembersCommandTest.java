@@ -1,0 +1,126 @@
+package io.zab.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.examples.kv.RawClient;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The {@code members} command and route, and the membership options of {@code node}. */
+@Timeout(240)
+class MembersCommandTest {
+    private static final String ONE = " --cluster 1=127.0.0.1:7401";
+    private static final String TWO = ONE + ",2=127.0.0.1:7402";
+
+    @TempDir
+    Path directory;
+
+    private LocalShell shell;
+
+    @BeforeEach
+    void openShell() throws Exception {
+        shell = new LocalShell(directory);
+    }
+
+    @AfterEach
+    void stopNodes() throws Exception {
+        shell.close();
+    }
+
+    @Test
+    void changeNamesTheLeaderOrFindsItAndGivesAdviceInOptions() throws Exception {
+        shell.node("--dynamic --id 1 --data n1 --http 8081" + ONE);
+        shell.json("put a 1 --server 8081");
+        shell.node("--dynamic --id 2 --data n2 --http 8082" + TWO);
+        shell.json("get a --server 8082");
+
+        assertThat(shell.run(1, "members --add 2 --server 8082").err()).contains("the leader is node 1", "--server");
+        assertThat(shell.run(1, "members --add 2 --server 8081").err())
+                .contains("--settings-updated", "--cluster")
+                .doesNotContain("()");
+        assertThat(shell.run(1, "members --remove 1 --server 8081").err()).contains("0 voters");
+        assertThat(shell.run(1, "members --add 7 --remove 1 --server 8081 --settings-updated --timeout 300")
+                        .err())
+                .contains("peer 7 is not connected", "--dynamic");
+        assertThat(shell.run(0, "members --server 8081").out()).contains("voters     1\n", "observers  2\n");
+
+        // Nothing listens at the first server, and the second is not the leader.
+        assertThat(shell.json("members --add 2 --remove 1 --server 8083,8082,8081"))
+                .containsEntry("voters", List.of(2L))
+                .containsEntry("pendingVoters", List.of());
+        assertThat(shell.json("members --add 2 --remove 1 --server 8081,8082")).containsEntry("leader", 2L);
+        shell.json("put a 2 --server 8081");
+        assertThat(shell.run(0, "status --server 8081").out())
+                .contains("the node is an observer", "voters     2\n")
+                .doesNotContain("learner");
+    }
+
+    @Test
+    void observerDrawsItsIdAndServesEveryRouteOverTls() throws Exception {
+        shell.run(0, "keygen --out key");
+        shell.node("--dynamic --id 1 --data n1 --http 8081 --shared-key key" + ONE);
+        CommandRun observer = shell.node("--observer --data o --http 8091 --shared-key key --ownership-log log" + ONE);
+
+        shell.json("put a 1 --server 8091");
+        shell.json("config put b 2 --server 8091");
+        shell.json("work put group item --server 8091");
+        shell.json("queue offer mail hello --server 8081");
+        Object receipt = shell.json("queue take mail --no-ack --server 8091").get("receipt");
+        shell.json("queue ack mail " + receipt + " --server 8081,8091");
+        shell.json("backup --out backup --server 8091");
+
+        Map<String, Object> members = shell.json("members --server 8091");
+        Object id = members.get("id");
+        assertThat((Long) id).isGreaterThanOrEqualTo(32_768);
+        assertThat(members).containsEntry("voters", List.of(1L)).containsEntry("observers", List.of(id));
+        assertThat(observer.out().lines()).isNotEmpty().allMatch(line -> line.contains("node " + id));
+        try (RawClient client = new RawClient(shell.port(8091))) {
+            for (String path : "/ /metrics /dump /entries /health/ready /health/safe-to-restart".split(" ")) {
+                assertThat(client.ask("GET " + path).status()).as(path).isEqualTo(200);
+            }
+            assertThat(client.ask("POST /locks/billing?timeout=60000").status()).isEqualTo(200);
+        }
+        assertThat(directory.resolve("log")).content().contains("\"node\":" + id + ",");
+        assertThat(shell.run(1, "members --add " + id + " --server 8081").err()).contains("--observer");
+    }
+
+    @Test
+    void observerWithAVotersIdIsAUsageError() throws Exception {
+        assertThat(shell.run(2, "node --observer --id 1 --data o --http 8091" + ONE)
+                        .err())
+                .contains("--observer is set, but --id 1 is in --cluster");
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void routeRejectsBadRequestsAndAFixedClusterRefusesChanges() throws Exception {
+        shell.node("--id 1 --data n1 --http 8081" + ONE);
+
+        assertThat(shell.run(1, "members --add 2 --server 8081").err()).contains("restart them with --dynamic");
+        assertThat(shell.json("members --server 8081")).containsEntry("level", 1L);
+        for (String query :
+                "|add=|add=x|add=%zz|add=2&add=3|add=2&remove=2|add=2&remvoe=1|add=2&settingsUpdated=yes|add=2&timeout=0"
+                        .split("\\|")) {
+            assertThat(status("POST /members?" + query, "localhost")).as(query).isEqualTo(400);
+        }
+        assertThat(status("POST /members?add=2%2C3", "localhost")).isEqualTo(409);
+        assertThat(status("GET /members?add=2", "localhost")).isEqualTo(400);
+        assertThat(status("DELETE /members", "localhost")).isEqualTo(405);
+        assertThat(status("POST /members?add=2", "site.example")).isEqualTo(403);
+        assertThat(status("GET /members", "site.example")).isEqualTo(200);
+    }
+
+    private int status(String request, String host) throws Exception {
+        try (RawClient client = new RawClient(shell.port(8081))) {
+            return client.write(request + " HTTP/1.1\r\nHost: " + host + "\r\n\r\n")
+                    .read()
+                    .status();
+        }
+    }
+}
