@@ -1,11 +1,14 @@
 package io.zab.spring;
 
+import io.zab.Members;
 import io.zab.NodeHealth;
 import io.zab.NodeStatus;
 import io.zab.PeerId;
 import io.zab.ZabNode;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The content of a health indicator, independent of the Spring Boot version. The status is an Actuator code. */
 record HealthReport(String status, Map<String, Object> details) {
@@ -14,7 +17,7 @@ record HealthReport(String status, Map<String, Object> details) {
         NodeHealth health = node.health();
         NodeStatus status = node.status();
         Map<String, Object> details = new LinkedHashMap<>();
-        details.put("reason", health.ready().reason());
+        details.put("reason", PropertyException.withPropertyNames(health.ready().reason()));
         details.put("id", status.id().value());
         details.put("role", status.role().name());
         details.put("epoch", status.epoch());
@@ -22,9 +25,22 @@ record HealthReport(String status, Map<String, Object> details) {
         if (leader != null) {
             details.put("leader", leader.value());
         }
+        Members members = node.admin().members();
+        details.put("observer", members.observers().contains(status.id()));
+        details.put("voters", values(members.voters()));
+        if (!members.pendingVoters().isEmpty()) {
+            details.put("pendingVoters", values(members.pendingVoters()));
+        }
+        details.put("featureLevel", members.level());
         details.put("safeToRestart", health.safeToRestart().ok());
-        details.put("safeToRestartReason", health.safeToRestart().reason());
+        details.put(
+                "safeToRestartReason",
+                PropertyException.withPropertyNames(health.safeToRestart().reason()));
         return new HealthReport(health.ready().ok() ? "UP" : health.live().ok() ? "OUT_OF_SERVICE" : "DOWN", details);
+    }
+
+    private static List<Integer> values(Set<PeerId> ids) {
+        return ids.stream().map(PeerId::value).toList();
     }
 
     /** Returns DOWN only if the process needs a restart. */

@@ -45,7 +45,8 @@ record ManagedNode(ZabNode node, Coordination coordination, Transport transport)
             node.awaitMountsActive(timeout);
         } catch (TimeoutException e) {
             throw new PropertyException(
-                    "zab.startup-timeout of " + timeout.toMillis() + " ms has passed: " + e.getMessage()
+                    "zab.startup-timeout of " + timeout.toMillis() + " ms has passed: "
+                            + PropertyException.withPropertyNames(String.valueOf(e.getMessage()))
                             + "\nStart the other nodes at the same time, or remove the property to start without waiting",
                     e);
         }

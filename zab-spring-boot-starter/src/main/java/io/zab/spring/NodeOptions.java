@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.NumberUtils;
 import org.springframework.util.StringUtils;
 import org.springframework.util.unit.DataSize;
 
@@ -25,11 +26,16 @@ final class NodeOptions {
             // The binder accepts "off", "no" and "0" as false, but the auto-configuration's condition does not.
             problems.add("zab.enabled must be true or false");
         }
-        if (properties.id() == null) {
-            problems.add("zab.id is missing. Set it to this node's id in zab.peers");
+        if (!StringUtils.hasText(properties.id()) && !properties.observer()) {
+            problems.add("zab.id is missing. Set it to this node's id in zab.peers, or set zab.observer=true for a node"
+                    + " that does not vote");
+        }
+        if (properties.observer() && Boolean.FALSE.equals(properties.dynamicMembership())) {
+            problems.add("zab.observer is true, but zab.dynamic-membership is false. Observers need dynamic membership,"
+                    + " so set zab.dynamic-membership=true on every node");
         }
         if (properties.peers() == null || properties.peers().isEmpty()) {
-            problems.add("zab.peers is missing. List all nodes, such as 1=host1:7400,2=host2:7400,3=host3:7400");
+            problems.add("zab.peers is missing. List all voters, such as 1=host1:7400,2=host2:7400,3=host3:7400");
         }
         if (!StringUtils.hasText(properties.dataDir())) {
             problems.add("zab.data-dir is missing. Give this node its own directory on a local disk");
@@ -55,11 +61,17 @@ final class NodeOptions {
     /** Returns a builder with everything but the transport and the state machines. */
     static ZabNodeBuilder builder(ZabProperties properties) {
         ZabNodeBuilder builder = ZabNode.builder()
-                .id(Objects.requireNonNull(properties.id()))
                 .peers(String.join(",", Objects.requireNonNull(properties.peers())))
                 .dataDir(path("zab.data-dir", Objects.requireNonNull(properties.dataDir())))
                 .timeouts(timeouts(properties.timeouts()))
                 .waitForRoom(properties.waitForRoom());
+        ifSet(id(properties.id()), builder::id);
+        if (properties.observer()) {
+            builder.observer();
+        }
+        if (Boolean.TRUE.equals(properties.dynamicMembership())) {
+            builder.dynamicMembership();
+        }
         ifSet(properties.cluster(), builder::cluster);
         ifSet(properties.priority(), builder::priority);
         ifSet(properties.proposeTimeout(), builder::proposeTimeout);
@@ -101,6 +113,18 @@ final class NodeOptions {
     static <T> void ifSet(@Nullable T value, Consumer<T> setter) {
         if (value != null) {
             setter.accept(value);
+        }
+    }
+
+    private static @Nullable Integer id(@Nullable String text) {
+        if (text == null || text.isBlank()) {
+            return null;
+        }
+        try {
+            return NumberUtils.parseNumber(text, Integer.class);
+        } catch (NumberFormatException e) {
+            throw new PropertyException(
+                    "zab.id is \"" + text + "\". Use this node's number in zab.peers, or no id on an observer", e);
         }
     }
 

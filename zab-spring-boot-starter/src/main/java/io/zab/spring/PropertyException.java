@@ -20,6 +20,8 @@ final class PropertyException extends StartException {
     private static final List<Renaming> RENAMINGS = List.of(
             new Renaming("(id|peers|cluster)\\(\\.\\.\\.\\)", "zab.$1"),
             new Renaming("(id|peers|cluster)\\((-?\\d+|\".*?\")\\)", "zab.$1=$2"),
+            new Renaming("observer\\(\\)", "zab.observer=true"),
+            new Renaming("dynamicMembership\\(\\)", "zab.dynamic-membership=true"),
             new Renaming("dataDir\\(\\.\\.\\.\\)", "zab.data-dir"),
             new Renaming("proposeTimeout\\((\\S+)\\)", "zab.propose-timeout=$1"),
             new Renaming("payloadBytesMax\\((\\d+)\\)", "zab.payload-max=$1B"),
@@ -55,16 +57,22 @@ final class PropertyException extends StartException {
         }
     }
 
+    /** Replaces the builder options in a message of the library with the properties that set them. */
+    static String withPropertyNames(String message) {
+        String renamed = message;
+        for (Renaming renaming : RENAMINGS) {
+            renamed = renaming.option.matcher(renamed).replaceAll(renaming.property);
+        }
+        return renamed;
+    }
+
     /**
      * Restates a failure of the node's start in terms of properties, so that the library remains the only place that
      * validates options. A failure that concerns no property is returned unchanged.
      */
     static StartException translate(StartException failure, ZabProperties properties) {
         String original = String.valueOf(failure.getMessage());
-        String message = original;
-        for (Renaming renaming : RENAMINGS) {
-            message = renaming.option.matcher(message).replaceAll(renaming.property);
-        }
+        String message = withPropertyNames(original);
         if (failure instanceof DataDirectoryException) {
             return new PropertyException("zab.data-dir cannot be used: " + message, failure);
         }

@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import io.zab.ClusterAdmin;
 import io.zab.Mount;
 import io.zab.StateMachine;
 import io.zab.ZabNode;
@@ -25,7 +26,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Starts a node from the {@code zab.*} properties, and provides the {@link ZabNode} and {@link Coordination} beans.
+ * Starts a node from the {@code zab.*} properties, and provides the {@link ZabNode}, {@link Coordination} and
+ * {@link ClusterAdmin} beans.
  *
  * <p>The node gets every {@link Mount} bean of the context, and its {@link StateMachine} bean if there is one. A
  * {@link Transport} bean replaces the TCP transport. Set {@code zab.enabled=false} to start no node.
@@ -79,6 +81,12 @@ public final class ZabAutoConfiguration {
     @Bean
     Coordination zabCoordination(ManagedNode managed) {
         return managed.coordination();
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    ClusterAdmin zabClusterAdmin(ManagedNode managed) {
+        return managed.node().admin();
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -12,8 +12,11 @@ import org.springframework.util.unit.DataSize;
  * descriptions as plain text, so they contain no Javadoc tags.
  *
  * @param enabled Whether to start a zab node.
- * @param id Id of this node. It must appear in zab.peers. Required.
- * @param peers All nodes of the cluster, including this one, as id=host:port. Required.
+ * @param id Id of this node. It must appear in zab.peers. Required, except on an observer.
+ * @param peers All voters of the cluster as id=host:port, including this node unless it is an observer. Required.
+ * @param observer Whether this node is an observer, which never votes, opens no port and needs no id.
+ * @param dynamicMembership Whether the cluster admits observers and voter changes. Set it on every voter. The default
+ *     is false, except on an observer.
  * @param dataDir Directory on a local disk that only this node uses. It is created if it is missing. Required.
  * @param cluster Name of the cluster, which must be the same on every node. The default is "default".
  * @param startupTimeout How long start-up waits for the node to become ready before it fails. With zero, start-up does
@@ -29,8 +32,11 @@ import org.springframework.util.unit.DataSize;
 @ConfigurationProperties(prefix = "zab", ignoreUnknownFields = false)
 record ZabProperties(
         @DefaultValue("true") boolean enabled,
-        @Nullable Integer id,
+        // Text, because Spring Boot reports an empty number as an unknown property, and an observer may clear its id.
+        @Nullable String id,
         @Nullable List<String> peers,
+        @DefaultValue("false") boolean observer,
+        @Nullable Boolean dynamicMembership,
         @Nullable String dataDir,
         @Nullable String cluster,
         @DefaultValue("0s") Duration startupTimeout,

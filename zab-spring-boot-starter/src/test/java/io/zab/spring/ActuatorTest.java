@@ -73,7 +73,7 @@ class ActuatorTest {
         assertThat(registry.getMeters()).isEmpty();
     }
 
-    private static Health health(ApplicationContext context, String name) {
+    static Health health(ApplicationContext context, String name) {
         return context.getBean(name + "HealthIndicator", HealthIndicator.class).health();
     }
 }

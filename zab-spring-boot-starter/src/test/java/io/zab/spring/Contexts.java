@@ -40,6 +40,14 @@ public final class Contexts {
                 .withPropertyValues("zab.propose-timeout=1m", "zab.recipes.lease=1m");
     }
 
+    /** An observer. Only the directory differs between observers, because they share a machine here. */
+    static ApplicationContextRunner observer(String peers, Path dataDir) {
+        return unconfigured()
+                .withPropertyValues(
+                        "zab.observer=true", "zab.peers=" + peers, "zab.data-dir=" + dataDir, "zab.tls.enabled=false")
+                .withPropertyValues("zab.propose-timeout=1m", "zab.recipes.lease=1m");
+    }
+
     public static String peers(int count) {
         return FreePorts.addresses(count).values().stream()
                 .map(address -> address.peer() + "=" + address.host() + ":" + address.port())

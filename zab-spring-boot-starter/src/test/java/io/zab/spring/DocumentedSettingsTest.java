@@ -30,7 +30,19 @@ class DocumentedSettingsTest {
 
     @Test
     void firstExampleSetsExactlyTheFourRequiredProperties() throws IOException {
-        byte[] example = matches(YAML, page("spring-boot.md")).get(0).getBytes(UTF_8);
+        assertThat(bindExample(0, 4).id()).isEqualTo("1");
+    }
+
+    @Test
+    void secondExampleIsAnObserverWithoutAnId() throws IOException {
+        assertThat(bindExample(1, 4))
+                .extracting(ZabProperties::observer, ZabProperties::id)
+                .containsExactly(true, null);
+    }
+
+    /** Binds a YAML example, which must be complete with that many properties. */
+    private static ZabProperties bindExample(int index, int size) throws IOException {
+        byte[] example = matches(YAML, page("spring-boot.md")).get(index).getBytes(UTF_8);
         var source = new YamlPropertySourceLoader()
                 .load("page", new ByteArrayResource(example))
                 .get(0);
@@ -40,7 +52,8 @@ class DocumentedSettingsTest {
                         "zab", Bindable.of(ZabProperties.class), new NoUnboundElementsBindHandler(BindHandler.DEFAULT));
 
         NodeOptions.requireComplete(properties, false);
-        assertThat((Map<?, ?>) source.getSource()).hasSize(4);
+        assertThat((Map<?, ?>) source.getSource()).hasSize(size);
+        return properties;
     }
 
     @Test
@@ -49,7 +62,7 @@ class DocumentedSettingsTest {
 
         assertThat(Path.of("src/test/consumer/billing/src/main/resources/application.yaml"))
                 .content(UTF_8)
-                .contains(examples.subList(1, examples.size()));
+                .contains(examples.subList(2, examples.size()));
     }
 
     @Test
@@ -92,8 +105,9 @@ class DocumentedSettingsTest {
 
             NodeOptions.requireComplete(properties, false);
             assertThat(IgnoredVariables.in(environment)).isEmpty();
-            assertThat(properties.id()).isEqualTo(ordinal);
+            assertThat(properties.id()).isEqualTo(String.valueOf(ordinal));
             assertThat(properties.peers()).isEqualTo(peers);
+            assertThat(properties.dynamicMembership()).isTrue();
             assertThat(properties.transport().bindHost()).isEqualTo("0.0.0.0");
             assertThat(properties.dataDir()).startsWith(at(container, "volumeMounts.0.mountPath") + "/");
             assertThat(properties.tls().sharedKey()).startsWith(at(container, "volumeMounts.1.mountPath") + "/");
@@ -117,6 +131,30 @@ class DocumentedSettingsTest {
                 .containsOnly(at(set, "template.metadata.labels"));
         assertThat(at(set, "template.spec.containers.0.volumeMounts.0.name"))
                 .isEqualTo(at(set, "volumeClaimTemplates.0.metadata.name"));
+    }
+
+    @Test
+    void observersOfTheManifestGetValidSettingsAndAreNotSelectedAsVoters() {
+        Object voter = at(manifest().get("StatefulSet"), "spec.template");
+        Object deployment = at(manifest().get("Deployment"), "spec");
+        Object container = at(deployment, "template.spec.containers.0");
+        StandardEnvironment environment = environment(container, 0);
+        ZabProperties properties = Binder.get(environment).bindOrCreate("zab", ZabProperties.class);
+        ZabProperties voters =
+                Binder.get(environment(at(voter, "spec.containers.0"), 1)).bindOrCreate("zab", ZabProperties.class);
+
+        NodeOptions.requireComplete(properties, false);
+        assertThat(IgnoredVariables.in(environment)).isEmpty();
+        assertThat(properties.observer()).isTrue();
+        assertThat(properties.id()).isNull();
+        assertThat(properties.peers()).isEqualTo(voters.peers());
+        assertThat(properties.dataDir()).startsWith(at(container, "volumeMounts.0.mountPath") + "/");
+        assertThat(properties.tls()).isEqualTo(voters.tls());
+        assertThat(at(container, "volumeMounts")).isEqualTo(at(voter, "spec.containers.0.volumeMounts"));
+        assertThat(at(deployment, "template.spec.volumes.0")).isEqualTo(at(voter, "spec.volumes.0"));
+        assertThat(at(deployment, "template.spec.volumes.1.name")).isEqualTo(at(container, "volumeMounts.0.name"));
+        assertThat(at(deployment, "selector.matchLabels")).isEqualTo(at(deployment, "template.metadata.labels"));
+        assertThat(at(deployment, "template.metadata.labels.app")).isNotEqualTo(at(voter, "metadata.labels.app"));
     }
 
     private static StandardEnvironment environment(Object container, int ordinal) {
@@ -147,9 +185,9 @@ class DocumentedSettingsTest {
     /** Returns the objects of the manifest by kind. */
     private static Map<Object, Object> manifest() {
         Map<Object, Object> objects = new HashMap<>();
-        new Yaml()
-                .loadAll(matches(YAML, page("kubernetes.md")).get(0))
-                .forEach(each -> objects.put(at(each, "kind"), each));
+        for (String example : matches(YAML, page("kubernetes.md"))) {
+            new Yaml().loadAll(example).forEach(each -> objects.put(at(each, "kind"), each));
+        }
         return objects;
     }
 

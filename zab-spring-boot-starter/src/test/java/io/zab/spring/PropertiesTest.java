@@ -42,6 +42,11 @@ class PropertiesTest {
             zab.enabled=off                      | zab.enabled must be true or false
             zab.id=0                             | zab.id=0 is outside
             zab.id=2                             | zab.id=2 is not in zab.peers
+            zab.id=2                             | or use zab.observer=true for a node that does not vote
+            zab.id=billing-7f9c                  | zab.id is "billing-7f9c"
+            zab.id=                              | or set zab.observer=true
+            zab.observer=true                    | zab.observer=true is set, but zab.id=1 is in zab.peers
+            zab.observer=true zab.id= zab.dynamic-membership=false             | but zab.dynamic-membership is false
             zab.peers=localhost:7400             | zab.peers: "localhost:7400"
             zab.peers=${UNDEFINED_PEERS}         | zab.peers
             zab.data-dir=                        | zab.data-dir is missing
@@ -131,6 +136,8 @@ class PropertiesTest {
                 zab.id=2
                 zab.peers[0]=1=a:1
                 zab.peers[1]=2=b:2
+                zab.observer=true
+                zab.dynamic-membership=true
                 zab.data-dir=data
                 zab.cluster=billing
                 zab.priority=3
@@ -155,6 +162,8 @@ class PropertiesTest {
                 .isEqualTo(ZabNode.builder()
                         .id(2)
                         .peers("1=a:1,2=b:2")
+                        .observer()
+                        .dynamicMembership()
                         .dataDir(Path.of("data"))
                         .cluster("billing")
                         .priority(3)

@@ -14,6 +14,11 @@ public record TestIdentity(String key, String certificate) {
 
     /** Creates an identity for a node of the cluster "billing". */
     public static TestIdentity create(Path directory, int id, int days) throws Exception {
+        return create(directory, String.valueOf(id), days);
+    }
+
+    /** Creates an identity with the name {@code zab://billing/<id>}. */
+    static TestIdentity create(Path directory, String id, int days) throws Exception {
         Path store = Files.createTempDirectory(directory, "keytool").resolve("store.p12");
         Path log = store.resolveSibling("log");
         Process keytool = new ProcessBuilder(

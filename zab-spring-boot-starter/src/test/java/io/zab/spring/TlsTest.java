@@ -6,6 +6,7 @@ import static io.zab.spring.PropertiesTest.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.ClusterAdmin;
 import io.zab.ZabNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.env.RandomValuePropertySource;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
@@ -77,6 +79,35 @@ class TlsTest {
     }
 
     @Test
+    void observersShareOneBundle() throws Exception {
+        TestIdentity shared = TestIdentity.create(directory, "observer", 365);
+        String peers = peers(1);
+        String[] common = {
+            "zab.cluster=billing",
+            "zab.dynamic-membership=true",
+            "zab.startup-timeout=1m",
+            "zab.tls.enabled=true",
+            "zab.tls.bundle=cluster",
+            BUNDLE + "truststore.certificate=" + identity.certificate() + shared.certificate()
+        };
+        var observer = Contexts.observer(peers, directory.resolve("${random.uuid}"))
+                .withInitializer(context -> RandomValuePropertySource.addToEnvironment(context.getEnvironment()))
+                .withPropertyValues(common)
+                .withPropertyValues(keystore(shared));
+
+        node(1, peers, directory)
+                .withPropertyValues(common)
+                .withPropertyValues(keystore(identity))
+                .run(voter -> observer.run(first -> observer.run(second -> {
+                    assertThat(first).hasNotFailed();
+                    assertThat(second).hasNotFailed();
+                    ClusterAdmin admin = voter.getBean(ClusterAdmin.class);
+                    Contexts.await(
+                            "both are listed", () -> admin.members().observers().size() == 2);
+                })));
+    }
+
+    @Test
     void bundleWithoutATruststoreDoesNotFallBackToTheJvms() {
         assertThat(failureOf(withKeystore())).contains("zab.tls.bundle", "no truststore");
     }
@@ -99,10 +130,13 @@ class TlsTest {
 
     private ApplicationContextRunner withKeystore() {
         return Contexts.singleNode(directory)
-                .withPropertyValues(
-                        "zab.tls.enabled=true",
-                        "zab.tls.bundle=cluster",
-                        BUNDLE + "keystore.certificate=" + identity.certificate(),
-                        BUNDLE + "keystore.private-key=" + identity.key());
+                .withPropertyValues("zab.tls.enabled=true", "zab.tls.bundle=cluster")
+                .withPropertyValues(keystore(identity));
+    }
+
+    private static String[] keystore(TestIdentity keys) {
+        return new String[] {
+            BUNDLE + "keystore.certificate=" + keys.certificate(), BUNDLE + "keystore.private-key=" + keys.key()
+        };
     }
 }

@@ -49,6 +49,7 @@ final class BillingCluster implements AutoCloseable {
                 jar.toString(),
                 "--zab.id=1",
                 "--zab.peers=" + peers,
+                "--zab.dynamic-membership=true",
                 "--zab.data-dir=data",
                 "--zab.propose-timeout=1m",
                 "--zab.recipes.lease=1m",
@@ -78,6 +79,7 @@ final class BillingCluster implements AutoCloseable {
                 .cluster("billing")
                 .id(id)
                 .peers(peers)
+                .dynamicMembership()
                 .dataDir(directory.resolve("node-" + id))
                 .transport(transport)
                 .proposeTimeout(Contexts.DEADLINE)

@@ -11,6 +11,7 @@ import io.zab.spring.TestIdentity;
 import java.io.File;
 import java.io.IOException;
 import java.net.Socket;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -132,6 +133,8 @@ class ConsumerProjectTest {
             assertThat(cluster.send("GET", "/actuator/health/readiness").statusCode())
                     .isEqualTo(503);
             assertThat(cluster.send("GET", "/actuator/health/zab").body()).contains("OUT_OF_SERVICE", "\"reason\"");
+            assertThat(cluster.send("POST", "/admin/voters?remove=3").statusCode())
+                    .isEqualTo(409);
             double expiry = cluster.metric("zab.tls.certificate.expiry");
             cluster.writeApplicationKeys(identities.get(3));
 
@@ -148,6 +151,10 @@ class ConsumerProjectTest {
                     () -> cluster.metric("zab.tls.certificate.expiry")
                             > expiry + Duration.ofDays(99).toSeconds());
 
+            assertThat(changeVoters(cluster, "remove=3")).isEqualTo("The voters are [1, 2]");
+            assertThat(changeVoters(cluster, "add=2,3")).isEqualTo("The voters are [1, 2, 3]");
+            assertThat(cluster.send("GET", "/actuator/health/zab").body()).contains("\"voters\":[1,2,3]");
+
             long epoch = cluster.letApplicationLead();
             uploadDuringShutdown(cluster, other);
             assertThat(cluster.application.awaitExit(SIGTERM_STATUS))
@@ -158,6 +165,18 @@ class ConsumerProjectTest {
                     .isEqualTo("ok");
             assertThat(other.lock("reports").tryAcquire(DEADLINE).get()).isPresent();
         }
+    }
+
+    /** Repeats the request until the application has led throughout it, and returns the answer. */
+    private static String changeVoters(BillingCluster cluster, String query) throws Exception {
+        String[] body = new String[1];
+        await("the change " + query + " succeeds", () -> {
+            cluster.letApplicationLead();
+            HttpResponse<String> response = cluster.send("POST", "/admin/voters?" + query);
+            body[0] = response.body();
+            return response.statusCode() == 200;
+        });
+        return body[0];
     }
 
     /** Sends the body of a request only after the shutdown has begun. The application stores the body in zab. */
