@@ -2,6 +2,7 @@ package io.zab;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,6 +16,12 @@ public interface ClusterAdmin {
      * on a node that is not ready.
      */
     Members members();
+
+    /**
+     * Returns, on the leader, the progress of each connected observer, ordered by id. Other nodes do not know it and
+     * return an empty list.
+     */
+    List<NodeStatus.Peer> observerProgress();
 
     /**
      * Adds, removes or replaces voters. Call it on the leader.

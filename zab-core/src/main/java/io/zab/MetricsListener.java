@@ -59,6 +59,21 @@ public interface MetricsListener {
     default void onSnapshot(long nanos, @Nullable Throwable failure) {}
 
     /**
+     * Called when a {@linkplain ClusterAdmin#backup backup} on this node has its outcome, before its future completes.
+     * That includes a backup that the node rejects at once.
+     *
+     * @param nanos how long the attempt took
+     * @param failure why it failed, or null if the file is complete
+     */
+    default void onBackup(long nanos, @Nullable Throwable failure) {}
+
+    /**
+     * Called when a voter change has added entries to {@link NodeStatus#peers()} or removed some. The status already
+     * shows the new list. A node that catches up may report earlier changes too.
+     */
+    default void onPeersChanged() {}
+
+    /**
      * Called once when a stall has lasted long enough for the node to step down or report that it is not ready.
      *
      * @param stall what is stalled

@@ -39,6 +39,7 @@ final class BackupJob {
     private final Supplier<CompletableFuture<@Nullable View>> read;
     private final Callbacks callbacks;
     private final NodeLog log;
+    private final NodeEvents.Span span;
     private final Thread writer;
     private final Thread timer;
 
@@ -64,6 +65,7 @@ final class BackupJob {
         this.read = read;
         this.callbacks = callbacks;
         this.log = log;
+        this.span = log.events().beginBackup();
         this.writer = NodeThreads.create(log.threadName("backup"), this::run);
         this.timer = NodeThreads.create(log.threadName("backup-deadline"), this::enforceDeadline);
     }
@@ -93,14 +95,15 @@ final class BackupJob {
 
     /** Fails the future, unless it has an outcome. The writer then stops at its next write. Any thread. */
     void fail(Throwable cause) {
-        decide(() -> future.completeExceptionally(cause));
+        decide(cause, () -> future.completeExceptionally(cause));
     }
 
-    private boolean decide(Runnable completion) {
+    private boolean decide(@Nullable Throwable failure, Runnable completion) {
         if (!decided.compareAndSet(false, true)) {
             return false;
         }
         ended.countDown();
+        span.end(failure);
         callbacks.post(completion);
         return true;
     }
@@ -124,7 +127,7 @@ final class BackupJob {
             } finally {
                 writing = false;
             }
-            if (!decide(() -> future.complete(zxid))) {
+            if (!decide(null, () -> future.complete(zxid))) {
                 Files.deleteIfExists(file);
             }
         } catch (ExecutionException e) {

@@ -2,10 +2,12 @@ package io.zab.runtime;
 
 import io.zab.ClusterAdmin;
 import io.zab.Members;
+import io.zab.NodeStatus;
 import io.zab.VoterChange;
 import io.zab.Zxid;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
@@ -26,6 +28,11 @@ final class NodeAdmin implements ClusterAdmin {
     @Override
     public Members members() {
         return board.members();
+    }
+
+    @Override
+    public List<NodeStatus.Peer> observerProgress() {
+        return board.observerProgress();
     }
 
     @Override

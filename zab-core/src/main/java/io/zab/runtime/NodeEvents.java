@@ -9,8 +9,10 @@ import io.zab.Reason;
 import io.zab.Role;
 import io.zab.RoleChange;
 import io.zab.Zxid;
+import io.zab.protocol.PeerStatus;
 import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +97,26 @@ final class NodeEvents implements NodeListener {
             recorded.end(failure);
             publish(listener -> listener.onSnapshot(nanos, failure));
         };
+    }
+
+    /** Any thread. */
+    Span beginBackup() {
+        long began = System.nanoTime();
+        return failure -> {
+            long nanos = System.nanoTime() - began;
+            publish(listener -> listener.onBackup(nanos, failure));
+        };
+    }
+
+    /** Reports a difference between the ids of two published lists. Protocol thread. Allocates nothing otherwise. */
+    void checkPeers(List<PeerStatus.Other> before, List<PeerStatus.Other> after) {
+        boolean same = before.size() == after.size();
+        for (int i = 0; same && i < after.size(); i++) {
+            same = before.get(i).peer().equals(after.get(i).peer());
+        }
+        if (!same) {
+            publish(MetricsListener::onPeersChanged);
+        }
     }
 
     /** Reports the stalls that have begun since the last call. Protocol thread. */

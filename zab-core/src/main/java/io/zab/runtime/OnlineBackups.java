@@ -57,6 +57,7 @@ final class OnlineBackups {
         jobs.removeIf(job -> job.threads().stream().noneMatch(Thread::isAlive));
         ZabException refusal = refusal(deadline);
         if (refusal != null) {
+            log.events().beginBackup().end(refusal);
             return CompletableFuture.failedFuture(refusal);
         }
         long until = Node.until(deadline);

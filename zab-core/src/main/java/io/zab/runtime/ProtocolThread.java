@@ -168,7 +168,9 @@ final class ProtocolThread implements Runnable {
         if (turned && ready) {
             log.logReady(status, (now - unreadyNanos) / 1_000_000);
         }
+        PeerStatus before = board.peer();
         board.publish(status, now);
+        log.events().checkPeers(before.peers(), status.peers());
         // A leader that is stalled for a while keeps its term, so that onLeading never repeats an epoch.
         long leads = status.role() == Role.LEADING && (ready || status.epoch() == ledEpoch) ? status.epoch() : 0;
         boolean led = ledEpoch != 0;

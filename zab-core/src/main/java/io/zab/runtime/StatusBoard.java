@@ -138,6 +138,12 @@ final class StatusBoard {
         return membersOf(published.peer.members());
     }
 
+    List<NodeStatus.Peer> observerProgress() {
+        Observers last = observers;
+        Role role = published.peer.role();
+        return role != Role.LEADING ? List.of() : List.copyOf(others(last.all, role, System.nanoTime() - last.atNanos));
+    }
+
     static Members membersOf(PeerMembers members) {
         return Members.of(members.voters(), members.pendingVoters(), members.observers(), members.level());
     }
@@ -257,7 +263,7 @@ final class StatusBoard {
                     syncs,
                     measurement.usableBytes(),
                     measurement.low(),
-                    others(peer, System.nanoTime() - now.atNanos),
+                    others(peer.peers(), peer.role(), System.nanoTime() - now.atNanos),
                     List.copyOf(roleChanges),
                     List.copyOf(steps),
                     failure);
@@ -266,11 +272,11 @@ final class StatusBoard {
         }
     }
 
-    private List<NodeStatus.Peer> others(PeerStatus peer, long ageNanos) {
+    private List<NodeStatus.Peer> others(List<PeerStatus.Other> peers, Role role, long ageNanos) {
         List<NodeStatus.Peer> others = new ArrayList<>();
-        for (PeerStatus.Other other : peer.peers()) {
+        for (PeerStatus.Other other : peers) {
             // The final status is published just before the links are closed.
-            boolean connected = other.connected() && peer.role() != Role.STOPPED;
+            boolean connected = other.connected() && role != Role.STOPPED;
             boolean linked = connected && other.silentNanos() >= 0;
             others.add(new NodeStatus.Peer(
                     other.peer(),

@@ -35,8 +35,11 @@ final class EventMeters implements MetricsListener {
     private final Timer failovers;
     private final Timer snapshots;
     private final Timer failedSnapshots;
+    private final Timer backups;
+    private final Timer failedBackups;
     private final Counter diskStalls;
     private final Counter applyStalls;
+    private volatile double lastBackupSeconds = Double.NaN;
 
     EventMeters(Meters meters) {
         applied = proposals(meters, "applied");
@@ -54,6 +57,13 @@ final class EventMeters implements MetricsListener {
                 "zab.failover.duration", "Time from noticing the loss of a leader to being ready again", List.of());
         snapshots = snapshots(meters, "written");
         failedSnapshots = snapshots(meters, "failed");
+        backups = backups(meters, "written");
+        failedBackups = backups(meters, "failed");
+        meters.gauge(
+                "zab.backup.last.success",
+                "seconds",
+                "Unix time at which this node last completed a backup",
+                () -> lastBackupSeconds);
         diskStalls = stalls(meters, "disk");
         applyStalls = stalls(meters, "state_machine");
     }
@@ -68,6 +78,10 @@ final class EventMeters implements MetricsListener {
 
     private static Timer snapshots(Meters meters, String outcome) {
         return meters.timer("zab.snapshots", "Attempts to write a snapshot", List.of(), "outcome", outcome);
+    }
+
+    private static Timer backups(Meters meters, String outcome) {
+        return meters.timer("zab.backups", "Backups requested on this node", List.of(), "outcome", outcome);
     }
 
     private static Counter stalls(Meters meters, String kind) {
@@ -114,6 +128,14 @@ final class EventMeters implements MetricsListener {
     @Override
     public void onSnapshot(long nanos, @Nullable Throwable failure) {
         (failure == null ? snapshots : failedSnapshots).record(nanos, NANOSECONDS);
+    }
+
+    @Override
+    public void onBackup(long nanos, @Nullable Throwable failure) {
+        (failure == null ? backups : failedBackups).record(nanos, NANOSECONDS);
+        if (failure == null) {
+            lastBackupSeconds = System.currentTimeMillis() / 1e3;
+        }
     }
 
     @Override

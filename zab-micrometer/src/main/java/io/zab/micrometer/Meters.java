@@ -7,7 +7,9 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
-import io.zab.NodeStatus;
+import io.zab.ClusterAdmin;
+import io.zab.PeerId;
+import io.zab.ZabNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,15 +18,36 @@ import java.util.function.Supplier;
 
 /** Registers one node's meters in one registry, and remembers them for removal. Not thread-safe. */
 final class Meters {
+    /** Observers choose their ids from here upwards. */
+    private static final int DRAWN_ID_MIN = 32_768;
+
     private final MeterRegistry registry;
     private final Tags common;
     private final List<Meter> registered = new ArrayList<>();
 
-    Meters(MeterRegistry registry, NodeStatus node) {
-        this.registry = registry;
+    Meters(MeterRegistry registry, ZabNode node) {
         // Kubernetes monitoring often adds its own labels "cluster" and "node".
-        this.common =
-                Tags.of("zab.cluster", node.cluster(), "zab.node", node.id().toString());
+        this(registry, Tags.of("zab.cluster", node.status().cluster(), "zab.node", nodeTag(node)));
+    }
+
+    private Meters(MeterRegistry registry, Tags common) {
+        this.registry = registry;
+        this.common = common;
+    }
+
+    /** A random id as a tag would create new time series whenever an observer is replaced. */
+    private static String nodeTag(ZabNode node) {
+        PeerId id = node.status().id();
+        ClusterAdmin admin = MemberMeters.adminOf(node);
+        boolean drawn = id.value() >= DRAWN_ID_MIN
+                && admin != null
+                && admin.members().observers().contains(id);
+        return drawn ? "observer" : id.toString();
+    }
+
+    /** Returns an empty group with one more tag. Its meters are removed separately. */
+    Meters group(String tag, String value) {
+        return new Meters(registry, common.and(tag, value));
     }
 
     /** The registry keeps {@code value} reachable, so the application need not keep the binder. */

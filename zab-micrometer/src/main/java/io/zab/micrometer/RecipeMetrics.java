@@ -92,7 +92,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
 
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
-        Meters meters = new Meters(registry, node.status());
+        Meters meters = new Meters(registry, node);
         bindName(meters, OTHER);
         names.forEach(name -> bindName(meters, name));
         bindings.add(meters);

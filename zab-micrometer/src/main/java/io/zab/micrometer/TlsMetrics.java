@@ -27,7 +27,7 @@ public final class TlsMetrics implements MeterBinder, AutoCloseable {
 
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
-        Meters meters = new Meters(registry, node.status());
+        Meters meters = new Meters(registry, node);
         meters.gauge("zab.tls.certificate.expiry", "seconds", "Unix time at which the certificate expires", () -> {
             Instant expiry = transport.security().certificateExpiry();
             return expiry == null ? Double.NaN : expiry.getEpochSecond();

@@ -5,7 +5,6 @@ import io.micrometer.core.instrument.binder.BaseUnits;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.zab.NodeHealth;
 import io.zab.NodeStatus;
-import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.ZabNode;
 import io.zab.Zxid;
@@ -16,18 +15,20 @@ import java.util.Objects;
 import java.util.function.Function;
 
 /**
- * Publishes a node's role, health, elections, proposals, latencies, lag, disk space and snapshots. Thread-safe.
+ * Publishes a node's role, health, elections, proposals, latencies, lag, disk space, snapshots, members and backups.
+ * Thread-safe.
  *
  * <pre>{@code
  * ZabMetrics metrics = new ZabMetrics(node);
  * metrics.bindTo(registry);
  * }</pre>
  *
- * <p>Every meter has the tags {@code zab.cluster} and {@code zab.node}, so several nodes can share a registry. Counters
- * and timers start at the time of binding. Close this binder before binding another one for the same node id.
+ * <p>Every meter has the tags {@code zab.cluster} and {@code zab.node}, so several nodes can share a registry. The second
+ * is the node's id, or {@code observer} for an observer with a random id. Counters and timers start at the time of
+ * binding. Close this binder before binding another one with the same tags.
  */
 public final class ZabMetrics implements MeterBinder, AutoCloseable {
-    private record Binding(MeterRegistry registry, Meters meters, EventMeters events) {}
+    private record Binding(MeterRegistry registry, Meters meters, EventMeters events, PeerMeters peers) {}
 
     private final ZabNode node;
     private final List<Binding> bindings = new ArrayList<>();
@@ -43,14 +44,17 @@ public final class ZabMetrics implements MeterBinder, AutoCloseable {
         if (bindings.stream().anyMatch(binding -> binding.registry.equals(registry))) {
             return;
         }
-        NodeStatus status = node.status();
-        Meters meters = new Meters(registry, status);
+        Meters meters = new Meters(registry, node);
         bindState(meters);
         bindResources(meters);
-        status.peers().forEach(peer -> bindPeer(meters, peer.id()));
+        MemberMeters.bind(meters, node);
         EventMeters events = new EventMeters(meters);
         node.addMetricsListener(events);
-        bindings.add(new Binding(registry, meters, events));
+        PeerMeters peers = new PeerMeters(meters, node);
+        // Listen first, so that no change falls between the two calls.
+        node.addMetricsListener(peers);
+        peers.onPeersChanged();
+        bindings.add(new Binding(registry, meters, events, peers));
     }
 
     private void bindState(Meters meters) {
@@ -104,34 +108,6 @@ public final class ZabMetrics implements MeterBinder, AutoCloseable {
                 () -> bit(node.status().diskLow()));
     }
 
-    private void bindPeer(Meters meters, PeerId id) {
-        meters.gauge(
-                "zab.peer.connected",
-                "1 if the node is connected to the peer, otherwise 0",
-                () -> bit(peer(node.status(), id).connected()),
-                "peer",
-                id.toString());
-        meters.gauge(
-                "zab.follower.lag",
-                "On the leader, committed records that the follower has not stored",
-                () -> followerLag(id),
-                "peer",
-                id.toString());
-    }
-
-    private double followerLag(PeerId id) {
-        NodeStatus status = node.status();
-        Zxid acknowledged = peer(status, id).acknowledged();
-        return acknowledged == null ? Double.NaN : recordsBetween(acknowledged, status.committedZxid());
-    }
-
-    private static NodeStatus.Peer peer(NodeStatus status, PeerId id) {
-        return status.peers().stream()
-                .filter(peer -> peer.id().equals(id))
-                .findFirst()
-                .orElseThrow();
-    }
-
     /** Across epochs this is a lower bound, because zxids do not show where the earlier epochs ended. */
     static long recordsBetween(Zxid from, Zxid to) {
         if (!from.isBefore(to)) {
@@ -140,7 +116,7 @@ public final class ZabMetrics implements MeterBinder, AutoCloseable {
         return from.epoch() == to.epoch() ? to.counter() - from.counter() : to.counter() + 1;
     }
 
-    private static int bit(boolean value) {
+    static int bit(boolean value) {
         return value ? 1 : 0;
     }
 
@@ -149,6 +125,8 @@ public final class ZabMetrics implements MeterBinder, AutoCloseable {
     public synchronized void close() {
         for (Binding binding : bindings) {
             node.removeMetricsListener(binding.events);
+            node.removeMetricsListener(binding.peers);
+            binding.peers.close();
             binding.meters.remove();
         }
         bindings.clear();

@@ -153,7 +153,13 @@ class ZabMetricsTest {
 
     @Test
     void nodeBinderRefersToNoOptionalDependency() throws IOException {
-        for (Class<?> type : List.of(ZabMetrics.class, Meters.class, EventMeters.class, Sampler.class)) {
+        for (Class<?> type : List.of(
+                ZabMetrics.class,
+                Meters.class,
+                EventMeters.class,
+                Sampler.class,
+                PeerMeters.class,
+                MemberMeters.class)) {
             try (InputStream in = type.getResourceAsStream(type.getSimpleName() + ".class")) {
                 assertThat(new String(in.readAllBytes(), ISO_8859_1)).doesNotContain("io/zab/recipes", "netty");
             }

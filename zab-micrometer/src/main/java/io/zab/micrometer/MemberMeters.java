@@ -1,0 +1,76 @@
+package io.zab.micrometer;
+
+import static io.zab.micrometer.ZabMetrics.bit;
+import static io.zab.micrometer.ZabMetrics.recordsBetween;
+
+import io.zab.ClusterAdmin;
+import io.zab.NodeStatus;
+import io.zab.PeerId;
+import io.zab.Role;
+import io.zab.ZabNode;
+import io.zab.Zxid;
+import org.jspecify.annotations.Nullable;
+
+/** The gauges of voters and observers. Their number does not depend on the size of the cluster. */
+final class MemberMeters {
+    private MemberMeters() {}
+
+    /** Returns null for an application's own implementation of {@link ZabNode} that lacks the method. */
+    static @Nullable ClusterAdmin adminOf(ZabNode node) {
+        try {
+            return node.admin();
+        } catch (UnsupportedOperationException e) {
+            return null;
+        }
+    }
+
+    static void bind(Meters meters, ZabNode node) {
+        ClusterAdmin admin = adminOf(node);
+        if (admin == null) {
+            return;
+        }
+        PeerId self = node.status().id();
+        meters.gauge(
+                "zab.voters",
+                "Voters after the last completed change",
+                () -> admin.members().voters().size());
+        meters.gauge(
+                "zab.voters.changing",
+                "1 while a voter change is in progress, otherwise 0",
+                () -> bit(!admin.members().pendingVoters().isEmpty()));
+        meters.gauge(
+                "zab.observer",
+                "1 if the node is an observer, otherwise 0",
+                () -> bit(admin.members().observers().contains(self)));
+        meters.gauge(
+                "zab.observers.connected",
+                "Observers that are connected to the node",
+                () -> node.status().role() == Role.STOPPED
+                        ? 0
+                        : admin.members().observers().stream()
+                                .filter(id -> !id.equals(self))
+                                .count());
+        meters.gauge(
+                "zab.observers.lag",
+                "On the leader, committed records that the slowest observer has not stored",
+                () -> largestLag(node.status(), admin));
+        meters.gauge(
+                "zab.feature.level",
+                "The lowest feature level of the node and its connected voters",
+                () -> admin.members().level());
+    }
+
+    private static double largestLag(NodeStatus status, ClusterAdmin admin) {
+        if (status.role() != Role.LEADING) {
+            return Double.NaN;
+        }
+        long largest = 0;
+        for (NodeStatus.Peer observer : admin.observerProgress()) {
+            Zxid acknowledged = observer.acknowledged();
+            if (acknowledged != null) {
+                largest = Math.max(largest, recordsBetween(acknowledged, status.committedZxid()));
+            }
+        }
+        return largest;
+    }
+}
