@@ -138,6 +138,7 @@ final class Broadcast {
      * committed together with {@code (e,0)} (logcabin #44).
      */
     private void tryCommit() {
+        long membershipVersion = context.history.membershipVersion();
         Zxid held = sessions.heldByQuorum();
         while (held.epoch() == epoch && held.isAfter(context.history.committed())) {
             if (sessions.own().match.isBefore(held)) {
@@ -147,6 +148,10 @@ final class Broadcast {
             batcher.onCommitted(held);
             // Committing a configuration can change the voting members, so recompute (rule B5).
             held = sessions.heldByQuorum();
+        }
+        if (context.history.membershipVersion() != membershipVersion) {
+            // If this leader is now the only voter, no further heartbeat reply would complete the read round.
+            reads.confirm();
         }
     }
 

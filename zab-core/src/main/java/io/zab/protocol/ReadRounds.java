@@ -66,8 +66,8 @@ final class ReadRounds {
     }
 
     /**
-     * Sends the replies if a quorum has answered the heartbeat. Called when a round starts and on every heartbeat
-     * reply. A peer that is promoted in between is included when it answers the next heartbeat.
+     * Sends the replies if a quorum has answered the heartbeat. Called when a round starts, on every heartbeat reply
+     * of a voter, and when a configuration is committed.
      */
     void confirm() {
         Round confirmed = round;

@@ -75,6 +75,21 @@ class LeaderChangesTest {
     }
 
     @Test
+    void readsCompleteWhileTheLeaderBecomesTheOnlyVoter() {
+        for (int rounds = 0; rounds < 12; rounds++) {
+            Node leader = found(2);
+            TestChange change = leader.change(ids(), ids(1), false);
+            runUntilLogged(leader, RecordKind.CONFIGURATION, 1);
+            cluster.runRounds(rounds);
+            Barrier read = new OnePeer.Named("read", Long.MAX_VALUE / 2);
+            leader.peer.barrier(read);
+            cluster.runUntil(change::isDone);
+            cluster.runRounds(20);
+            assertThat(leader.reads).as("a read after %d rounds", rounds).containsExactly(read);
+        }
+    }
+
+    @Test
     void changeNeedsMajorityOfOldVoters() {
         Node leader = found(3);
         cluster.start(4, 3, 4, 5);
