@@ -43,8 +43,11 @@ final class VotesOnlyForReachablePeers extends PeerInvariant {
 
     @Override
     void stays() {
-        // Without links, the peer has not announced its current vote.
-        if (!it.term.elects || it.links.isEmpty() || vote == null || vote.equals(it.self)) {
+        // A peer announces its current vote only to listening peers.
+        if (!it.term.elects
+                || vote == null
+                || vote.equals(it.self)
+                || it.links.stream().noneMatch(link -> link.listens)) {
             return;
         }
         boolean awaited = vote.equals(successor) && !it.isPast(it.term.since, it.timings.handOver());

@@ -192,6 +192,8 @@ final class Operator {
     /** Heals all machines and requests changes until one succeeds. Returns false if the run ends first. */
     private boolean changeWhileHealthy(long until) {
         faults.stop();
+        // Observers exert no backpressure, so the load of some seeds would keep a new voter from ever catching up.
+        simulation.load().stop();
         finish();
         simulation.network().calm();
         HealthyQuorum all = HealthyQuorum.all(options.peers);

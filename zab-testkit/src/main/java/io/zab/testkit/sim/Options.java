@@ -266,7 +266,9 @@ public final class Options {
 
     /** Returns the transfer time of the largest possible snapshot. */
     long snapshotNanos() {
-        return chunkNanos * (Register.SNAPSHOT_BYTES_MAX / limits.snapshotChunkBytes() + 1);
+        // Observers receive snapshots two at a time (rule O4). All peers but the leader may be observers.
+        int turns = membership ? peers / 2 : 1;
+        return turns * chunkNanos * (Register.SNAPSHOT_BYTES_MAX / limits.snapshotChunkBytes() + 1);
     }
 
     /** Returns the time within which a started peer has usually connected to all others. */

@@ -29,15 +29,19 @@ final class ProtocolFaults {
         }
         switch (fault) {
             case COUP -> coup(victims.impairedOr(id));
-            case FOLLOW_ANYBODY -> {
-                PeerId leader = PeerId.of(victims.otherThan(id));
-                process.input(core -> core.peer().declareFollower(leader));
-            }
+            case FOLLOW_ANYBODY -> follow(process, victims.otherThan(id));
             case BURST -> simulation.load().burst(process, 1 + random.nextInt(3 * options.outstandingMax), random);
             case CLOSE -> process.leave();
             default -> throw new IllegalArgumentException("not a protocol fault: " + fault);
         }
         return true;
+    }
+
+    private static void follow(SimProcess process, int leader) {
+        // An observer may have taken the leader's id, and would then be declared a leader.
+        if (process.settings().self().value() != leader) {
+            process.input(core -> core.peer().declareFollower(PeerId.of(leader)));
+        }
     }
 
     /** Submits the maximum number of in-flight requests at each leader, using a separate random source. */
@@ -67,7 +71,7 @@ final class ProtocolFaults {
             for (int other = 1; other <= options.peers; other++) {
                 SimProcess follower = simulation.process(other);
                 if (other != id && follower != null) {
-                    follower.input(core -> core.peer().declareFollower(PeerId.of(id)));
+                    follow(follower, id);
                 }
             }
         }
@@ -82,7 +86,7 @@ final class ProtocolFaults {
         for (int other = 1; other <= options.peers; other++) {
             SimProcess follower = simulation.process(other);
             if (other != id && follower != null && random.nextInt(4) > 0) {
-                follower.input(core -> core.peer().declareFollower(PeerId.of(id)));
+                follow(follower, id);
             }
         }
     }

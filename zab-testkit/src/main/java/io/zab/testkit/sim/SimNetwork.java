@@ -498,7 +498,12 @@ final class SimNetwork {
             }
             if (refusal != null) {
                 simulation.note(a, "refuses " + b, refusal, 0);
-                dialLater();
+                if (options.membership) {
+                    // Refusals last long in these runs, and quick retries would use up the events.
+                    simulation.after(options.timings.heartbeat().toNanos(), this::dialLater);
+                } else {
+                    dialLater();
+                }
                 return;
             }
             Connection made = new Connection(this, lowProcess, highProcess);

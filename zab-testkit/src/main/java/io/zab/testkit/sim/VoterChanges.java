@@ -81,6 +81,13 @@ final class VoterChanges {
         SortedSet<PeerId> removed = new TreeSet<>();
         choose(PeerId.of(leader.id()), added, removed);
         request(leader, added, removed, true, waitNanos);
+        // The leader refuses to add a former founder that still runs with the founding list.
+        for (PeerId id : added) {
+            SimProcess process = simulation.process(id.value());
+            if (process != null && process.settings().voters().size() < options.layout.listening()) {
+                machines.killIfStill(process, false);
+            }
+        }
     }
 
     /** Chooses to add, remove or replace one or two voters. Half of the removals include the leader. */
