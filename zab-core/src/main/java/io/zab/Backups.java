@@ -86,12 +86,15 @@ public final class Backups {
      * cluster's state machines and {@code payloadBytesMax}. Start the other nodes with empty directories, and
      * {@linkplain ClusterAdmin#change add them}. Nodes that have a directory of the old cluster are refused.
      *
-     * <p>All epochs of the new cluster exceed the returned epoch. That is the highest of the backup's epoch plus 1,000,
-     * the number of 10-second intervals since 2025-01-01 UTC, and {@code epochAbove}. If the clock decides, this method
-     * waits up to 10 seconds for the next interval, so that successive restores differ. New zxids and fencing tokens thus
-     * exceed all earlier ones, if the clock is right and elections averaged fewer than one per interval. Pass
-     * {@code epochAbove} if in doubt, and whenever an earlier restore was ahead of the clock: it then either used
-     * {@code epochAbove} or logged a warning.
+     * <p>All epochs of the new cluster exceed the returned epoch. That is the higher of {@code epochAbove} and the number
+     * of 10-second intervals since 2025-01-01 UTC. If the clock decides, this method waits up to 10 seconds for the next
+     * interval, so that successive restores differ. New zxids and fencing tokens thus exceed all earlier ones, if the
+     * clock is right and elections averaged fewer than one per interval. Pass {@code epochAbove} if in doubt, and
+     * whenever an earlier restore was given one that was ahead of the clock.
+     *
+     * <p>The clock must exceed the backup's epoch by 1,000 intervals. It does not if it is far behind, or for about three
+     * hours after the backup's cluster was itself restored. {@code epochAbove} is then required, and must be at least the
+     * backup's epoch.
      *
      * <p>The new zxids exceed 2<sup>53</sup>, so a system that stores them as floating-point numbers rounds them.
      *
@@ -105,7 +108,7 @@ public final class Backups {
      * @param epochAbove the highest epoch that any earlier cluster is known to have used, or 0
      * @return the epoch that every epoch of the new cluster exceeds
      * @throws ZabException if the backup is unusable, the directory is not empty, the confirmation differs from the
-     *     backup's zxid, or the epoch would exceed 2<sup>28</sup>
+     *     backup's zxid, {@code epochAbove} is required but too low, or the epoch would exceed 2<sup>28</sup>
      * @throws IllegalArgumentException if the name or id is invalid, or {@code epochAbove} is negative
      */
     public static long restore(Path file, Path dataDir, String cluster, int id, Zxid acceptLossAfter, long epochAbove) {

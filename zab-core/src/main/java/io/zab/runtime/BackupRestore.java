@@ -80,13 +80,11 @@ public final class BackupRestore {
 
     private static void report(Path file, Path directory, Zxid zxid, RestoreEpoch epoch) {
         LOG.info("restored {} into {} above epoch {}. {}", file, directory, epoch.value(), describeLoss(zxid));
-        if (epoch.repeatable()) {
+        if (epoch.aheadOfClock()) {
             LOG.warn(
-                    "the restored epoch {} is ahead of the clock: the clock is wrong, or the cluster of {} was itself"
-                            + " restored recently. Another restore, earlier or later, may get the same epoch and repeat"
-                            + " fencing tokens. Give the later of the two the highest epoch ever used as epochAbove",
-                    epoch.value(),
-                    file);
+                    "epochAbove ({}) is ahead of the clock. Give every later restore, also of an older backup, the"
+                            + " highest epoch used by then as epochAbove, or fencing tokens will go back",
+                    epoch.value());
         }
     }
 }

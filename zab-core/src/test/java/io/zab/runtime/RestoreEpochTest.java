@@ -23,16 +23,22 @@ class RestoreEpochTest {
     }
 
     @Test
-    void backupDecidesIfTheClockIsBehind() {
-        assertThat(RestoreEpoch.choose(BACKUP, Instant.EPOCH, 0))
-                .isEqualTo(new RestoreEpoch(1_007, Duration.ZERO, true));
-        assertThat(RestoreEpoch.choose(Zxid.of(8_000, 1), NOW, 0))
-                .isEqualTo(new RestoreEpoch(9_000, Duration.ZERO, true));
+    void refusesABackupThatTheClockDoesNotCover() {
+        assertThatThrownBy(() -> RestoreEpoch.choose(BACKUP, Instant.EPOCH, 0))
+                .hasMessageContainingAll("epochAbove", "at least 7");
+        assertThatThrownBy(() -> RestoreEpoch.choose(Zxid.of(8_000, 1), NOW, 7_999))
+                .hasMessageContainingAll("until 2025-01-02T01:00:00Z", "at least 8000");
+    }
+
+    @Test
+    void staysWithTheClockIfTheCallerBoundsARecentBackup() {
+        assertThat(RestoreEpoch.choose(Zxid.of(8_000, 1), NOW, 8_003))
+                .isEqualTo(new RestoreEpoch(8_641, Duration.ofSeconds(7), false));
     }
 
     @Test
     void callerDecidesWithAHigherEpoch() {
-        assertThat(RestoreEpoch.choose(BACKUP, NOW, 20_000)).isEqualTo(new RestoreEpoch(20_000, Duration.ZERO, false));
+        assertThat(RestoreEpoch.choose(BACKUP, NOW, 20_000)).isEqualTo(new RestoreEpoch(20_000, Duration.ZERO, true));
     }
 
     @Test
@@ -41,7 +47,7 @@ class RestoreEpochTest {
                 .hasMessageContaining("not a token");
         assertThatThrownBy(() -> RestoreEpoch.choose(BACKUP, Instant.parse("2200-01-01T00:00:00Z"), 0))
                 .hasMessageContaining("Correct the clock");
-        assertThatThrownBy(() -> RestoreEpoch.choose(Zxid.of(RestoreEpoch.MAX, 0), NOW, 0))
+        assertThatThrownBy(() -> RestoreEpoch.choose(Zxid.of(RestoreEpoch.MAX + 1, 0), NOW, 0))
                 .hasMessageContaining("the backup has epoch");
     }
 }

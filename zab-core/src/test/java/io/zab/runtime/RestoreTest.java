@@ -95,6 +95,30 @@ class RestoreTest {
     }
 
     @Test
+    void backupOfARecentlyRestoredClusterNeedsEpochAboveAndThenRepeatsNoZxid() throws IOException {
+        backUpSingleNode();
+        nodes.restore(file, "first", NOW, 0);
+        Path recent = file.resolveSibling("recent");
+        Running first = nodes.start("first", 1, ONE);
+        first.backUp(recent);
+        first.node().close();
+        Zxid inFirst = writeOnce("first");
+
+        assertRefused(() -> nodes.restore(recent, "second", NOW.plusSeconds(600), 0), ZabException.class, "epochAbove");
+        nodes.restore(recent, "second", NOW.plusSeconds(600), inFirst.epoch());
+        Zxid inSecond = writeOnce("second");
+        nodes.restore(file, "third", NOW.plusSeconds(1200), 0);
+        Zxid inThird = writeOnce("third");
+        nodes.restore(recent, "fourth", NOW.plus(Duration.ofHours(3)), 0);
+        Zxid inFourth = writeOnce("fourth");
+
+        assertThat(List.of(inFirst, inSecond, inThird, inFourth))
+                .extracting(Zxid::epoch)
+                .isSorted()
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
     @Tag("long")
     void successiveRestoresOnTheRealClockGetRisingEpochs() {
         Zxid zxid = backUpSingleNode();
