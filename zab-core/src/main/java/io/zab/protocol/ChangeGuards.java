@@ -141,7 +141,9 @@ final class ChangeGuards {
         if (unfit == null && session != null && session.match.isBefore(committed)) {
             unfit = "peer " + peer + " holds the log only up to " + session.match + " of " + committed;
         }
-        return unfit == null ? null : unfit + ". Check its status, and repeat the request when it has caught up";
+        return unfit == null
+                ? request.unreadyReason(peer)
+                : unfit + ". Check its status, and repeat the request when it has caught up";
     }
 
     private @Nullable String voterUnfitReason(PeerId peer) {

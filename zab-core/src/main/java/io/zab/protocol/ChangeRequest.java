@@ -2,6 +2,7 @@ package io.zab.protocol;
 
 import io.zab.PeerId;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /** A request to change the voters. {@link Effects#changed} completes it exactly once. */
 public interface ChangeRequest {
@@ -13,6 +14,14 @@ public interface ChangeRequest {
 
     /** Returns whether the caller asserts that every new voter will list all new voters at its next start. */
     boolean settingsUpdated();
+
+    /**
+     * Returns why the driver does not let an added peer vote yet, with the remedy, or null. The leader asks in each round
+     * once that peer holds the log, and the request waits meanwhile.
+     */
+    default @Nullable String unreadyReason(PeerId added) {
+        return null;
+    }
 
     /** Returns the deadline, on the clock passed to {@link Peer#tick}. */
     long deadlineNanos();

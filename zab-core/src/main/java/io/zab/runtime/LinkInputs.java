@@ -15,12 +15,20 @@ final class LinkInputs implements LinkListener {
     private final RoundRunner rounds;
     private final PeerErrors peerErrors;
     private final MountEvents mountEvents;
+    private final VoterCandidates candidates;
     private final DrawnId id;
     private final NodeLog log;
     /** The linked peers that do not listen. */
     private final Set<PeerId> dialOnly = ConcurrentHashMap.newKeySet();
 
-    LinkInputs(RoundRunner rounds, PeerErrors peerErrors, MountEvents mountEvents, DrawnId id, NodeLog log) {
+    LinkInputs(
+            RoundRunner rounds,
+            PeerErrors peerErrors,
+            MountEvents mountEvents,
+            VoterCandidates candidates,
+            DrawnId id,
+            NodeLog log) {
+        this.candidates = candidates;
         this.id = id;
         this.mountEvents = mountEvents;
         this.rounds = rounds;
@@ -74,7 +82,10 @@ final class LinkInputs implements LinkListener {
             peerErrors.recordLinkDown(from, "the link broke: " + detail);
         }
         log.debug("link {} to peer {} is down, {}: {}", link, from, loss, detail);
-        rounds.deliver(peer -> peer.linkDown(from, link, loss + ": " + detail));
+        rounds.deliver(peer -> {
+            candidates.forget(from);
+            peer.linkDown(from, link, loss + ": " + detail);
+        });
     }
 
     @Override

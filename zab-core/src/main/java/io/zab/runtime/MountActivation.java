@@ -13,7 +13,7 @@ import java.util.TreeMap;
  *
  * <p>An announcement is the payload of a no-op record, which versions without mounts ignore. Announcements are not
  * replicated state, so a node repeats its own until its version is active. A peer's registration record erases its
- * announcements, because its new process may run other code. Observers neither announce nor hold up an activation.
+ * announcements, because its new process may run other code. Observers do not hold up an activation.
  *
  * <p>This class has no clock, thread or I/O. Confined to the protocol thread.
  */

@@ -22,8 +22,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs {@link MountActivation} for a node, and holds proposals back until their mount version is active. The decisions
- * are made on the protocol thread; other threads reach it through the mailbox.
+ * Runs {@link MountActivation} and {@link VoterCandidates} for a node, and holds proposals back until their mount version
+ * is active. The decisions are made on the protocol thread; other threads reach it through the mailbox.
  */
 final class MountGate implements ApplyThread.Announcements {
     private static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -31,6 +31,8 @@ final class MountGate implements ApplyThread.Announcements {
     private static final Outcome EXPIRED = new Outcome.NotApplied(Outcome.Cause.DEADLINE);
 
     private final MountActivation activation;
+    private final VoterCandidates candidates;
+    private final boolean canBeAdded;
     private final Mailbox<Input> mailbox;
     private final Permits permits;
     private final int reservedPermits;
@@ -52,6 +54,8 @@ final class MountGate implements ApplyThread.Announcements {
         List<MountVersion> own =
                 config.mounts().stream().map(MountSpec::descriptor).toList();
         this.activation = new MountActivation(config.addresses().keySet(), own);
+        this.candidates = new VoterCandidates(config.self(), own, config.stateMachine() != null);
+        this.canBeAdded = config.level() > 1 && config.addresses().containsKey(config.self());
         this.mailbox = mailbox;
         this.permits = permits;
         this.reservedPermits = reservedPermits(config);
@@ -61,11 +65,16 @@ final class MountGate implements ApplyThread.Announcements {
     }
 
     /**
-     * Returns the control permits that only the gate may take: an announcement and an activation per mount. Held
-     * proposals keep their permits, and could otherwise block the records that they wait for.
+     * Returns the control permits that only the gate may take: an announcement and an activation per mount, and at level
+     * 2 the announcement of the state machine. Held proposals keep their permits, and could otherwise block the records
+     * that they wait for.
      */
     static int reservedPermits(NodeConfig config) {
-        return 2 * config.mounts().size();
+        return 2 * config.mounts().size() + (config.level() > 1 ? 1 : 0);
+    }
+
+    VoterCandidates candidates() {
+        return candidates;
     }
 
     // ---- Apply thread
@@ -74,7 +83,10 @@ final class MountGate implements ApplyThread.Announcements {
     public void onAnnouncement(PeerId peer, ByteBuffer payload) {
         try {
             MountVersion announced = MountVersion.decode(payload);
-            update(state -> state.onAnnouncement(peer, announced));
+            update(state -> {
+                state.onAnnouncement(peer, announced);
+                candidates.onAnnouncement(peer, announced);
+            });
         } catch (IOException e) {
             log.debug("ignored an unreadable announcement of peer {}", peer);
         }
@@ -82,7 +94,10 @@ final class MountGate implements ApplyThread.Announcements {
 
     @Override
     public void onRegistration(PeerId peer) {
-        update(state -> state.onRegistration(peer));
+        update(state -> {
+            state.onRegistration(peer);
+            candidates.forget(peer);
+        });
     }
 
     @Override
@@ -118,6 +133,11 @@ final class MountGate implements ApplyThread.Announcements {
 
     /** Once per round, after all inputs. */
     void advance(Peer peer, NodeEffects effects, long now) {
+        if (canBeAdded) {
+            for (MountVersion machine : candidates.poll(board.peer().ready() && board.isObserver(), now)) {
+                propose(new MountActivation.Proposal(machine, true), now);
+            }
+        }
         if (!allActive) {
             followVoters(board.peer().members());
         }
@@ -180,7 +200,7 @@ final class MountGate implements ApplyThread.Announcements {
         return true;
     }
 
-    /** If no permit is free, or the record is lost, {@link MountActivation} repeats it a second later. */
+    /** If no permit is free, or the record is lost, it is proposed again a second later. */
     private void propose(MountActivation.Proposal record, long now) {
         Duration deadline = Duration.ofNanos(MountActivation.REPEAT_NANOS);
         PendingProposal proposal = new PendingProposal(record.mount().encode(), deadline, now + deadline.toNanos());

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * {@link MountVersion} and a {@link SnapshotSection} for each state machine.
  */
 final class MountTable {
-    private static final MountVersion APPLICATION = new MountVersion(0, "", 1);
+    static final MountVersion APPLICATION = new MountVersion(0, "", 1);
 
     private final @Nullable StateMachine application;
     private final Map<Integer, MountSpec> mounts = new TreeMap<>();

@@ -62,8 +62,8 @@ public final class NodeStarter {
                 config.cluster(), config.self(), permits, recovered.quarantineFolder(), beforeStart(recovered));
         this.stop = new StopSignal(mailbox, board.nodeLabel(), log);
         this.rounds = new RoundRunner(mailbox, stop);
-        int controlPermits =
-                config.mounts().isEmpty() ? 0 : MountHost.CONTROL_PERMITS + MountGate.reservedPermits(config);
+        int reserved = MountGate.reservedPermits(config);
+        int controlPermits = reserved == 0 ? 0 : MountHost.CONTROL_PERMITS + reserved;
         this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
         this.mounts = new MountGate(config, mailbox, permits, board, log);
         this.mountEvents = new MountEvents(config.mounts(), log);
@@ -123,7 +123,7 @@ public final class NodeStarter {
                 .open(
                         hello(),
                         config.addresses(),
-                        new LinkInputs(rounds, board.peerErrors(), mountEvents, id, log),
+                        new LinkInputs(rounds, board.peerErrors(), mountEvents, mounts.candidates(), id, log),
                         config.level());
         try {
             if (id.awaitRefusal()) {
@@ -171,7 +171,7 @@ public final class NodeStarter {
                 mounts);
 
         LoadShedder shedder = new LoadShedder(applyThread.progress(), permits);
-        VoterChanges changes = new VoterChanges(mailbox, board, callbacks, stop);
+        VoterChanges changes = new VoterChanges(mailbox, board, callbacks, stop, mounts.candidates());
         NodeEffects effects = new NodeEffects(
                 endpoint,
                 logThread,

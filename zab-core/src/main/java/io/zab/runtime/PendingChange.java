@@ -7,11 +7,13 @@ import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Peer;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Combines the protocol's {@link ChangeRequest} with the application's future. */
 final class PendingChange implements ChangeRequest, Input {
     private final VoterChange change;
     private final long deadlineNanos;
+    private final VoterCandidates candidates;
     private final Runnable onAnswered;
     private final CompletableFuture<Members> future = new CompletableFuture<>();
 
@@ -19,7 +21,8 @@ final class PendingChange implements ChangeRequest, Input {
     private boolean delivered;
 
     /** Creates a request. The protocol thread runs {@code onAnswered} once, when the request has been answered. */
-    PendingChange(VoterChange change, long deadlineNanos, Runnable onAnswered) {
+    PendingChange(VoterChange change, long deadlineNanos, VoterCandidates candidates, Runnable onAnswered) {
+        this.candidates = candidates;
         this.change = change;
         this.deadlineNanos = deadlineNanos;
         this.onAnswered = onAnswered;
@@ -38,6 +41,11 @@ final class PendingChange implements ChangeRequest, Input {
     @Override
     public boolean settingsUpdated() {
         return change.isSettingsUpdated();
+    }
+
+    @Override
+    public @Nullable String unreadyReason(PeerId added) {
+        return candidates.unreadyReason(added);
     }
 
     @Override

@@ -32,12 +32,19 @@ final class VoterChanges {
     private final StatusBoard board;
     private final Callbacks callbacks;
     private final StopSignal stop;
+    private final VoterCandidates candidates;
 
-    VoterChanges(Mailbox<Input> mailbox, StatusBoard board, Callbacks callbacks, StopSignal stop) {
+    VoterChanges(
+            Mailbox<Input> mailbox,
+            StatusBoard board,
+            Callbacks callbacks,
+            StopSignal stop,
+            VoterCandidates candidates) {
         this.mailbox = mailbox;
         this.board = board;
         this.callbacks = callbacks;
         this.stop = stop;
+        this.candidates = candidates;
     }
 
     /** Queues a request. It takes no permit, because it has no payload and must work on an overloaded node. */
@@ -51,7 +58,7 @@ final class VoterChanges {
             return CompletableFuture.failedFuture(new OverloadedException(
                     unchanged(PENDING_MAX + " requests are already pending. Retry when they have completed")));
         }
-        PendingChange request = new PendingChange(change, Node.until(deadline), count::decrementAndGet);
+        PendingChange request = new PendingChange(change, Node.until(deadline), candidates, count::decrementAndGet);
         if (!mailbox.put(request)) {
             count.decrementAndGet();
             return CompletableFuture.failedFuture(new NodeClosedException(unchanged(describeEnd())));
