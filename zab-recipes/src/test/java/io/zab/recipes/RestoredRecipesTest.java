@@ -7,6 +7,10 @@ import io.zab.Codec;
 import io.zab.Storage;
 import io.zab.Timeouts;
 import io.zab.Zxid;
+import io.zab.recipes.config.Change;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.config.Watch;
+import io.zab.recipes.config.Watcher;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.recipes.work.Assignment;
@@ -17,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -163,6 +168,59 @@ class RestoredRecipesTest {
                 assertThat(zab.config().get("instance").join()).isEmpty();
                 highest = restored.node(1).readBarrier().join();
             }
+        }
+    }
+
+    /** Resumes a watch, and returns what it is told first. */
+    private static String firstCall(Coordination zab, long afterRevision) {
+        CompletableFuture<String> call = new CompletableFuture<>();
+        Watch watch = zab.config().watch("", afterRevision, new Watcher() {
+            @Override
+            public void onReset(List<Entry> entries) {
+                call.complete("reset " + entries.stream().map(Entry::key).toList());
+            }
+
+            @Override
+            public void onChanges(List<Change> changes) {
+                call.complete("change " + changes.get(0).key());
+            }
+        });
+        try (watch) {
+            return call.orTimeout(1, TimeUnit.MINUTES).join();
+        }
+    }
+
+    @Test
+    void watchThatResumesAtALostRevisionIsReset() {
+        Path file = root.resolve("backup");
+        long kept;
+        long lost;
+        long lostInALaterEpoch;
+        try (TestCluster<Coordination> old = start("old", LONG)) {
+            old.get(1).counter("ids").addAndGet(1).join();
+            long beforeAnElection = old.node(1).readBarrier().join().value();
+            old.restart(1);
+            kept = old.get(1).config().put("kept", new byte[0]).join();
+            assertThat(firstCall(old.get(1), beforeAnElection)).isEqualTo("change kept");
+            old.node(1).admin().backup(file, LONG).join();
+            lost = old.get(1).config().put("lost", new byte[0]).join();
+            old.restart(1);
+            lostInALaterEpoch = old.get(1).config().put("lost", new byte[0]).join();
+        }
+        Backups.restore(file, root.resolve("new"), "new", 1, Backups.verify(file), EPOCH_ABOVE);
+
+        try (TestCluster<Coordination> restored = start("new", LONG)) {
+            Coordination zab = restored.get(1);
+            zab.counter("ids").addAndGet(1).join();
+            long afterTheRestore = restored.node(1).readBarrier().join().value();
+            assertThat(firstCall(zab, lost)).isEqualTo("reset [kept]");
+            zab.config().put("new", new byte[0]).join();
+
+            assertThat(firstCall(zab, lost)).isEqualTo("reset [kept, new]");
+            assertThat(firstCall(zab, lostInALaterEpoch)).isEqualTo("reset [kept, new]");
+            assertThat(firstCall(zab, 0)).isEqualTo("change kept");
+            assertThat(firstCall(zab, kept)).isEqualTo("change new");
+            assertThat(firstCall(zab, afterTheRestore)).isEqualTo("change new");
         }
     }
 }

@@ -77,8 +77,8 @@ public interface ConfigStore {
     Watch watch(String prefix, Watcher watcher);
 
     /**
-     * Watches a prefix from a known revision on. If the change log no longer reaches back that far, or the cluster has
-     * not reached that revision, the watcher gets {@link Watcher#onReset} instead.
+     * Watches a prefix from a known revision on. If the change log no longer reaches back that far, the cluster has not
+     * reached that revision, or a restore from a backup has lost it, the watcher gets {@link Watcher#onReset} instead.
      *
      * @param afterRevision the last revision that the watcher has seen, such as an earlier {@link Watch#revision()}
      * @throws NodeClosedException if the node is closed

@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.config;
 
+import io.zab.Zxid;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.internal.state.PersistentMap;
@@ -17,6 +18,9 @@ import java.util.Optional;
  */
 record ConfigView(
         PersistentMap<String, KeyHistory> keys, PersistentMap<Long, Revision> log, long revision, long trimmedThrough) {
+    /** A restore that relies on the clock skips at least this many epochs. */
+    private static final long RESTORE_EPOCHS_MIN = 1_000;
+
     /** @param versions newest first; never empty */
     record KeyHistory(List<Version> versions) {
         Version current() {
@@ -55,6 +59,28 @@ record ConfigView(
                             change.after().toEntry(change.key())))
                     .toList();
         }
+    }
+
+    /**
+     * Returns whether a revision may belong to writes that a restore has lost. Such a revision lies between two
+     * revisions of this store whose epochs are far apart, and before the epoch of the later one. The answer is also yes
+     * for some revisions that were not lost, if no key changed between them and the next election.
+     */
+    boolean mayHaveLost(long seen) {
+        long before = trimmedThrough;
+        long after = revision;
+        for (PersistentMap.Node<Long, Revision> row : log) {
+            if (row.key() > seen) {
+                after = row.key();
+                break;
+            }
+            before = row.key();
+        }
+        return seen > before && epoch(seen) < epoch(after) && epoch(after) - epoch(before) >= RESTORE_EPOCHS_MIN;
+    }
+
+    private static long epoch(long revision) {
+        return new Zxid(revision).epoch();
     }
 
     Optional<Entry> get(String key) {

@@ -51,6 +51,7 @@ final class Watches implements Observer {
                 cursor.busy = true;
                 cursor.awaitCurrentState();
             } else {
+                cursor.needsReset = store.view().mayHaveLost(cursor.revision);
                 cursor.wake();
             }
         }
@@ -106,7 +107,8 @@ final class Watches implements Observer {
             client.port().readBarrier(MountHost.Lane.DIRECT, client.settings().proposeTimeout(), (reached, failure) -> {
                 if (failure == null) {
                     // Waiting for a revision that the cluster has not reached would skip the changes before it.
-                    needsReset |= revision > client.state().zxid();
+                    needsReset |=
+                            revision > client.state().zxid() || store.view().mayHaveLost(revision);
                     busy = false;
                     wake();
                 } else {
