@@ -19,14 +19,18 @@ import io.zab.Zxid;
 import io.zab.runtime.BackupNodes.Running;
 import io.zab.runtime.BackupNodes.State;
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -108,6 +112,25 @@ class OnlineBackupTest {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                     .isEqualTo("rw-------");
         }
+    }
+
+    /** The JDK's zip file system has no hard links. */
+    @Test
+    void backupIsWrittenToAFileSystemWithoutHardLinks() throws IOException {
+        Running source = nodes.start("1", 1, ONE);
+        source.write("kept");
+        try (FileSystem zip = FileSystems.newFileSystem(root.resolve("volume.zip"), Map.of("create", "true"))) {
+            Path directory = Files.createDirectory(zip.getPath("/backups"));
+            Path target = directory.resolve("backup");
+
+            source.backUp(target);
+
+            try (Stream<Path> files = Files.list(directory)) {
+                assertThat(files).containsExactly(target);
+            }
+            Files.copy(target, file);
+        }
+        assertThat(nodes.stateOf(file)).isEqualTo(source.state());
     }
 
     @Test

@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.Backups;
 import io.zab.DataDirectoryException;
 import io.zab.StartException;
+import io.zab.Storage;
+import io.zab.Timeouts;
 import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
@@ -18,9 +20,12 @@ import io.zab.runtime.BackupNodes.Running;
 import io.zab.runtime.BackupNodes.State;
 import io.zab.storage.Inspection;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -96,6 +101,78 @@ class SalvageTest {
 
         assertThat(contents(root.resolve("1"))).isEqualTo(before);
         assertThat(nodes.stateOf(file)).isEqualTo(state);
+    }
+
+    @Test
+    void leavesOutOnlyTheWriteThatWasTorn() throws IOException {
+        Running source = nodes.start("1", 1, ONE);
+        source.write("whole");
+        State state = source.state();
+        Path crashed = root.resolve("crashed");
+        copyDirectory(root.resolve("1"), crashed);
+        source.node().propose(Journal.bytes("the torn write")).join();
+        source.node().close();
+        byte[] segment = Files.readAllBytes(newestSegment());
+        int tear = new String(segment, StandardCharsets.ISO_8859_1).indexOf("torn write");
+        Files.write(crashed.resolve("log").resolve(newestSegment().getFileName()), Arrays.copyOf(segment, tear));
+        Map<String, String> before = contents(crashed);
+
+        salvage("crashed");
+
+        assertThat(contents(crashed)).isEqualTo(before);
+        assertThat(nodes.stateOf(file)).isEqualTo(state);
+    }
+
+    private static void copyDirectory(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.walk(from)) {
+            for (Path each : files.toList()) {
+                Files.copy(each, to.resolve(from.relativize(each)));
+            }
+        }
+    }
+
+    @Test
+    void directoryThatIsMarkedAsRolledBackIsSalvagedAndKeepsItsMarker() throws IOException {
+        State state = fill(9);
+        Files.writeString(root.resolve("1/condemned"), "peer 2 has seen a later epoch\n");
+        Map<String, String> before = contents(root.resolve("1"));
+
+        salvage("1");
+
+        assertThat(contents(root.resolve("1"))).isEqualTo(before);
+        assertThat(nodes.stateOf(file)).isEqualTo(state);
+    }
+
+    @Test
+    void includesAWriteThatWasStoredButNeverCommitted() {
+        Duration patient = Duration.ofSeconds(30);
+        int leader;
+        try (TestCluster cluster = new TestCluster("default", 2)) {
+            for (int id : cluster.ids()) {
+                cluster.start(
+                        id,
+                        builder -> builder.storage(Storage.directory(root.resolve("peer-" + id)))
+                                .diskReserve(0)
+                                .timeouts(new Timeouts(Duration.ofMillis(100), patient, patient)));
+            }
+            cluster.awaitAllReady();
+            leader = cluster.leader();
+            ZabNode node = cluster.node(leader);
+            Zxid committed =
+                    node.propose(Journal.bytes("committed"), patient).join().zxid();
+            cluster.network.cutOneWay(leader, 3 - leader);
+            var unused = node.propose(Journal.bytes("uncommitted"), patient);
+            cluster.await("the write", () -> node.status().durableZxid().isAfter(committed));
+            cluster.network.cut(1, 2);
+            cluster.close();
+            assertThat(cluster.journal(leader).texts()).containsExactly("committed");
+        }
+
+        salvage("peer-" + leader);
+
+        assertThat(nodes.stateOf(file).lines())
+                .extracting(Journal.Line::text)
+                .containsExactly("committed", "uncommitted");
     }
 
     @Test

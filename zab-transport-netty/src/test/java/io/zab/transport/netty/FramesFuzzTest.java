@@ -1,7 +1,10 @@
 package io.zab.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.zab.PeerAddress;
+import io.zab.PeerId;
 import io.zab.message.Message;
 import io.zab.testkit.fuzz.FuzzTarget;
 import io.zab.testkit.fuzz.Fuzzing;
@@ -15,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Fuzzes the frames, messages and batches of an established link. The input's first byte sets how many bytes arrive at
+ * Fuzzes the frames, messages, batches and announced addresses of an established link. The input's first byte sets how many bytes arrive at
  * a time; if it is negative, checksums are not repaired.
  */
 class FramesFuzzTest implements FuzzTarget {
@@ -40,6 +43,14 @@ class FramesFuzzTest implements FuzzTarget {
             }
         }
         seeds.add(inTwoPieces(Samples.records(10)));
+        byte[] addresses = Wiring.bytes(AddressCodec.encode(List.of(
+                new PeerAddress(PeerId.of(1), "zab-1.example", 7400),
+                new PeerAddress(PeerId.of(2), "192.0.2.2", 1),
+                new PeerAddress(PeerId.of(65_535), "fd00::3%1", 65_535))));
+        seeds.add(ByteBuffer.allocate(1 + addresses.length)
+                .put((byte) 100)
+                .put(addresses)
+                .array());
         return seeds;
     }
 
@@ -66,13 +77,15 @@ class FramesFuzzTest implements FuzzTarget {
         }
         byte[] given = Arrays.copyOfRange(input, 1, input.length);
         byte[] stream = input[0] < 0 ? given : FrameChecksums.repair(given);
-        List<Message> messages = decode(stream, stream.length);
+        List<Object> messages = decode(stream, stream.length);
         assertThat(decode(stream, 1 + (input[0] & 0x7F))).isEqualTo(messages);
         if (messages == null) {
             return false;
         }
-        for (Message message : messages) {
-            byte[] encoded = Wiring.bytes(List.of(message));
+        for (Object message : messages) {
+            byte[] encoded = message instanceof Announced announced
+                    ? Wiring.bytes(AddressCodec.encode(announced.addresses()))
+                    : Wiring.bytes(List.of((Message) message));
             assertThat(decode(encoded, encoded.length)).containsExactly(message);
             if (message instanceof Message.Records records && records.batch() != null) {
                 List<Object> read = new ArrayList<>();
@@ -83,10 +96,27 @@ class FramesFuzzTest implements FuzzTarget {
         return !messages.isEmpty();
     }
 
-    /** Returns the messages, or null if the stream is malformed. */
-    private static List<Message> decode(byte[] stream, int step) {
+    private record Announced(List<PeerAddress> addresses) {}
+
+    private static Object decode(Wire.Frame frame, byte[] raw) throws MalformedFrameException {
+        if (!frame.hasAddresses()) {
+            return MessageDecoder.decode(Samples.SENDER, frame, raw);
+        }
+        List<PeerAddress> addresses =
+                List.copyOf(AddressCodec.decode(frame.getAddresses()).values());
+        for (PeerAddress address : addresses) {
+            // The address book inspects and logs each address. Neither check looks a name up.
+            assertThatCode(() -> AddressCodec.isLoopback(address)).doesNotThrowAnyException();
+            assertThatCode(() -> AddressCodec.isAnnounceable(address)).doesNotThrowAnyException();
+            assertThat(address.hostAndPort()).doesNotContain("\n", "\r", "\u001b");
+        }
+        return new Announced(addresses);
+    }
+
+    /** Returns the messages and announcements, or null if the stream is malformed. */
+    private static List<Object> decode(byte[] stream, int step) {
         try {
-            return Wiring.messages(stream, stream.length, step);
+            return Wiring.decode(stream, stream.length, step, FramesFuzzTest::decode);
         } catch (MalformedFrameException e) {
             assertThat(e.getMessage()).doesNotContain("\n", "\r", "\u001b");
             return null;

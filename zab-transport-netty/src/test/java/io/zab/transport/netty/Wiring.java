@@ -53,11 +53,20 @@ final class Wiring {
 
     /** Decodes the first {@code length} bytes, delivered in chunks of {@code step} bytes. */
     static List<Message> messages(byte[] bytes, int length, int step) throws MalformedFrameException {
-        List<Message> messages = new ArrayList<>();
+        return decode(bytes, length, step, (frame, raw) -> MessageDecoder.decode(Samples.SENDER, frame, raw));
+    }
+
+    interface Decoder<T> {
+        T decode(Wire.Frame frame, byte[] raw) throws MalformedFrameException;
+    }
+
+    /** Like {@link #messages}, with a decoder for each frame. */
+    static <T> List<T> decode(byte[] bytes, int length, int step, Decoder<T> decoder) throws MalformedFrameException {
+        List<T> messages = new ArrayList<>();
         FrameReader reader = new FrameReader(FRAME_MAX, RAW_MAX, new FrameReader.Sink() {
             @Override
             public void frame(Wire.Frame frame, byte[] raw) throws MalformedFrameException {
-                messages.add(MessageDecoder.decode(Samples.SENDER, frame, raw));
+                messages.add(decoder.decode(frame, raw));
             }
 
             @Override
