@@ -27,9 +27,6 @@ final class NodeOptions {
     private static final long SEGMENT_BYTES_MIN = 64 << 10;
     private static final long SEGMENT_BYTES_LIMIT = 1L << 30;
 
-    /** With dynamic membership, even a single voter reserves memory for growing to this size. */
-    private static final int DYNAMIC_PEERS_MIN = 3;
-
     String cluster = "default";
 
     @Nullable
@@ -96,10 +93,9 @@ final class NodeOptions {
         MemoryBudget.Outstanding explicit =
                 outstandingMaxSet ? new MemoryBudget.Outstanding(outstandingRequestsMax, outstandingBytesMax) : null;
         int level = dynamicMembership || observer ? 2 : 1;
-        int peerCount = Math.max(level == 1 ? 1 : DYNAMIC_PEERS_MIN, addresses.size());
         MemoryBudget memory = memoryBudget == null
-                ? MemoryBudget.fit(Runtime.getRuntime().maxMemory() / 2, payloadBytesMax, peerCount, null)
-                : MemoryBudget.fit(memoryBudget, payloadBytesMax, peerCount, explicit);
+                ? fitMemory(Runtime.getRuntime().maxMemory() / 2, addresses.size(), null)
+                : fitMemory(memoryBudget, addresses.size(), explicit);
         if (memoryBudget != null && problems.size() == before) {
             memory.check(problems);
         }
@@ -149,6 +145,16 @@ final class NodeOptions {
                 specs,
                 level,
                 id == null);
+    }
+
+    private MemoryBudget fitMemory(long bytes, int listed, MemoryBudget.@Nullable Outstanding fixed) {
+        if (observer) {
+            // It never leads, but it follows even a single voter.
+            return MemoryBudget.fit(bytes, payloadBytesMax, Math.max(2, listed), fixed);
+        }
+        return dynamicMembership
+                ? MemoryBudget.fitDynamic(bytes, payloadBytesMax, listed, fixed)
+                : MemoryBudget.fit(bytes, payloadBytesMax, Math.max(1, listed), fixed);
     }
 
     private SortedMap<PeerId, PeerAddress> checkPeers(List<String> problems) {

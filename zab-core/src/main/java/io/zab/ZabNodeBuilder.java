@@ -218,8 +218,10 @@ public final class ZabNodeBuilder {
      *
      * <p>The node shrinks its buffers and the default {@link #outstandingMax} until their worst case fits. It never
      * grows them beyond their full size. The budget does not cover state machines, their results or their snapshots.
-     * Nor does it cover observers, each of which can take up to 8 MiB more on the leader with the default limits. Nodes
-     * of one cluster may have different budgets.
+     * Nodes of one cluster may have different budgets.
+     *
+     * <p>With {@link #dynamicMembership()}, the node sizes its buffers for nine voters in a third of the budget. As the
+     * leader, it admits only as many observers and new voters as fit into the whole budget.
      *
      * @param bytes the budget. Its minimum depends on {@link #payloadBytesMax} and the number of peers, and
      *     {@link #start()} reports it if the budget is too small

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * session.
  */
 final class ObserverAdmission {
+    /** Dial-only nodes leave memory for this many listening ones, so that they cannot prevent a voter change. */
+    private static final int NEW_VOTERS_RESERVE = 2;
+
     private final PeerContext context;
     private final LeaderSessions sessions;
 
@@ -37,10 +40,18 @@ final class ObserverAdmission {
         long observers = sessions.all().stream()
                 .filter(session -> session != sessions.own() && sessions.isObserver(session))
                 .count();
-        return observers < PeerSettings.OBSERVERS_MAX
+        if (observers >= PeerSettings.OBSERVERS_MAX) {
+            return "the leader already serves " + PeerSettings.OBSERVERS_MAX
+                    + " observers, which is the limit. Stop one of them, or run a second cluster";
+        }
+        // Voters are never refused, so those that are down keep their share.
+        long followers = observers + context.membership().ids().size() - 1;
+        return followers + (link.listens ? 0 : NEW_VOTERS_RESERVE)
+                        < context.settings.limits().followersMax()
                 ? null
-                : "the leader already serves " + PeerSettings.OBSERVERS_MAX
-                        + " observers, which is the limit. Stop one of them, or run a second cluster";
+                : "the leader serves " + observers
+                        + " observers and has no memory for another. Increase the heap (-Xmx)"
+                        + " or the memoryBudget(...) of the voters, or stop an observer";
     }
 
     /** Offers the established epoch to a dial-only node. The leader never gives up its epoch for one. */

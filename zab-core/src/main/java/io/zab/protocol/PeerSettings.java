@@ -107,6 +107,8 @@ public record PeerSettings(
      * @param batchOverheadBytes the heap that holding one batch takes in addition to its bytes
      * @param catchUpLogBytes the most log retained for a lagging receiver, in addition to the length of its snapshot. A
      *     receiver that is slower than the log grows never catches up and must not fill this disk
+     * @param followersMax the most other voters and observers whose buffers fit into a leader's memory. Only observers
+     *     are refused for it, and every new voter starts as one
      */
     public record Limits(
             int batchBytesMax,
@@ -120,7 +122,8 @@ public record PeerSettings(
             int batchRecordsMax,
             long epochRecordsMax,
             int batchOverheadBytes,
-            long catchUpLogBytes) {
+            long catchUpLogBytes,
+            int followersMax) {
         private static final long COUNTERS_LEFT = 1 << 20;
         private static final int CATCH_UP_WINDOWS = 32;
         private static final int OBSERVER_DIVISOR = 8;
@@ -150,7 +153,8 @@ public record PeerSettings(
                     batchRecordsMax,
                     epochRecordsMax,
                     0,
-                    CATCH_UP_WINDOWS * followerWindowBytes);
+                    CATCH_UP_WINDOWS * followerWindowBytes,
+                    Integer.MAX_VALUE);
         }
 
         /**

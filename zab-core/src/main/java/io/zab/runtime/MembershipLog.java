@@ -2,10 +2,11 @@ package io.zab.runtime;
 
 import io.zab.PeerAddress;
 import io.zab.PeerId;
-import io.zab.Role;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
+import java.util.HashSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Logs changes of the voters and of this node's part in them, and warns of risky ones. Protocol thread. */
@@ -13,8 +14,8 @@ final class MembershipLog {
     private final NodeConfig config;
     private final NodeLog log;
     private Set<PeerId> loggedVoters = Set.of();
-    /** The most observers that were checked against the heap. */
-    private int observersChecked;
+    /** The listed peers that this process has seen as voters. */
+    private final Set<PeerId> onceVoters = new HashSet<>();
 
     MembershipLog(NodeConfig config, NodeLog log) {
         this.config = config;
@@ -33,15 +34,6 @@ final class MembershipLog {
         if (!members.voters().equals(loggedVoters)) {
             loggedVoters = members.voters();
             logVoters(members.voters());
-        }
-        int observers = members.observers().size();
-        if (status.role() == Role.LEADING && observers > observersChecked) {
-            String warning = config.memory()
-                    .checkObservers(observers, Runtime.getRuntime().maxMemory());
-            observersChecked = warning == null ? observers : Integer.MAX_VALUE;
-            if (warning != null) {
-                log.warn(warning, null);
-            }
         }
     }
 
@@ -68,15 +60,32 @@ final class MembershipLog {
                             + (voters.size() - 1) + ". Add or remove one voter",
                     null);
         }
-        // A listening node that does not vote is about to be added or stopped, so its list differs on purpose.
-        Set<PeerId> listed = config.addresses().keySet();
-        if (!listed.equals(voters) && (votes || !listed.contains(config.self()))) {
-            log.warn(
-                    "peers(...) lists " + listed + ", but the voters are " + voters
-                            + ". Before the next start, set it to "
-                            + voters.stream().map(this::entry).collect(Collectors.joining(",")),
-                    null);
+        String memory = votes ? config.memory().checkVoters(voters.size()) : null;
+        if (memory != null) {
+            log.warn(memory, null);
         }
+        Set<PeerId> listed = config.addresses().keySet();
+        voters.stream().filter(listed::contains).forEach(onceVoters::add);
+        // A listening node that does not vote is about to be added or stopped, so its list differs on purpose.
+        if (!listed.equals(voters) && (votes || !listed.contains(config.self()))) {
+            log.warn("peers(...) lists " + listed + ", but the voters are " + voters + advise(listed, voters), null);
+        }
+    }
+
+    /** A listed peer that was never seen to vote may be about to, for example after a restore. It stays in the list. */
+    private String advise(Set<PeerId> listed, Set<PeerId> voters) {
+        Set<PeerId> expected = new TreeSet<>(listed);
+        expected.removeAll(onceVoters);
+        Set<PeerId> wanted = new TreeSet<>(voters);
+        wanted.addAll(expected);
+        String advice = wanted.equals(listed)
+                ? ""
+                : ". Before the next start, set it to "
+                        + wanted.stream().map(this::entry).collect(Collectors.joining(","));
+        return expected.isEmpty()
+                ? advice
+                : advice + ". If " + expected
+                        + " are meant to vote, add them with a voter change. Otherwise remove them from the list";
     }
 
     private String entry(PeerId voter) {

@@ -10,6 +10,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Limits never exceed their full size, however large the budget. A follower relies on that: its leader chooses the
  * follower window and the forward credit, so every node reserves heap for both at full size.
+ *
+ * <p>A node whose cluster can grow sizes its limits for the most voters and for a part of its budget. The limits then
+ * never have to change. As a leader, it admits observers while their worst case fits into the rest.
  */
 public final class MemoryBudget {
     /** The limits for a node's outstanding requests. */
@@ -42,6 +45,12 @@ public final class MemoryBudget {
     /** The log's write buffer, and the buffers for reading the log and for writing and reading a snapshot. */
     private static final int STORAGE_BYTES = 3 * MIB;
 
+    /** With dynamic membership, the most voters get one part in this many of the budget. */
+    private static final int VOTERS_SHARE = 3;
+
+    /** With dynamic membership, even a single voter needs the memory to grow to this size. */
+    private static final int DYNAMIC_PEERS_MIN = 3;
+
     private final long budgetBytes;
     private final int payloadBytesMax;
     private final int peers;
@@ -71,6 +80,18 @@ public final class MemoryBudget {
         }
     }
 
+    /** Like {@link #fit}, for a node that may lead observers and more voters than it lists. */
+    public static MemoryBudget fitDynamic(
+            long budgetBytes, int payloadBytesMax, int peers, @Nullable Outstanding fixed) {
+        int most = Math.max(peers, PeerSettings.VOTERS_MAX);
+        // Fixed request limits do not shrink, so they are taken out before the budget is divided.
+        long fixedBytes =
+                fixed == null ? 0 : new MemoryBudget(0, payloadBytesMax, most, fixed, SCALE_MIN).requestBytes();
+        long share = fixedBytes + (budgetBytes - fixedBytes) / VOTERS_SHARE;
+        int scale = fit(share, payloadBytesMax, most, fixed).scale;
+        return new MemoryBudget(budgetBytes, payloadBytesMax, Math.max(peers, DYNAMIC_PEERS_MIN), fixed, scale);
+    }
+
     /** Returns the limits for outstanding requests. They admit at least one payload of the maximum size. */
     public Outstanding outstanding() {
         if (fixed != null) {
@@ -83,6 +104,10 @@ public final class MemoryBudget {
 
     /** Returns the protocol's limits. One that is smaller than a batch still lets one batch pass at a time. */
     PeerSettings.Limits limits() {
+        return limits(followersMax());
+    }
+
+    private PeerSettings.Limits limits(int followersMax) {
         return new PeerSettings.Limits(
                 FULL.batchBytesMax(),
                 scaled(FULL.historyCacheBytes()),
@@ -95,14 +120,19 @@ public final class MemoryBudget {
                 FULL.batchRecordsMax(),
                 FULL.epochRecordsMax(),
                 BATCH_OVERHEAD_BYTES,
-                FULL.catchUpLogBytes() / FULL.followerWindowBytes() * full(FULL.followerWindowBytes()));
+                FULL.catchUpLogBytes() / FULL.followerWindowBytes() * full(FULL.followerWindowBytes()),
+                followersMax);
     }
 
     /** Returns the most heap that the node's buffers take with these limits, as a leader or as a follower. */
     long worstCaseBytes() {
-        PeerSettings.Limits limits = limits();
-        Outstanding outstanding = outstanding();
-        long requests = Math.min(outstanding.bytes(), (long) outstanding.requests() * payloadBytesMax);
+        return worstCaseBytes(peers - 1, 0);
+    }
+
+    /** Returns the same for a given number of other voters and of observers. */
+    long worstCaseBytes(int followers, int observers) {
+        PeerSettings.Limits limits = limits(0);
+        long requests = outstandingBytes();
         // A limit is checked before a batch is added, so it is exceeded by at most one batch or one log read.
         long excess = largestBatch();
         // The apply thread releases its batches together, by which time the window may have filled again.
@@ -111,16 +141,39 @@ public final class MemoryBudget {
         // The cache and the undurable and uncommitted batches are all tails of the log, so only the longest counts.
         long leaderTail = Math.max(limits.historyCacheBytes(), limits.uncommittedBytes()) + excess;
         long perFollower = limits.followerWindowBytes() + excess + limits.forwardCreditBytes();
+        // A request that is larger than an observer's whole credit passes on its own.
+        long perObserver = limits.observerWindowBytes() + excess + Math.max(excess, limits.observerCreditBytes());
         // The leader copies its own requests into a block and then into the batch.
-        long leading = leaderTail + (peers - 1) * perFollower + excess;
+        long leading = leaderTail + followers * perFollower + observers * perObserver + excess;
 
         long followerTail = Math.max(limits.historyCacheBytes(), full(FULL.followerWindowBytes()) + excess);
         long forwarding = Math.min(requests, full(FULL.forwardCreditBytes()));
-        long following = peers == 1 ? 0 : followerTail + forwarding;
+        long following = followers == 0 ? 0 : followerTail + forwarding;
 
-        return ARRAY_FACTOR * (requests + applying + Math.max(leading, following))
-                + (long) PERMIT_OVERHEAD_BYTES * outstanding.requests()
-                + STORAGE_BYTES;
+        return requestBytes() + ARRAY_FACTOR * (applying + Math.max(leading, following)) + STORAGE_BYTES;
+    }
+
+    private long outstandingBytes() {
+        return Math.min(outstanding().bytes(), (long) outstanding().requests() * payloadBytesMax);
+    }
+
+    private long requestBytes() {
+        return ARRAY_FACTOR * outstandingBytes()
+                + (long) PERMIT_OVERHEAD_BYTES * outstanding().requests();
+    }
+
+    /** Returns how many other nodes a leader can serve within the budget, even if as many as possible become voters. */
+    private int followersMax() {
+        int votersMax = Math.max(peers, PeerSettings.VOTERS_MAX) - 1;
+        int count = peers - 1;
+        while (count < votersMax + PeerSettings.OBSERVERS_MAX) {
+            int voters = Math.min(count + 1, votersMax);
+            if (worstCaseBytes(voters, count + 1 - voters) > budgetBytes) {
+                return count;
+            }
+            count++;
+        }
+        return Integer.MAX_VALUE;
     }
 
     /** Adds an error to {@code problems} if even the smallest limits exceed the budget. */
@@ -147,17 +200,15 @@ public final class MemoryBudget {
         }
     }
 
-    /** Returns a warning if a leader's buffers can outgrow the heap with this many observers, or null. */
+    /** Returns a warning if a larger leader has added more voters than this node could lead within its budget, or null. */
     @Nullable
-    String checkObservers(int observers, long heapBytes) {
-        PeerSettings.Limits limits = limits();
-        long each = ARRAY_FACTOR * (limits.observerWindowBytes() + limits.observerCreditBytes() + 2 * largestBatch());
-        long needed = worstCaseBytes() + observers * each;
-        return needed <= heapBytes
+    String checkVoters(int voters) {
+        long needed = worstCaseBytes(voters - 1, 0);
+        return voters <= peers || needed <= budgetBytes
                 ? null
-                : "if all " + observers + " observers are slow and busy at once, this leader's buffers can take "
-                        + needed / MIB + " MiB, but the heap is " + heapBytes / MIB
-                        + " MiB. Increase the heap (-Xmx) of the voters, or lower their memoryBudget(...)";
+                : "as the leader of " + voters + " voters, this node's buffers can take " + needed / MIB
+                        + " MiB, but the memory budget is " + budgetBytes / MIB
+                        + " MiB. Increase the heap (-Xmx) or correct memoryBudget(...)";
     }
 
     /** An upper bound for one batch, including its headers and overhead. */

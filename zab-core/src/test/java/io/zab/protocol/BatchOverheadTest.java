@@ -29,7 +29,7 @@ class BatchOverheadTest {
 
     private static OnePeer leader(long cache, long window, long undurable, long uncommitted) {
         PeerSettings.Limits limits = new PeerSettings.Limits(
-                1 << 20, cache, window, WIDE, undurable, uncommitted, WIDE, 100, 4096, 1_000_000, OVERHEAD, WIDE);
+                1 << 20, cache, window, WIDE, undurable, uncommitted, WIDE, 100, 4096, 1_000_000, OVERHEAD, WIDE, 2);
         OnePeer peer = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"), limits);
         peer.established(range("1:5"), 1, 2).durable().ops.clear();
         peer.sent.clear();

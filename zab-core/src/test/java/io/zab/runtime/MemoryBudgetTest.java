@@ -3,6 +3,9 @@ package io.zab.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
+import io.zab.VoterChange;
+import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
 import io.zab.message.RequestBlock;
 import io.zab.protocol.PeerSettings;
 import java.time.Duration;
@@ -12,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
 class MemoryBudgetTest {
@@ -100,11 +105,68 @@ class MemoryBudgetTest {
     }
 
     @Test
-    void leaderWarnsOnlyIfItsObserversCanOutgrowTheHeap() {
-        MemoryBudget full = MemoryBudget.fit(Long.MAX_VALUE, 1 << 20, 3, null);
-        long heap = full.worstCaseBytes() + (81L << 20);
+    void leaderAdmitsOnlyTheObserversThatFitItsBudgetAndStillGrows() {
+        try (TestCluster cluster = new TestCluster("small", 3)) {
+            cluster.start(
+                    1, builder -> builder.dynamicMembership().peers("1=a:1").memoryBudget(48 * MIB));
+            cluster.leader();
+            List<ZabNode> observers = new ArrayList<>();
+            for (int id = 101; id <= 108; id++) {
+                observers.add(cluster.start(id, builder -> builder.observer().peers("1=a:1")));
+            }
+            cluster.await(
+                    "every observer to be admitted or refused",
+                    () -> observers.stream()
+                            .map(ZabNode::status)
+                            .allMatch(status -> status.ready()
+                                    || String.valueOf(status.missing()).contains("memoryBudget")));
+            assertThat(observers).filteredOn(node -> node.status().ready()).hasSizeBetween(1, 4);
 
-        assertThat(full.checkObservers(10, heap)).isNull();
-        assertThat(full.checkObservers(11, heap)).contains("11 observers", "-Xmx");
+            cluster.start(2, ZabNodeBuilder::dynamicMembership);
+            cluster.start(3, ZabNodeBuilder::dynamicMembership);
+
+            VoterChange growth = VoterChange.create().add(2, 3).settingsUpdated();
+            assertThat(cluster.node(1)
+                            .admin()
+                            .change(growth, Duration.ofSeconds(30))
+                            .join()
+                            .voters())
+                    .hasSize(3);
+        }
+    }
+
+    @Test
+    void dynamicLeaderFitsEveryMixOfVotersAndObserversThatItAdmits() {
+        for (int payload : List.of(1, MIB, 16 * MIB)) {
+            long minimum = MemoryBudget.fit(0, payload, 3, null).worstCaseBytes();
+            for (long budget = minimum; budget < 8192L * MIB; budget += budget / 3) {
+                MemoryBudget memory = MemoryBudget.fitDynamic(budget, payload, 1, null);
+                int followers = memory.limits().followersMax();
+
+                assertThat(followers).isGreaterThanOrEqualTo(2);
+                for (int voters = 0; voters <= Math.min(8, followers); voters++) {
+                    int observers = Math.min(followers - voters, PeerSettings.OBSERVERS_MAX);
+                    assertThat(memory.worstCaseBytes(voters, observers)).isLessThanOrEqualTo(budget);
+                }
+            }
+        }
+    }
+
+    /** The figures in the configuration reference, for three voters. */
+    @ParameterizedTest
+    @CsvSource({"64, 5", "128, 21", "256, 44", "512, 80", "1024, 128"})
+    void budgetLimitsTheObservers(long budgetMib, int observers) {
+        int followers =
+                MemoryBudget.fitDynamic(budgetMib * MIB, MIB, 3, null).limits().followersMax();
+
+        assertThat(Math.min(followers - 4, PeerSettings.OBSERVERS_MAX)).isEqualTo(observers);
+    }
+
+    @Test
+    void voterWarnsIfAnotherLeaderHasGrownTheClusterBeyondItsBudget() {
+        MemoryBudget small = MemoryBudget.fitDynamic(48 * MIB, MIB, 3, null);
+
+        assertThat(small.checkVoters(5)).isNull();
+        assertThat(small.checkVoters(9)).contains("9 voters", "-Xmx");
     }
 }

@@ -80,6 +80,36 @@ class NodeLogTest {
     }
 
     @Test
+    void voterIsToldToDropOnlyTheListedPeersThatWereRemoved() {
+        try (TestCluster cluster = new TestCluster("growing", 2)) {
+            cluster.start(1, builder -> builder.dynamicMembership().peers("1=a:7400"));
+            cluster.leader();
+            cluster.close(1);
+            cluster.start(1, ZabNodeBuilder::dynamicMembership);
+
+            cluster.await("the advice", () -> lines.stream().anyMatch(line -> line.contains("peers(...) lists")));
+            assertThat(lines)
+                    .filteredOn(line -> line.contains("peers(...) lists"))
+                    .containsExactly(
+                            "WARN [growing/1] peers(...) lists [1, 2], but the voters are [1]. If [2] are meant"
+                                    + " to vote, add them with a voter change. Otherwise remove them from the list");
+
+            cluster.start(2, ZabNodeBuilder::dynamicMembership);
+            for (VoterChange change :
+                    List.of(VoterChange.create().add(2), VoterChange.create().remove(2))) {
+                cluster.node(cluster.leader())
+                        .admin()
+                        .change(change, Duration.ofSeconds(30))
+                        .join();
+            }
+            cluster.await(
+                    "the advice after the removal",
+                    () -> lines.contains("WARN [growing/1] peers(...) lists [1, 2], but the voters are [1]. Before the"
+                            + " next start, set it to 1=memory-1:1"));
+        }
+    }
+
+    @Test
     void unreadyNodeLogsReasonEverySecond() {
         try (TestCluster cluster = new TestCluster("waiting", 3)) {
             cluster.start(2);
