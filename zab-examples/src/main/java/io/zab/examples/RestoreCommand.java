@@ -48,8 +48,8 @@ final class RestoreCommand extends Command {
             names = "--epoch-above",
             paramLabel = "EPOCH",
             defaultValue = "0",
-            description = "The highest epoch that any earlier cluster has used. Needed only if the clock is unreliable"
-                    + " or an earlier restore was ahead of it.")
+            description = "The highest epoch that any earlier cluster has used. Needed if the clock is unreliable, an"
+                    + " earlier restore was ahead of it, or the backup's cluster was restored in the last three hours.")
     private long epochAbove;
 
     RestoreCommand(Terminal terminal) {
