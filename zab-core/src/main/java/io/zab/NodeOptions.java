@@ -93,9 +93,12 @@ final class NodeOptions {
         MemoryBudget.Outstanding explicit =
                 outstandingMaxSet ? new MemoryBudget.Outstanding(outstandingRequestsMax, outstandingBytesMax) : null;
         int level = dynamicMembership || observer ? 2 : 1;
-        MemoryBudget memory = memoryBudget == null
-                ? fitMemory(Runtime.getRuntime().maxMemory() / 2, addresses.size(), null)
-                : fitMemory(memoryBudget, addresses.size(), explicit);
+        long budget = memoryBudget == null ? Runtime.getRuntime().maxMemory() / 2 : memoryBudget;
+        MemoryBudget.Outstanding fixed = memoryBudget == null ? null : explicit;
+        // An observer never leads, but it follows even a single voter.
+        MemoryBudget memory = dynamicMembership && !observer
+                ? MemoryBudget.fitDynamic(budget, payloadBytesMax, addresses.size(), fixed)
+                : MemoryBudget.fit(budget, payloadBytesMax, Math.max(observer ? 2 : 1, addresses.size()), fixed);
         if (memoryBudget != null && problems.size() == before) {
             memory.check(problems);
         }
@@ -145,16 +148,6 @@ final class NodeOptions {
                 specs,
                 level,
                 id == null);
-    }
-
-    private MemoryBudget fitMemory(long bytes, int listed, MemoryBudget.@Nullable Outstanding fixed) {
-        if (observer) {
-            // It never leads, but it follows even a single voter.
-            return MemoryBudget.fit(bytes, payloadBytesMax, Math.max(2, listed), fixed);
-        }
-        return dynamicMembership
-                ? MemoryBudget.fitDynamic(bytes, payloadBytesMax, listed, fixed)
-                : MemoryBudget.fit(bytes, payloadBytesMax, Math.max(1, listed), fixed);
     }
 
     private SortedMap<PeerId, PeerAddress> checkPeers(List<String> problems) {
