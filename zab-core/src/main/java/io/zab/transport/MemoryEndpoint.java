@@ -23,7 +23,7 @@ final class MemoryEndpoint implements Endpoint {
     /** The peers whose addresses this one knows: listed or learned. Guarded by the network's lock. */
     final SortedSet<PeerId> others;
 
-    private final InMemoryNetwork network;
+    private final MemorySwitch network;
     private final LinkListener listener;
     private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -37,7 +37,7 @@ final class MemoryEndpoint implements Endpoint {
     private boolean closeFinished;
 
     MemoryEndpoint(
-            InMemoryNetwork network,
+            MemorySwitch network,
             PeerId peer,
             Supplier<Hello> hello,
             SortedSet<PeerId> others,

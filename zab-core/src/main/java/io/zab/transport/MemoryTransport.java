@@ -12,11 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link Transport} on an {@link InMemoryNetwork}, for one peer or, without an id, for any. */
 final class MemoryTransport implements Transport {
-    private final InMemoryNetwork network;
+    private final MemorySwitch network;
     private final @Nullable PeerId peer;
     private final List<MemoryEndpoint> opened = new CopyOnWriteArrayList<>();
 
-    MemoryTransport(InMemoryNetwork network, @Nullable PeerId peer) {
+    MemoryTransport(MemorySwitch network, @Nullable PeerId peer) {
         this.network = network;
         this.peer = peer;
     }
