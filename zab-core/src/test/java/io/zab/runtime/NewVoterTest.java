@@ -143,6 +143,16 @@ class NewVoterTest {
     }
 
     @Test
+    void announcementsPassEvenTheSmallestPayloadLimit() {
+        cluster.start(
+                1, builder -> builder.dynamicMembership().payloadBytesMax(1).peers("1=a:1"));
+        cluster.start(2, builder -> builder.dynamicMembership().payloadBytesMax(1));
+        cluster.start(3, builder -> builder.dynamicMembership().payloadBytesMax(1));
+
+        assertThat(change(GROWTH, LONG).join().voters()).hasSize(3);
+    }
+
+    @Test
     void addedVotersHoldUpAnUpgradeButAnObserverDoesNot() throws Exception {
         cluster.start(1, builder -> withSum(builder.peers("1=a:1"), 1));
         cluster.start(2, builder -> withSum(builder, 1));
