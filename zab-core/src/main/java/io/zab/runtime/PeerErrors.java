@@ -25,6 +25,9 @@ final class PeerErrors {
 
     private @Nullable String unidentifiedError;
 
+    /** The other voters, as of the last published status. */
+    private List<PeerStatus.Other> voters = List.of();
+
     /** On a leader: the peers that it rejected and that have not had a session since. */
     private final Map<PeerId, Rejected> rejections = new TreeMap<>();
 
@@ -36,13 +39,22 @@ final class PeerErrors {
         if (peer == null) {
             unidentifiedError = reason;
         } else if (!linked.contains(peer)) {
-            links.put(peer, reason);
+            recordLinkError(peer, reason);
         }
     }
 
     synchronized void recordLinkDown(PeerId peer, String reason) {
         linked.remove(peer);
+        recordLinkError(peer, reason);
+    }
+
+    private void recordLinkError(PeerId peer, String reason) {
         links.put(peer, reason);
+        if (links.size() > STRANGERS_MAX) {
+            List<PeerId> strangers =
+                    links.keySet().stream().filter(id -> !isVoter(id)).toList();
+            strangers.subList(0, Math.max(0, strangers.size() - STRANGERS_MAX)).forEach(links::remove);
+        }
     }
 
     synchronized void forget(PeerId peer) {
@@ -62,23 +74,19 @@ final class PeerErrors {
 
     /** Drops stale errors. Only a leader rejects peers, and a peer that has acknowledged a record has a session. */
     synchronized void dropStale(PeerStatus self) {
-        if (links.size() > STRANGERS_MAX) {
-            List<PeerId> strangers =
-                    links.keySet().stream().filter(id -> !isVoter(id, self)).toList();
-            strangers.subList(0, Math.max(0, strangers.size() - STRANGERS_MAX)).forEach(links::remove);
-        }
+        voters = self.peers();
         if (self.role() != Role.LEADING) {
             rejections.clear();
         } else if (!rejections.isEmpty()) {
             self.peers().stream()
                     .filter(other -> other.acknowledged() != null)
                     .forEach(other -> rejections.remove(other.peer()));
-            rejections.keySet().removeIf(id -> !isVoter(id, self));
+            rejections.keySet().removeIf(id -> !isVoter(id));
         }
     }
 
-    private static boolean isVoter(PeerId id, PeerStatus self) {
-        return self.peers().stream().anyMatch(other -> other.peer().equals(id));
+    private boolean isVoter(PeerId id) {
+        return voters.stream().anyMatch(other -> other.peer().equals(id));
     }
 
     /** Returns the peer's rejection and connection error, or null. Both apply if a rejected peer then stops. */
