@@ -8,7 +8,6 @@ import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.protocol.DriverControl;
-import io.zab.transport.InMemoryNetwork;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
@@ -108,7 +107,8 @@ class ObserverChurnTest {
             for (Object each : all) {
                 add(open, each, reference.field);
             }
-        } else if (!(target instanceof TestCluster.Recorder || target instanceof InMemoryNetwork)) {
+        } else if (!(target instanceof TestCluster.Recorder
+                || target.getClass().getSimpleName().equals("MemorySwitch"))) {
             // Those two lead to the other nodes.
             for (Class<?> type = target.getClass(); type.getName().startsWith("io.zab."); type = type.getSuperclass()) {
                 for (Field field : type.getDeclaredFields()) {
