@@ -88,7 +88,7 @@ final class StatusCommand extends ClientCommand {
                     change.get("reason"),
                     change.get("epoch"),
                     change.get("lastZxid"),
-                    change.get("detail"));
+                    OptionNames.translate(String.valueOf(change.get("detail"))));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.zab.examples;
 
+import static io.zab.examples.CommandRun.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Backups;
@@ -20,7 +21,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -91,16 +91,9 @@ class BackupCommandsTest {
         }
     }
 
-    private static CommandRun run(int status, Object... arguments) throws Exception {
-        CommandRun run =
-                new CommandRun(Arrays.stream(arguments).map(String::valueOf).toArray(String[]::new));
-        assertThat(run.status()).as(run::err).isEqualTo(status);
-        return run;
-    }
-
     /** The epoch is ahead of the clock, so that the restore does not wait. */
     private CommandRun restore(int status, Path file, String name, Object zxid) throws Exception {
-        return run(
+        return expect(
                 status,
                 "restore",
                 "--from",
@@ -124,18 +117,18 @@ class BackupCommandsTest {
             old.put("large", 700_000);
             old.put("small", 3);
             digest = old.digest();
-            CommandRun backup = run(0, "backup", "--server", old.port, "--out", out.resolve("online"), "--json");
+            CommandRun backup = expect(0, "backup", "--server", old.port, "--out", out.resolve("online"), "--json");
             assertThat(JsonReader.parseObject(backup.out()))
                     .containsEntry("zxid", Backups.verify(out.resolve("online")).toString());
             assertThat(temporary).isEmptyDirectory();
-            assertThat(run(1, "backup", "--server", old.port, "--out", out.resolve("online"))
+            assertThat(expect(1, "backup", "--server", old.port, "--out", out.resolve("online"))
                             .err())
                     .contains("already exists");
-            assertThat(run(4, "salvage", "--data", root.resolve("old"), "--out", out.resolve("salvaged"))
+            assertThat(expect(4, "salvage", "--data", root.resolve("old"), "--out", out.resolve("salvaged"))
                             .err())
                     .contains("in use");
         }
-        run(0, "salvage", "--data", root.resolve("old"), "--out", out.resolve("salvaged"));
+        expect(0, "salvage", "--data", root.resolve("old"), "--out", out.resolve("salvaged"));
 
         for (String name : new String[] {"online", "salvaged"}) {
             Object zxid = Backups.verify(out.resolve(name));
@@ -151,11 +144,11 @@ class BackupCommandsTest {
     void restoreNeedsTheRightConfirmation() throws Exception {
         Path file = out.resolve("backup");
         try (Served old = new Served("old")) {
-            run(0, "backup", "--server", old.port, "--out", file);
+            expect(0, "backup", "--server", old.port, "--out", file);
         }
         Object zxid = Backups.verify(file);
 
-        assertThat(run(2, "restore", "--from", file, "--data", root.resolve("new"), "--name", "new", "--id", 1)
+        assertThat(expect(2, "restore", "--from", file, "--data", root.resolve("new"), "--name", "new", "--id", 1)
                         .err())
                 .contains("is lost", "--accept-loss-after " + zxid);
         assertThat(restore(1, file, "new", "9:9").err()).contains("confirm with " + zxid);
@@ -169,7 +162,7 @@ class BackupCommandsTest {
         try (KvServer other = server()) {
             other.serve((request, threads) -> CompletableFuture.completedFuture(KvReply.json(200, "not a backup")));
 
-            assertThat(run(1, "backup", "--server", other.address().getPort(), "--out", out.resolve("backup"))
+            assertThat(expect(1, "backup", "--server", other.address().getPort(), "--out", out.resolve("backup"))
                             .err())
                     .contains("not a complete backup");
         }
@@ -204,7 +197,7 @@ class BackupCommandsTest {
             RawClient.await("the end of the request", () -> node.server.inFlight() == 0);
 
             assertThat(temporary).isEmptyDirectory();
-            run(0, "backup", "--server", node.port, "--out", out.resolve("backup"));
+            expect(0, "backup", "--server", node.port, "--out", out.resolve("backup"));
         }
     }
 }

@@ -1,20 +1,23 @@
 package io.zab.examples;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 /** One command of the program, running on its own thread in this JVM. */
-final class CommandRun {
+public final class CommandRun {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final FutureTask<Integer> status;
     private final Thread thread;
     private volatile boolean outputClosed;
 
-    CommandRun(String... arguments) {
+    public CommandRun(String... arguments) {
         PrintStream results = new PrintStream(out, true, StandardCharsets.UTF_8) {
             @Override
             public boolean checkError() {
@@ -28,8 +31,16 @@ final class CommandRun {
         thread.start();
     }
 
+    /** Runs a command to its end, and checks its exit status. */
+    public static CommandRun expect(int status, Object... arguments) throws Exception {
+        CommandRun run =
+                new CommandRun(Arrays.stream(arguments).map(String::valueOf).toArray(String[]::new));
+        assertThat(run.status()).as(run::err).isEqualTo(status);
+        return run;
+    }
+
     /** Waits for the exit status. */
-    int status() throws Exception {
+    public int status() throws Exception {
         return status.get(120, TimeUnit.SECONDS);
     }
 
@@ -48,11 +59,11 @@ final class CommandRun {
         outputClosed = true;
     }
 
-    String out() {
+    public String out() {
         return out.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
     }
 
-    String err() {
+    public String err() {
         return err.toString(StandardCharsets.UTF_8);
     }
 }

@@ -23,12 +23,12 @@ final class NodeProcess {
     private static final long CLOSE_SECONDS = 10;
 
     private final int id;
-    private final String cluster;
     private final Path directory;
     private final URI http;
     private final AtomicInteger kills = new AtomicInteger();
     private final List<String> wrapper;
     private final Map<Long, Instant> signalled = new ConcurrentHashMap<>();
+    private List<String> membership;
     private List<String> options = List.of();
     private List<String> tlsOptions = List.of();
     private volatile boolean doomed;
@@ -47,7 +47,7 @@ final class NodeProcess {
      */
     NodeProcess(int id, String cluster, Path directory, URI http, List<String> wrapper) {
         this.id = id;
-        this.cluster = cluster;
+        this.membership = List.of("--id", "" + id, "--cluster", cluster, "--name", "demo");
         this.directory = directory;
         this.http = http;
         this.wrapper = wrapper;
@@ -85,6 +85,16 @@ final class NodeProcess {
         options = List.of("--fast-release", "--ownership-log", ownershipLog().toString());
     }
 
+    /** Returns the options that give the node its id, its peer list and its cluster's name. */
+    List<String> membership() {
+        return membership;
+    }
+
+    /** Replaces the {@link #membership()} options for later starts. */
+    void joinWith(List<String> arguments) {
+        membership = List.copyOf(arguments);
+    }
+
     /** Sets the TLS options of later starts. */
     void secureWith(List<String> arguments) {
         tlsOptions = List.copyOf(arguments);
@@ -120,7 +130,7 @@ final class NodeProcess {
                 classPath,
                 "io.zab.examples.Main",
                 "node"));
-        command.addAll(List.of("--id", "" + id, "--cluster", cluster, "--name", "demo"));
+        command.addAll(membership);
         command.addAll(List.of("--data", directory.resolve("data").toString(), "--http", http.getAuthority()));
         command.addAll(List.of("--until-stdin-closes", "--log", "info"));
         command.addAll(options);

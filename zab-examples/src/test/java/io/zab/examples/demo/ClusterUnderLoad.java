@@ -7,39 +7,84 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
-/** Three node processes that are restarted while clients write through every node. */
+/** Node processes that are restarted, added and removed while clients write through every node. */
 final class ClusterUnderLoad implements AutoCloseable {
     static final Duration DEADLINE = Duration.ofSeconds(60);
     static final String CURRENT = System.getProperty("java.class.path");
 
     private static final int WRITES_PER_STEP = 50;
 
+    private record Load(Writer writer, Thread thread) {}
+
     final KvClient client = new KvClient();
+    final Ledger ledger = new Ledger();
 
-    private final Ledger ledger = new Ledger();
-    private final List<Writer> writers = new ArrayList<>();
-    private final List<Thread> threads = new ArrayList<>();
-    private final DemoCluster cluster;
+    private final Map<NodeProcess, Load> loads = new HashMap<>();
+    private final List<NodeProcess> nodes = new ArrayList<>();
+    private final DemoCluster cluster = new DemoCluster(nodes, client);
+    private final Throttle throttle = new Throttle(Duration.ofMillis(200));
 
+    /** Prepares three nodes. */
     ClusterUnderLoad(Path directory) throws IOException {
-        cluster = DemoCluster.prepare(3, directory, client);
+        nodes.addAll(DemoCluster.prepare(3, directory, client).nodes());
+    }
+
+    /** Creates a cluster without nodes. */
+    ClusterUnderLoad() {}
+
+    /** Slows the writers until all nodes are ready again, which leaves a starting JVM some CPU time. */
+    void throttleForStart() {
+        throttle.engage();
     }
 
     /** Starts all nodes from a class path, and then the writers. */
     void start(String classPath) throws Exception {
-        for (NodeProcess node : cluster.nodes()) {
+        for (NodeProcess node : nodes) {
             node.start(classPath);
         }
-        cluster.awaitAllReady(DEADLINE);
-        startWriters();
+        awaitReadyAndLoad();
+    }
+
+    /** Starts a further node without waiting for it. */
+    void add(NodeProcess node) throws IOException {
+        throttleForStart();
+        include(node);
+        node.start();
+    }
+
+    /** Adds a node that is already running. */
+    void include(NodeProcess node) {
+        nodes.add(node);
+    }
+
+    /** Waits until all nodes are ready, and starts a writer for each node that has none. */
+    void awaitReadyAndLoad() throws Exception {
+        // On an overloaded machine, a JVM that competes with several running nodes takes over a minute to start.
+        cluster.awaitAllReady(DEADLINE.multipliedBy(3));
+        throttle.release();
+        nodes.forEach(node -> loads.computeIfAbsent(node, this::startWriter));
         awaitProgress();
     }
 
+    /** Stops a node's writer and then the node, for good. */
+    void retire(NodeProcess node) throws Exception {
+        stopWriter(node);
+        node.close();
+        nodes.remove(node);
+    }
+
     List<NodeProcess> nodes() {
-        return cluster.nodes();
+        return List.copyOf(nodes);
+    }
+
+    /** Returns the value of {@code --server} for all nodes. */
+    String servers() {
+        return nodes.stream().map(node -> node.http().toString()).collect(Collectors.joining(","));
     }
 
     Map<String, ?> status(NodeProcess node) throws Exception {
@@ -51,6 +96,10 @@ final class ClusterUnderLoad implements AutoCloseable {
         stopWriters();
         Verdict verdict = Verifier.verify(ledger, finalStates());
         assertThat(verdict.good()).as("%s", verdict).isTrue();
+        assertNoRequestFailed();
+    }
+
+    void assertNoRequestFailed() {
         assertThat(ledger.failed())
                 .as("failed requests: refused %s, unknown %s", ledger.refused(), ledger.unknowns())
                 .isZero();
@@ -58,14 +107,15 @@ final class ClusterUnderLoad implements AutoCloseable {
 
     @Override
     public void close() throws InterruptedException {
-        writers.forEach(Writer::stop);
-        for (NodeProcess node : cluster.nodes()) {
+        loads.values().forEach(load -> load.writer().stop());
+        for (NodeProcess node : nodes) {
             node.kill();
         }
     }
 
     NodeProcess leader() throws InterruptedException {
-        return cluster.node(cluster.awaitAllReady(DEADLINE).id());
+        int id = cluster.awaitAllReady(DEADLINE).id();
+        return nodes.stream().filter(node -> node.id() == id).findFirst().orElseThrow();
     }
 
     /** Restarts a node on its existing data directory, which must still be that of a voting member. */
@@ -73,6 +123,7 @@ final class ClusterUnderLoad implements AutoCloseable {
         node.close();
         node.start(classPath);
         cluster.awaitAllReady(DEADLINE);
+        throttle.release();
         node.serves();
         awaitProgress();
         Map<String, ?> status = status(node);
@@ -84,33 +135,35 @@ final class ClusterUnderLoad implements AutoCloseable {
                 .isEqualTo(true);
     }
 
-    private void startWriters() {
-        for (NodeProcess node : cluster.nodes()) {
-            Writer writer = new Writer(
-                    node.id(),
-                    node.id() - 1,
-                    cluster.nodes(),
-                    client,
-                    ledger,
-                    new FailoverWatch(),
-                    new PauseWatch(),
-                    new Throttle(Duration.ZERO));
-            Thread thread = new Thread(writer, "writer-" + node.id());
-            thread.setDaemon(true);
-            writers.add(writer);
-            threads.add(thread);
-            thread.start();
+    private Load startWriter(NodeProcess node) {
+        Writer writer = new Writer(
+                node.id(),
+                nodes.indexOf(node),
+                nodes(),
+                client,
+                ledger,
+                new FailoverWatch(),
+                new PauseWatch(),
+                throttle);
+        Thread thread = new Thread(writer, "writer-" + node.id());
+        thread.setDaemon(true);
+        thread.start();
+        return new Load(writer, thread);
+    }
+
+    void stopWriters() throws InterruptedException {
+        for (NodeProcess node : List.copyOf(loads.keySet())) {
+            stopWriter(node);
         }
     }
 
-    private void stopWriters() throws InterruptedException {
-        writers.forEach(Writer::stop);
-        for (Thread thread : threads) {
-            thread.join(DEADLINE.toMillis());
-            assertThat(thread.isAlive())
-                    .as("%s is still running", thread.getName())
-                    .isFalse();
-        }
+    private void stopWriter(NodeProcess node) throws InterruptedException {
+        Load load = loads.remove(node);
+        load.writer().stop();
+        load.thread().join(DEADLINE.toMillis());
+        assertThat(load.thread().isAlive())
+                .as("%s is still running", load.thread().getName())
+                .isFalse();
     }
 
     /** Waits until the writers have made progress and every node has served linearizable reads meanwhile. */
@@ -121,7 +174,7 @@ final class ClusterUnderLoad implements AutoCloseable {
             assertThat(deadline - System.nanoTime())
                     .as("time left for %d more writes", WRITES_PER_STEP)
                     .isPositive();
-            for (NodeProcess node : cluster.nodes()) {
+            for (NodeProcess node : nodes) {
                 KvClient.Answer answer = client.get(node.http(), "/kv/absent", DEADLINE);
                 assertThat(answer.status())
                         .as("read at node %d: %s", node.id(), answer.text())
@@ -132,7 +185,7 @@ final class ClusterUnderLoad implements AutoCloseable {
 
     private List<NodeState> finalStates() throws Exception {
         List<NodeState> states = new ArrayList<>();
-        for (NodeProcess node : cluster.nodes()) {
+        for (NodeProcess node : nodes) {
             // A linearizable read returns only after the node has applied every acknowledged write.
             assertThat(client.get(node.http(), "/kv/absent", DEADLINE).status()).isEqualTo(404);
             states.add(NodeState.of(node, client));

@@ -1,14 +1,19 @@
 package io.zab.examples.demo;
 
+import static io.zab.examples.CommandRun.expect;
 import static io.zab.examples.demo.ClusterUnderLoad.CURRENT;
 import static io.zab.examples.demo.ClusterUnderLoad.DEADLINE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.examples.CommandRun;
 import io.zab.examples.compatibility.BaselineRelease;
 import io.zab.examples.kv.KvClient;
+import io.zab.examples.machine.FreePorts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,6 +80,84 @@ class RollingUpgradeTest {
             cluster.awaitProgress();
         }
         cluster.awaitProgress();
+    }
+
+    @Test
+    void observersAndVoterChangesAreRefusedUntilTheLastNodeIsUpgraded(@TempDir Path directory) throws Exception {
+        try (ClusterUnderLoad cluster = new ClusterUnderLoad(directory)) {
+            cluster.start(baseline);
+            String servers = cluster.servers();
+            NodeProcess last = cluster.leader();
+            List<NodeProcess> others = new ArrayList<>(cluster.nodes());
+            others.remove(last);
+            for (NodeProcess node : others) {
+                upgradeToDynamic(cluster, node);
+            }
+            int removed = others.get(0).id();
+            NodeProcess observer = observerOf(last, directory);
+            try {
+                // The old node still leads, unless load has caused an election. The refusals hold in both cases.
+                cluster.throttleForStart();
+                observer.start();
+                assertRefused(cluster, servers, observer, last, removed);
+                // The leader would admit the observer while the old node is down.
+                observer.kill();
+                cluster.throttleForStart();
+                cluster.restart(last, baseline);
+                cluster.throttleForStart();
+                observer.start();
+                assertRefused(cluster, cluster.leader().http().toString(), observer, last, removed);
+
+                upgradeToDynamic(cluster, last);
+                cluster.include(observer);
+                cluster.awaitReadyAndLoad();
+                assertThat(expect(0, "members", "--remove", removed, "--server", servers)
+                                .out())
+                        .containsPattern("observers  " + removed + ",[0-9]{5}");
+                cluster.awaitProgress();
+                expect(0, "members", "--add", removed, "--server", servers);
+                cluster.stopAndVerify();
+            } finally {
+                observer.kill();
+            }
+        }
+    }
+
+    private static void upgradeToDynamic(ClusterUnderLoad cluster, NodeProcess node) throws Exception {
+        node.joinWith(Stream.concat(node.membership().stream(), Stream.of("--dynamic"))
+                .toList());
+        cluster.throttleForStart();
+        cluster.restart(node, CURRENT);
+    }
+
+    private static NodeProcess observerOf(NodeProcess voter, Path directory) throws Exception {
+        String peers = voter.membership().get(voter.membership().indexOf("--cluster") + 1);
+        NodeProcess observer = new NodeProcess(
+                9, peers, directory.resolve("observer"), FreePorts.find(1).get(0));
+        observer.joinWith(List.of("--observer", "--cluster", peers, "--name", "demo"));
+        return observer;
+    }
+
+    private static void assertRefused(
+            ClusterUnderLoad cluster, String servers, NodeProcess observer, NodeProcess old, int removed)
+            throws Exception {
+        assertThat(expect(1, "members", "--remove", removed, "--server", servers)
+                        .err())
+                .contains("Upgrade", "--dynamic");
+
+        // The line that says why the observer is not ready must name the old node and the remedy.
+        Pattern refusal = Pattern.compile("(?m)^ready +no: .*\\b" + old.id() + "\\b.*level 1.*--dynamic");
+        long deadline = System.nanoTime() + DEADLINE.toNanos();
+        for (String status = ""; !refusal.matcher(status).find(); ) {
+            assertThat(status).doesNotContainPattern("ready +yes");
+            assertThat(deadline - System.nanoTime())
+                    .as("time left for the refusal in %s", status)
+                    .isPositive();
+            cluster.awaitProgress();
+            CommandRun run =
+                    new CommandRun("status", "--server", observer.http().toString());
+            status = run.status() == 0 ? run.out() : run.err();
+        }
     }
 
     private static KvClient.Answer offer(ClusterUnderLoad cluster, NodeProcess node) throws Exception {
