@@ -6,6 +6,7 @@ import io.zab.examples.json.JsonReader;
 import io.zab.examples.kv.RawClient;
 import io.zab.examples.machine.FreePorts;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,6 +22,8 @@ import java.util.regex.Pattern;
  */
 final class LocalShell implements AutoCloseable {
     private static final Pattern PORT = Pattern.compile("(?<=^|,|127\\.0\\.0\\.1:)(74|80)[0-9]{2}(?=,|$)");
+    private static final Pattern BLOCK = Pattern.compile("```(\\w*)\\R(.*?)```", Pattern.DOTALL);
+    private static final Pattern VARIABLE = Pattern.compile("\\$([A-Z0-9]+|!)");
     private static final List<String> PATH_OPTIONS =
             List.of("--data", "--out", "--from", "--shared-key", "--ownership-log");
 
@@ -58,6 +61,43 @@ final class LocalShell implements AutoCloseable {
     /** Runs a client command with a generous timeout, and returns its JSON result. */
     Map<String, Object> json(String line) throws Exception {
         return JsonReader.parseObject(run(0, line + " --json --timeout 60000").out());
+    }
+
+    /** Returns the lines of a how-to page's code blocks that have no language. */
+    static List<String> commandsOf(String page) throws IOException {
+        return BLOCK.matcher(Files.readString(Path.of("../docs/how-to", page)))
+                .results()
+                .filter(block -> block.group(1).isEmpty())
+                .flatMap(block -> block.group(2).lines())
+                .toList();
+    }
+
+    /**
+     * Runs shell lines: assignments, {@code kill}, and commands of the jar, which must succeed.
+     *
+     * @return the output of the commands that ran in the foreground
+     */
+    List<String> script(List<String> lines) throws Exception {
+        Map<String, String> variables = new HashMap<>();
+        List<String> outputs = new ArrayList<>();
+        for (String written : lines) {
+            variables.put("!", "" + (started.size() - 1));
+            String line = VARIABLE.matcher(written).replaceAll(name -> variables.get(name.group(1)));
+            String command = line.replaceFirst("^java -jar \\S*zab-examples\\.jar ", "");
+            if (line.matches("[A-Z0-9]+=.*")) {
+                String[] assignment = line.split("=", 2);
+                variables.put(assignment[0], assignment[1].replace("\"", ""));
+            } else if (line.startsWith("kill ")) {
+                for (String index : line.substring("kill ".length()).split(" ")) {
+                    started.get(Integer.parseInt(index)).stop();
+                }
+            } else if (command.startsWith("node ") && command.endsWith(" &")) {
+                node(command.substring("node ".length(), command.length() - " &".length()));
+            } else {
+                outputs.add(run(0, command).out());
+            }
+        }
+        return outputs;
     }
 
     private CommandRun start(String line) {
