@@ -2,14 +2,18 @@ package io.zab.examples;
 
 import io.zab.PeerId;
 import io.zab.VoterChange;
+import io.zab.examples.kv.KvClient;
 import io.zab.examples.kv.KvClient.Answer;
 import io.zab.examples.kv.MembersRoute;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -92,11 +96,25 @@ final class MembersCommand extends ClientCommand {
                 + parameter("remove", change.removed());
         return write((http, server, timeout) -> {
             answers.remove(server);
-            Answer answer = http.send(server, "POST", path + "&timeout=" + timeout.toMillis(), new byte[0], timeout);
+            Answer answer = post(server, path, timeout);
             answers.put(server, answer);
             requireLeaderAmongServers(answer.json().get("leader"));
             return answer;
         });
+    }
+
+    private Answer post(URI server, String path, Duration timeout) throws IOException, InterruptedException {
+        try {
+            return client.send(server, "POST", path + "&timeout=" + timeout.toMillis(), new byte[0], timeout);
+        } catch (KvClient.NotConnectedException e) {
+            throw e;
+        } catch (IOException e) {
+            // Exit code 1 would tell a script that nothing has changed.
+            throw new CommandFailed(
+                    ExitStatus.NO_QUORUM,
+                    server + ": no answer (" + e + "), so the outcome is unknown. Keep the old and the new voters"
+                            + " running. Repeat the command, which is safe");
+        }
     }
 
     private static String parameter(String name, Collection<PeerId> ids) {
@@ -118,18 +136,28 @@ final class MembersCommand extends ClientCommand {
     }
 
     private static void print(PrintStream out, Map<String, @Nullable Object> view, VoterChange change) {
-        Object leader = view.get("leader");
-        out.println("cluster " + view.get("cluster") + ", as node " + view.get("id") + " sees it"
-                + (Boolean.TRUE.equals(view.get("ready")) ? "" : " (the node is not ready, so this may be outdated)"));
-        boolean leaves = change.removed().stream().anyMatch(id -> id.toString().equals(String.valueOf(leader)));
-        out.println("leader     " + (leader == null ? "unknown" : leader)
-                + (leaves ? ", which now transfers its leadership" : ""));
+        if (change.added().isEmpty() && change.removed().isEmpty()) {
+            out.println("cluster " + view.get("cluster") + ", as node " + view.get("id") + " sees it"
+                    + (Boolean.TRUE.equals(view.get("ready"))
+                            ? ""
+                            : " (the node is not ready, so this may be outdated)"));
+        } else {
+            out.println("cluster " + view.get("cluster") + ": the change is complete");
+        }
+        // Only the leader answers a change, so it has removed itself if its id is among the removed ones.
+        String self = String.valueOf(view.get("id"));
+        boolean leaves = change.removed().stream().anyMatch(id -> id.toString().equals(self));
+        out.println("leader     "
+                + (leaves
+                        ? "node " + self + " is handing over to a voter"
+                        : Objects.toString(view.get("leader"), "unknown")));
         printMembers(out, view, view.get("id"));
         if (!change.added().isEmpty() || !change.removed().isEmpty()) {
             out.println("List the voters in --cluster for the next start of every node.");
         }
         if (!change.removed().isEmpty()) {
-            out.println("Stop each removed node for good, or restart it with --observer and that list.");
+            out.println(
+                    "Stop each removed node for good, or restart it with --observer, that list and an empty directory.");
         }
     }
 

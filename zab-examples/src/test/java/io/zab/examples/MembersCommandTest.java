@@ -2,10 +2,18 @@ package io.zab.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.examples.json.Json;
+import io.zab.examples.kv.KvReply;
+import io.zab.examples.kv.KvServer;
 import io.zab.examples.kv.RawClient;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,6 +122,39 @@ class MembersCommandTest {
         assertThat(status("DELETE /members", "localhost")).isEqualTo(405);
         assertThat(status("POST /members?add=2", "site.example")).isEqualTo(403);
         assertThat(status("GET /members", "site.example")).isEqualTo(200);
+    }
+
+    @Test
+    void lostResponseIsReportedAsAnUnknownOutcome() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            server.setSoTimeout(60_000);
+            CommandRun change = new CommandRun("members", "--add", "2", "--server", "" + server.getLocalPort());
+            try (Socket request = server.accept()) {
+                assertThat(request.getInputStream().read()).isEqualTo('P');
+            }
+
+            assertThat(change.status()).as(change::err).isEqualTo(3);
+            assertThat(change.err()).contains("outcome is unknown", "Repeat");
+        }
+    }
+
+    @Test
+    void leaderThatRemovedItselfReportsSuccessWithoutAWarning() throws Exception {
+        Map<String, Object> view = Json.object("id", 1, "ready", false, "leader", null, "voters", List.of(2));
+        try (KvServer server = KvServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+            server.serve((request, threads) -> CompletableFuture.completedFuture(KvReply.json(200, view)));
+
+            assertThat(CommandRun.expect(
+                                    0,
+                                    "members",
+                                    "--remove",
+                                    1,
+                                    "--server",
+                                    server.address().getPort())
+                            .out())
+                    .contains("node 1 is handing over", "an empty directory")
+                    .doesNotContain("outdated", "unknown");
+        }
     }
 
     private int status(String request, String host) throws Exception {
