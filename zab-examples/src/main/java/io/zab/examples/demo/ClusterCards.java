@@ -35,6 +35,12 @@ final class ClusterCards {
         return views.stream().flatMap(view -> Stream.ofNullable(view.report()));
     }
 
+    /** Returns the id of the leader, or null if no node reports that it leads. */
+    @Nullable
+    Integer leader() {
+        return leader == null ? null : leader.id();
+    }
+
     Card card(View view) {
         NodeReport report = view.report();
         if (report != null) {
@@ -55,7 +61,7 @@ final class ClusterCards {
             case RESTARTING -> Card.of(view.id(), Condition.RESTARTING, null, lag, "Shutting down gracefully.");
             case PAUSED -> Card.of(view.id(), Condition.PAUSED, null, lag, "Frozen, with its connections open.");
             case KILLED -> Card.of(view.id(), Condition.KILLED, null, lag, "Its data is still on disk.");
-            case EXITED -> Card.of(view.id(), Condition.STOPPED, null, lag, "Its process has exited.");
+            case EXITED, ABSENT -> Card.of(view.id(), Condition.STOPPED, null, lag, "Its process has exited.");
         };
     }
 
@@ -72,14 +78,15 @@ final class ClusterCards {
                 .map(acknowledged -> Lag.between(acknowledged, from.committed()));
     }
 
-    Summary summary() {
+    Summary summary(List<Integer> voters) {
         int all = views.size();
         long serving = views.stream().filter(View::serves).count();
         long running = views.stream()
+                .filter(view -> voters.contains(view.id()))
                 .filter(view ->
                         !List.of(State.KILLED, State.PAUSED, State.EXITED).contains(view.state()))
                 .count();
-        int quorum = all / 2 + 1;
+        int quorum = voters.size() / 2 + 1;
         if (leader != null) {
             String leads = "Node " + leader.id() + " leads epoch " + leader.epoch() + ", and ";
             return serving == all
@@ -91,7 +98,7 @@ final class ClusterCards {
                 : new Summary(
                         Tone.BAD,
                         "No leader",
-                        "A quorum needs " + quorum + " of " + all + " nodes. Restart or resume "
+                        "A quorum needs " + quorum + " of " + voters.size() + " voters. Restart or resume "
                                 + (quorum - running == 1 ? "one." : quorum - running + "."));
     }
 

@@ -12,11 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The routes behind the demo's buttons: {@code POST /nodes/ID/ACTION}. */
 final class ControlRoutes implements Routes {
-    private static final Pattern CONTROL = Pattern.compile("/nodes/([1-9])/(kill|pause|resume|restart)");
+    private static final Pattern CONTROL =
+            Pattern.compile("/nodes/([1-9])/(kill|pause|resume|restart|start|stop|promote|demote)");
 
     /** Carries out the actions. */
-    @FunctionalInterface
     interface Controls {
+        /** Returns whether the node is on the page or, for "start", could be. */
+        boolean exists(int node, String action);
+
         /**
          * Begins an action on a node, without blocking.
          *
@@ -25,18 +28,16 @@ final class ControlRoutes implements Routes {
         CompletableFuture<?> begin(int node, String action);
     }
 
-    private final int nodes;
     private final Controls controls;
 
-    ControlRoutes(int nodes, Controls controls) {
-        this.nodes = nodes;
+    ControlRoutes(Controls controls) {
         this.controls = controls;
     }
 
     @Override
     public @Nullable CompletableFuture<KvReply> handle(KvRequest request, Executor threads) {
         Matcher control = CONTROL.matcher(request.path());
-        if (!control.matches() || Integer.parseInt(control.group(1)) > nodes) {
+        if (!control.matches() || !controls.exists(Integer.parseInt(control.group(1)), control.group(2))) {
             return null;
         }
         if (!request.method().equals("POST")) {
@@ -48,7 +49,9 @@ final class ControlRoutes implements Routes {
             return controls.begin(node, action)
                     .handle((done, thrown) -> thrown == null
                             ? KvReply.json(200, Json.object("node", node, "action", action))
-                            : KvReply.failure(thrown, false));
+                            : thrown.getCause() instanceof IllegalStateException refusal
+                                    ? KvReply.error(409, String.valueOf(refusal.getMessage()))
+                                    : KvReply.failure(thrown, false));
         } catch (IllegalStateException e) {
             return CompletableFuture.completedFuture(KvReply.error(409, String.valueOf(e.getMessage())));
         }

@@ -1,6 +1,8 @@
 package io.zab.examples.demo;
 
+import io.zab.Role;
 import io.zab.examples.kv.KvClient;
+import io.zab.examples.web.MemberReport;
 import io.zab.examples.web.NodeReport;
 import io.zab.examples.web.Step;
 import java.io.IOException;
@@ -26,6 +28,8 @@ final class ControlledNode {
 
     /** The state of the process. */
     enum State {
+        /** A spare node that was never started, or an observer that a visitor has stopped. */
+        ABSENT,
         /** Started or resumed, but it has not answered since. */
         STARTING,
         RUNNING,
@@ -55,6 +59,7 @@ final class ControlledNode {
                 case PAUSED -> List.of("kill", "resume", "restart");
                 case KILLED, EXITED -> List.of("restart");
                 case RESTARTING -> List.of();
+                case ABSENT -> List.of("start");
             };
         }
     }
@@ -65,15 +70,16 @@ final class ControlledNode {
     private CompletableFuture<?> acting = CompletableFuture.completedFuture(true); // guarded by this
     private boolean closed; // guarded by this
     private View view; // guarded by this
+    private volatile @Nullable MemberReport members;
 
     /** Counts the actions, so that an answer from before an action can be dropped. */
     private long changes; // guarded by this
 
-    ControlledNode(NodeProcess process, KvClient client, Consumer<List<Step>> steps) {
+    ControlledNode(NodeProcess process, KvClient client, Consumer<List<Step>> steps, State first) {
         this.process = process;
         this.client = client;
         this.steps = steps;
-        this.view = new View(process.id(), State.STARTING, null, 0);
+        this.view = new View(process.id(), first, null, 0);
     }
 
     NodeProcess process() {
@@ -82,6 +88,12 @@ final class ControlledNode {
 
     synchronized View view() {
         return view;
+    }
+
+    /** Returns the members as the node reported them when it last led, or null if it never has. */
+    @Nullable
+    MemberReport members() {
+        return members;
     }
 
     /** Asks the node for its report. Called repeatedly by one thread, which only this node can delay. */
@@ -113,14 +125,22 @@ final class ControlledNode {
     private @Nullable NodeReport fetch() throws InterruptedException {
         try {
             KvClient.Answer answer = client.get(process.http(), NodeReport.PATH, ASK);
-            return answer.status() == 200 ? NodeReport.parse(answer.body()) : null;
+            NodeReport report = answer.status() == 200 ? NodeReport.parse(answer.body()) : null;
+            if (report != null && report.role() == Role.LEADING) {
+                KvClient.Answer listed = client.get(process.http(), MemberReport.PATH, ASK);
+                if (listed.status() != 200) {
+                    return null;
+                }
+                members = MemberReport.parse(listed.body());
+            }
+            return report;
         } catch (IOException e) {
             return null;
         }
     }
 
     /**
-     * Begins one of {@link View#actions()} on a thread of its own.
+     * Begins one of {@link View#actions()}, or "stop" in place of "restart", on a thread of its own.
      *
      * @throws IllegalStateException if the action does not apply now
      */
@@ -131,7 +151,7 @@ final class ControlledNode {
         if (!acting.isDone()) {
             throw new IllegalStateException("Another action on this node is in progress");
         }
-        if (!view.actions().contains(action)) {
+        if (!view.actions().contains(action.equals("stop") ? "restart" : action)) {
             throw new IllegalStateException("The node's state is "
                     + view.state().name().toLowerCase(Locale.ROOT) + ", which allows only " + view.actions());
         }
@@ -145,6 +165,8 @@ final class ControlledNode {
                 case "kill" -> kill();
                 case "pause" -> pause();
                 case "resume" -> resume();
+                case "start" -> start();
+                case "stop" -> stop();
                 default -> restart();
             }
         } catch (IOException | InterruptedException e) {
@@ -167,6 +189,17 @@ final class ControlledNode {
     private void resume() throws IOException, InterruptedException {
         process.resume();
         become(State.STARTING);
+    }
+
+    private void start() throws IOException {
+        process.start();
+        become(State.STARTING);
+    }
+
+    private void stop() throws IOException, InterruptedException {
+        become(State.ABSENT);
+        process.resume();
+        shutDown();
     }
 
     private void restart() throws IOException, InterruptedException {

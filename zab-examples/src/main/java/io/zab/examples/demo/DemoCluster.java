@@ -50,6 +50,11 @@ final class DemoCluster {
         return cluster;
     }
 
+    /** Returns a cluster of the first nodes. */
+    DemoCluster first(int count) {
+        return new DemoCluster(nodes.subList(0, count), client);
+    }
+
     List<NodeProcess> nodes() {
         return nodes;
     }

@@ -14,20 +14,31 @@ final class DemoWorkers {
     private static final int ITEMS_PER_NODE = 2;
 
     private final List<NodeProcess> nodes;
+    private final int founders;
     private final RecipeRequests requests;
     private final Predicate<NodeProcess> available;
     private final Map<Integer, String> workers = new HashMap<>();
     private int added;
 
-    /** @param available selects the nodes to call; a paused node would delay each step by a timeout */
     DemoWorkers(List<NodeProcess> nodes, RecipeRequests requests, Predicate<NodeProcess> available) {
+        this(nodes, nodes.size(), requests, available);
+    }
+
+    /**
+     * Creates the workers of a cluster that may grow.
+     *
+     * @param founders how many of the nodes run from the start
+     * @param available selects the nodes to call; a paused node would delay each step by a timeout
+     */
+    DemoWorkers(List<NodeProcess> nodes, int founders, RecipeRequests requests, Predicate<NodeProcess> available) {
+        this.founders = founders;
         this.available = available;
         this.nodes = nodes;
         this.requests = requests;
     }
 
     int items() {
-        return ITEMS_PER_NODE * nodes.size();
+        return ITEMS_PER_NODE * founders;
     }
 
     void step() throws InterruptedException {
@@ -38,7 +49,7 @@ final class DemoWorkers {
         }
         // The items are added after all workers, so that they start out balanced.
         while (added < items()
-                && workers.size() == nodes.size()
+                && workers.size() >= founders
                 && requests.send(nodes.get(0), "PUT", PATH + "/items/shard-" + (added + 1))
                                 .status()
                         == 200) {

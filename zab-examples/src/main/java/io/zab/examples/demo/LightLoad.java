@@ -30,13 +30,16 @@ final class LightLoad {
     private static final Duration WORK_PER_MESSAGE_AND_NODE = Duration.ofMillis(200);
 
     private final List<ControlledNode> nodes;
+    private final int founders;
     private final KvClient client;
     private final RecipeRequests requests;
     private final TrafficHistory traffic;
     private final List<Background> clients = new ArrayList<>();
 
-    LightLoad(List<ControlledNode> nodes, KvClient client, TrafficHistory traffic) {
+    /** @param founders how many of the nodes run from the start */
+    LightLoad(List<ControlledNode> nodes, int founders, KvClient client, TrafficHistory traffic) {
         this.nodes = nodes;
+        this.founders = founders;
         this.client = client;
         this.requests = new RecipeRequests(client);
         this.traffic = traffic;
@@ -50,6 +53,7 @@ final class LightLoad {
         }
         DemoWorkers workers = new DemoWorkers(
                 nodes.stream().map(ControlledNode::process).toList(),
+                founders,
                 requests,
                 process -> nodes.get(process.id() - 1).view().serves());
         run("workers", PAUSE, workers::step);
@@ -58,7 +62,7 @@ final class LightLoad {
         for (ControlledNode node : nodes) {
             run("consumer", Duration.ofMillis(10), () -> consume(node));
             for (String lock : LOCKS) {
-                boolean first = node.process().id() == (leader - 1 + LOCKS.indexOf(lock)) % nodes.size() + 1;
+                boolean first = node.process().id() == (leader - 1 + LOCKS.indexOf(lock)) % founders + 1;
                 run("lock-client", PAUSE, () -> {
                     if (first || System.nanoTime() - started > REQUEST.toNanos()) {
                         hold(node, lock);
@@ -124,7 +128,10 @@ final class LightLoad {
                                 .json()
                                 .get("receipt")
                         instanceof String receipt) {
-            Thread.sleep(WORK_PER_MESSAGE_AND_NODE.toMillis() * nodes.size());
+            long present = nodes.stream()
+                    .filter(each -> each.view().state() != ControlledNode.State.ABSENT)
+                    .count();
+            Thread.sleep(WORK_PER_MESSAGE_AND_NODE.toMillis() * present);
             requests.send(node.process(), "POST", QUEUE + "/ack/" + receipt);
         } else {
             Thread.sleep(PAUSE.toMillis());

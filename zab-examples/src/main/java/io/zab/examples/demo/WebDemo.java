@@ -1,9 +1,11 @@
 package io.zab.examples.demo;
 
+import io.zab.examples.demo.ControlledNode.State;
 import io.zab.examples.demo.ControlledNode.View;
 import io.zab.examples.kv.KvClient;
 import io.zab.examples.kv.KvServer;
 import io.zab.examples.web.FailoverHistory;
+import io.zab.examples.web.MemberReport;
 import io.zab.examples.web.PageRoutes;
 import io.zab.examples.web.PageState;
 import io.zab.examples.web.PageState.Card;
@@ -26,23 +28,28 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local cluster under light load, and a page with buttons that kill, pause and restart its nodes. This process serves
- * the page from the nodes' latest reports, so no node can delay it. One thread starts and closes the demo.
+ * A local cluster under light load, and a page with buttons that kill, pause and restart its nodes, add observers and
+ * change the voters. This process serves the page from the nodes' latest reports, so no node can delay it. One thread
+ * starts and closes the demo.
  */
 public final class WebDemo {
     private static final String HOST = "127.0.0.1";
     private static final Duration READY = Duration.ofSeconds(120);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final int EVENTS_MAX = 64;
+    private static final int SPARES = 4;
+    private static final int NODES_MAX = 9;
     private static final Summary STARTING =
             new Summary(PageState.Tone.WAITING, "Starting", "The nodes are starting and electing their first leader.");
 
     private final DemoCluster cluster;
+    private final int founders;
     private final List<ControlledNode> nodes;
+    private final DemoMembers members;
     private final FailoverHistory failovers = new FailoverHistory();
     private final TrafficHistory traffic = new TrafficHistory();
     private final LightLoad load;
-    private final List<Background> observers = new ArrayList<>();
+    private final List<Background> pollers = new ArrayList<>();
     private final Deque<Event> events = new ArrayDeque<>(); // guarded by this
     private final KvServer server;
     private @Nullable Recipes recipes; // guarded by this
@@ -58,16 +65,20 @@ public final class WebDemo {
      */
     public WebDemo(Path directory, int count, int port, boolean tls) throws IOException {
         KvClient client = new KvClient();
-        cluster = DemoCluster.prepare(count, directory, client, tls);
+        cluster = DemoCluster.prepare(Math.min(NODES_MAX, count + SPARES), directory, client, tls);
+        founders = count;
         nodes = cluster.nodes().stream()
-                .map(process -> new ControlledNode(process, client, failovers::add))
+                .map(process -> new ControlledNode(
+                        process, client, failovers::add, process.id() <= count ? State.STARTING : State.ABSENT))
                 .toList();
-        load = new LightLoad(nodes, client, traffic);
+        members = new DemoMembers(nodes, count, client);
+        load = new LightLoad(nodes, count, client, traffic);
         try {
             server = KvServer.at(new InetSocketAddress(HOST, port));
             server.serve(new LoopbackGuard(() -> url().getPort())
-                    .or(new PageRoutes(Map.of(PageRoutes.STATE, this::state)))
-                    .or(new ControlRoutes(count, this::begin)));
+                    .or(new PageRoutes(
+                            Map.of(PageRoutes.STATE, this::state, MemberReport.PATH, () -> members.report(started))))
+                    .or(new ControlRoutes(controls())));
         } catch (IOException e) {
             throw new DemoFailed("Cannot serve the page at " + HOST + ":" + port + ": " + e.getMessage()
                     + ". Choose another port with --port");
@@ -86,14 +97,24 @@ public final class WebDemo {
      * @throws DemoFailed if the cluster does not start
      */
     public void start(BooleanSupplier cancelled) throws IOException, InterruptedException {
+        List<ControlledNode> first = nodes.subList(0, founders);
         for (ControlledNode node : nodes) {
-            node.process().releaseFast();
-            node.process().start();
-            observe(new Background("observer", POLL, node::poll));
+            NodeProcess process = node.process();
+            List<String> options = process.membership();
+            List<String> all =
+                    List.of(options.get(options.indexOf("--cluster") + 1).split(","));
+            process.releaseFast();
+            if (first.contains(node)) {
+                list(process, all.subList(0, founders));
+                process.start();
+            }
+            // With the spares in its list, a node can become a voter whichever nodes vote by then.
+            list(process, all);
+            observe(new Background("poller", POLL, node::poll));
         }
         long deadline = System.nanoTime() + READY.toNanos();
-        while (!nodes.stream().allMatch(node -> node.view().serves())
-                && nodes.stream().allMatch(node -> node.process().alive())
+        while (!first.stream().allMatch(node -> node.view().serves())
+                && first.stream().allMatch(node -> node.process().alive())
                 && System.nanoTime() - deadline < 0) {
             if (cancelled.getAsBoolean()) {
                 return;
@@ -101,7 +122,7 @@ public final class WebDemo {
             Thread.sleep(POLL.toMillis());
         }
         // This finds the leader, or explains what went wrong.
-        load.start(cluster.awaitAllReady(READY).id());
+        load.start(cluster.first(founders).awaitAllReady(READY).id());
         observe(new Background("sampler", Duration.ZERO, () -> {
             Thread.sleep(1_000);
             traffic.sample();
@@ -109,16 +130,37 @@ public final class WebDemo {
         started = true;
     }
 
-    private void observe(Background observer) {
-        observers.add(observer);
-        observer.start();
+    private void observe(Background poller) {
+        pollers.add(poller);
+        poller.start();
+    }
+
+    /** Sets the node's peers at its later starts. */
+    private static void list(NodeProcess process, List<String> peers) {
+        process.joinWith(List.of(
+                "--id", "" + process.id(), "--cluster", String.join(",", peers), "--name", "demo", "--dynamic"));
+    }
+
+    private ControlRoutes.Controls controls() {
+        return new ControlRoutes.Controls() {
+            @Override
+            public boolean exists(int id, String action) {
+                return id <= nodes.size()
+                        && (action.equals("start") || nodes.get(id - 1).view().state() != State.ABSENT);
+            }
+
+            @Override
+            public CompletableFuture<?> begin(int id, String action) {
+                return WebDemo.this.begin(id, action);
+            }
+        };
     }
 
     private synchronized CompletableFuture<?> begin(int id, String action) {
         if (!started) {
             throw new IllegalStateException("The cluster is still starting");
         }
-        CompletableFuture<?> done = nodes.get(id - 1).begin(action);
+        CompletableFuture<?> done = members.begin(id, action);
         if (events.size() == EVENTS_MAX) {
             events.removeFirst();
         }
@@ -127,19 +169,22 @@ public final class WebDemo {
     }
 
     private synchronized PageState state() {
-        List<View> views = nodes.stream().map(ControlledNode::view).toList();
+        List<View> views = members.views();
+        MemberReport current = members.report(started);
         ClusterCards described = new ClusterCards(views);
         List<Card> cards = views.stream()
                 .map(view -> described
                         .card(view)
-                        .withControls(cluster.node(view.id()).http() + "/", started ? view.actions() : List.of()))
+                        .withControls(
+                                cluster.node(view.id()).http() + "/",
+                                started ? members.actions(view, current) : List.of()))
                 .toList();
         recipes = described.recipes().orElse(recipes == null ? null : recipes.stale());
         return new PageState(
                 "demo",
                 null,
                 System.currentTimeMillis(),
-                started ? described.summary() : STARTING,
+                started ? described.summary(current.voters()) : STARTING,
                 cards,
                 traffic.samples(),
                 List.copyOf(events),
@@ -150,7 +195,7 @@ public final class WebDemo {
     /** Kills all nodes, paused ones too, and stops serving the page. */
     public void close() throws InterruptedException {
         load.cancel();
-        observers.forEach(Background::cancel);
+        pollers.forEach(Background::cancel);
         try {
             for (ControlledNode node : nodes) {
                 node.close();

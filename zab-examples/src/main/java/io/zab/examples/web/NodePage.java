@@ -46,7 +46,13 @@ public final class NodePage implements AutoCloseable {
 
     /** Returns the routes of the page, its assets and its data. */
     public Routes routes() {
-        return new PageRoutes(Map.of(PageRoutes.STATE, this::state, NodeReport.PATH, this::report));
+        return new PageRoutes(Map.of(
+                PageRoutes.STATE,
+                this::state,
+                NodeReport.PATH,
+                this::report,
+                MemberReport.PATH,
+                () -> MemberReport.of(node)));
     }
 
     private void sample() {

@@ -35,13 +35,22 @@ public final class PageRoutes implements Routes {
 
     private final Map<String, Supplier<KvReply>> replies = new HashMap<>();
 
-    /** Creates routes that serve each of {@code documents} as JSON at its path. One path must be {@link #STATE}. */
+    /** Creates routes that serve each of {@code documents} as JSON at its path. The page loads {@link #STATE} and {@link MemberReport#PATH}. */
     public PageRoutes(Map<String, Supplier<Record>> documents) {
         documents.forEach((path, document) -> replies.put(path, () -> json(document.get())));
         replies.put("/", () -> asset("index.html"));
         replies.put("/live/uplot.js", () -> asset(UPLOT + "uPlot.iife.min.js"));
         replies.put("/live/uplot.css", () -> asset(UPLOT + "uPlot.min.css"));
-        List.of("icon.svg", "page.css", "page.js", "dom.js", "nodes.js", "charts.js", "failover.js", "recipes.js")
+        List.of(
+                        "icon.svg",
+                        "page.css",
+                        "page.js",
+                        "dom.js",
+                        "nodes.js",
+                        "members.js",
+                        "charts.js",
+                        "failover.js",
+                        "recipes.js")
                 .forEach(name -> replies.put("/live/" + name, () -> asset(name)));
     }
 

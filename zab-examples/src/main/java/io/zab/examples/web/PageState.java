@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param self the node that serves the page, or null in the demo
  * @param now the server's time
  * @param summary the state of the cluster in a sentence or two
- * @param nodes all nodes, ordered by id
+ * @param nodes the voters and the serving node, or all nodes of the demo, ordered by id
  * @param samples the points of the charts, oldest first
  * @param events the buttons that visitors pressed, oldest first
  * @param failover the last failover, or null if there has been none

@@ -38,6 +38,8 @@ export const count = number => number.toLocaleString('en', {maximumFractionDigit
 
 export const plural = (number, noun) => `${count(number)} ${noun}${number === 1 ? '' : 's'}`;
 
+export const lagText = ({records, atLeast}) => `${atLeast ? '≥ ' : ''}${plural(records, 'record')}`;
+
 export const clock = millis => new Date(millis).toLocaleTimeString('en-GB');
 
 export function duration(millis) {

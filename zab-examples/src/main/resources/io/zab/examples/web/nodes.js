@@ -1,5 +1,6 @@
 // One card per node. The cards and their buttons are updated in place, so that the keyboard focus stays.
-import {byId, count, element, name, plural, setText, update} from './dom.js';
+import {byId, count, element, lagText, name, setText, update} from './dom.js';
+import {partOf} from './members.js';
 
 const CHIPS_MAX = 8;
 const CONDITIONS = {
@@ -19,7 +20,11 @@ const ACTIONS = {
   pause: ['Pause', 'Freeze the process with SIGSTOP, like a long garbage collection'],
   resume: ['Resume', 'Let the process continue'],
   restart: ['Restart', 'Shut the node down gracefully if it runs, and start it again'],
+  promote: ['Make voter', 'Add the node to the voters'],
+  demote: ['Make observer', 'Remove the node from the voters'],
+  stop: ['Stop', 'Shut the observer down and take it off the page'],
 };
+const PARTS = {voter: 'Voter', observer: 'Observer', joining: 'Joining', leaving: 'Leaving'};
 
 const cards = new Map();
 
@@ -42,9 +47,10 @@ function createCard(node, state, act) {
     role: element('span', 'role'),
     epoch: element('dd', 'epoch'),
     lag: element('dd', 'lag'),
+    part: element('dd', 'part'),
     note: element('p', 'note'),
     owned: element('ul', 'chips'),
-    buttons: state.self === null ? [0, 1, 2].map(() => createButton(node.id, act)) : [],
+    buttons: state.self === null ? [0, 1, 2, 3, 4].map(() => createButton(node.id, act)) : [],
     chips: null,
   };
   card.title.append(`Node ${node.id}`);
@@ -61,7 +67,7 @@ function createCard(node, state, act) {
   const fact = (label, value) => element('div', '', element('dt', '', label), value);
   card.root = element('li', 'panel node',
       element('div', 'heading', card.title, card.role),
-      element('dl', '', fact('Epoch', card.epoch), fact('Lag', card.lag)),
+      element('dl', '', fact('Member', card.part), fact('Epoch', card.epoch), fact('Lag', card.lag)),
       // The buttons come before everything of changing height, so that they do not move under the pointer.
       element('div', 'buttons', ...card.buttons),
       card.note,
@@ -100,15 +106,16 @@ function showOwned(card, owned) {
   });
 }
 
-function showButtons(card, node) {
-  const actions = ['kill', node.actions.includes('resume') ? 'resume' : 'pause', 'restart'];
+function showButtons(card, node, part) {
+  const actions = ['kill', node.actions.includes('resume') ? 'resume' : 'pause', 'restart',
+    part === 'observer' ? 'promote' : 'demote', 'stop'];
   card.buttons.forEach((button, index) => {
     const action = actions[index];
     const [label, help] = ACTIONS[action];
     setText(button, label);
     button.dataset.action = action;
     button.title = help;
-    button.ariaLabel = `${label} node ${node.id}`;
+    button.ariaLabel = label.replace(/^\w+/, verb => `${verb} node ${node.id}`);
     // A button with the disabled attribute would lose the focus.
     button.ariaDisabled = String(!node.actions.includes(action));
   });
@@ -119,7 +126,7 @@ function showFact(target, text) {
   target.classList.toggle('unknown', text === null);
 }
 
-export function showNodes(state, act) {
+export function showNodes(state, members, act) {
   setText(byId('nodes-hint'), state.self === null
       ? 'Each node is a real process. Kill or pause the leader, and watch the election and the work moving.'
       : `As node ${state.self} sees them. This page is read-only.`);
@@ -133,9 +140,12 @@ export function showNodes(state, act) {
     card.root.dataset.condition = node.condition;
     setText(card.role, CONDITIONS[node.condition]);
     showFact(card.epoch, node.epoch === null ? null : node.epoch === 0 ? 'none' : count(node.epoch));
-    showFact(card.lag, node.lag && `${node.lag.atLeast ? '≥ ' : ''}${plural(node.lag.records, 'record')}`);
+    showFact(card.lag, node.lag && lagText(node.lag));
+    const part = partOf(node.id, members);
+    card.root.dataset.part = part;
+    setText(card.part, PARTS[part]);
     setText(card.note, node.note);
     showOwned(card, ownedBy(node.id, state.recipes));
-    showButtons(card, node);
+    showButtons(card, node, part);
   }
 }

@@ -2,6 +2,7 @@
 import {byId, clock, setText} from './dom.js';
 import {showCharts} from './charts.js';
 import {showFailover} from './failover.js';
+import {showMembers} from './members.js';
 import {showNodes} from './nodes.js';
 import {showRecipes} from './recipes.js';
 
@@ -21,14 +22,15 @@ function showSummary({tone, title, detail}) {
   setText(summary.lastElementChild, detail);
 }
 
-function show(state) {
+function show(state, members) {
   const subject = state.self === null ? 'live demo' : `node ${state.self} of cluster ${state.cluster}`;
   document.title = `zab ${subject}`;
   setText(byId('subject'), subject);
   main.hidden = false;
   main.classList.remove('stale');
   showSummary(state.summary);
-  showNodes(state, act);
+  showNodes(state, members, act);
+  showMembers(state, members, act);
   showCharts(state);
   showFailover(state);
   showRecipes(state);
@@ -62,9 +64,9 @@ async function act(node, action) {
   }
 }
 
-async function load() {
+async function load(path) {
   try {
-    const response = await fetch('live/state', {signal: AbortSignal.timeout(POLL_TIMEOUT_MILLIS)});
+    const response = await fetch(path, {signal: AbortSignal.timeout(POLL_TIMEOUT_MILLIS)});
     return response.ok ? await response.json() : null;
   } catch {
     return null;
@@ -74,12 +76,12 @@ async function load() {
 async function poll() {
   try {
     if (last === null || !document.hidden) {
-      const state = await load();
-      if (state === null) {
+      const [state, members] = await Promise.all([load('live/state'), load('live/members')]);
+      if (state === null || members === null) {
         showUnreachable();
       } else {
         last = state;
-        show(state);
+        show(state, members);
       }
     }
   } finally {

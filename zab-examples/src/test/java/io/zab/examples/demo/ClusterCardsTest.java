@@ -17,7 +17,7 @@ class ClusterCardsTest {
     void leaderOfTheHighestEpochWins() {
         ClusterCards cards = new ClusterCards(List.of(leader(1, 1), leader(2, 2), down(3, State.KILLED)));
 
-        assertThat(cards.summary().detail()).startsWith("Node 2 leads epoch 2,");
+        assertThat(cards.summary(List.of(1, 2, 3)).detail()).startsWith("Node 2 leads epoch 2,");
     }
 
     @Test
@@ -32,9 +32,11 @@ class ClusterCardsTest {
     @Test
     void saysHowManyNodesAQuorumLacks() {
         View silent = down(1, State.RUNNING);
-        ClusterCards cards = new ClusterCards(List.of(silent, down(2, State.PAUSED), down(3, State.EXITED)));
+        View observer = down(4, State.RUNNING);
+        ClusterCards cards = new ClusterCards(List.of(silent, down(2, State.PAUSED), down(3, State.EXITED), observer));
 
-        assertThat(cards.summary().detail()).isEqualTo("A quorum needs 2 of 3 nodes. Restart or resume one.");
+        assertThat(cards.summary(List.of(1, 2, 3)).detail())
+                .isEqualTo("A quorum needs 2 of 3 voters. Restart or resume one.");
         assertThat(cards.card(silent)).extracting("condition", "lag").containsExactly(Condition.UNREACHABLE, null);
     }
 

@@ -38,6 +38,7 @@ class LivePageTest {
             nodePageSaysThatItHasNoLeader(survivor, killed);
             resumingAndRestartingHealsTheCluster(paused, killed);
             restartingTheLeaderHandsOver();
+            observerBecomesAVoterAndLeavesAgain();
             namesStayTextAndFitANarrowWindow(survivor);
             assertThat(browser.problems()).isEmpty();
             nodePageNoticesThatItsNodeIsGone(survivor);
@@ -84,7 +85,7 @@ class LivePageTest {
     private int pausingASecondNodeByKeyboardEndsTheQuorum() throws Exception {
         int leader = leader();
         for (int presses = 0; !browser.focused().equals("Pause node " + leader); presses++) {
-            assertThat(presses).as("Tab reaches the button").isLessThan(40);
+            assertThat(presses).as("Tab reaches the button").isLessThan(60);
             browser.press(TAB);
         }
         browser.press(ENTER);
@@ -106,7 +107,7 @@ class LivePageTest {
         browser.awaitText("#summary", "No leader");
         browser.awaitText("#node-" + killed, "Unreachable", "unknown");
         browser.awaitText("#failover-summary", "knows only its own steps");
-        assertThat(browser.texts("button")).isEmpty();
+        assertThat(browser.texts("button:not([hidden])")).isEmpty();
         browser.screenshot("node-without-leader");
     }
 
@@ -130,6 +131,31 @@ class LivePageTest {
         browser.awaitText("#summary", "Healthy");
         browser.awaitText("#node-" + leader + " .chip", "shard-");
         browser.screenshot("handover");
+    }
+
+    private void observerBecomesAVoterAndLeavesAgain() throws Exception {
+        browser.click("#add-observer[aria-disabled=false]");
+        browser.awaitText("#node-4", "Observer", "Follower");
+        browser.awaitText("#observers", "Node 4", "lag");
+        browser.awaitText("#node-4 .chip", "shard-");
+        browser.screenshot("observer");
+
+        change(4, "promote", "Voters 1, 2, 3, 4. A quorum needs 3.");
+        browser.awaitText("#node-4 .part", "Voter");
+        assertThat(demo.send(demo.url, "POST", "/nodes/4/stop").status()).isEqualTo(409);
+        change(4, "demote", "Voters 1, 2, 3. A quorum needs 2.");
+
+        browser.click(button(4, "stop"));
+        browser.await(".node", cards -> cards.size() == 3);
+        browser.awaitText("#observers-hint", "No observers");
+    }
+
+    /** Presses the button whenever it is offered, because a change of leader can fail a request. */
+    private void change(int node, String action, String expected) {
+        browser.await("#voters", voters -> {
+            browser.run("document.querySelector(arguments[0])?.click()", button(node, action));
+            return voters.equals(List.of(expected));
+        });
     }
 
     private void namesStayTextAndFitANarrowWindow(int node) throws Exception {
