@@ -4,11 +4,20 @@ import io.zab.benchmarks.load.Waits;
 import io.zab.benchmarks.support.ChildJvm;
 import io.zab.benchmarks.voter.Layout;
 import io.zab.benchmarks.voter.VoterJvm;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The observers of a cluster. The first has a JVM of its own, so that it can be stalled, and the rest share one. */
 final class ObserverJvms implements AutoCloseable {
+    /**
+     * Where the observers run.
+     *
+     * @param launcher the command that starts their JVMs; empty to start them directly
+     * @param directory the parent of their data directories
+     */
+    record Placement(List<String> launcher, Path directory) {}
+
     private final Layout layout;
     private final int count;
     private final List<VoterJvm> jvms = new ArrayList<>();
@@ -18,11 +27,13 @@ final class ObserverJvms implements AutoCloseable {
         this.count = count;
     }
 
-    static ObserverJvms start(Layout layout, int count, List<String> jvmOptions) throws Exception {
+    static ObserverJvms start(Layout voters, int count, Placement placement, List<String> jvmOptions) throws Exception {
+        Layout layout = new Layout(
+                voters.product(), voters.ports(), placement.directory().toString(), true);
         ObserverJvms observers = new ObserverJvms(layout, count);
         try {
             while (observers.jvms.size() < Math.min(count, 2)) {
-                observers.jvms.add(new VoterJvm(jvmOptions));
+                observers.jvms.add(new VoterJvm(placement.launcher(), jvmOptions));
             }
             for (int observer = 0; observer < count; observer++) {
                 observers.jvm(observer).start(layout.voters() + observer, layout);

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
@@ -54,6 +55,22 @@ public final class ScaleCommand implements Callable<Integer> {
     private Path directory = Path.of("target", "benchmark-data");
 
     @Option(
+            names = "--observer-dir",
+            paramLabel = "DIR",
+            description = "Directory for the observers' data, so that they do not share the voters' disk.")
+    private @Nullable Path observerDirectory;
+
+    @Option(
+            names = "--observer-cores",
+            paramLabel = "LIST",
+            description = "Runs the observers on these cores, such as 1 or 4-7. Needs taskset. Start this command on"
+                    + " the other cores.")
+    private @Nullable String observerCores;
+
+    @Option(names = "--timeline", description = "Print the events after each kill.")
+    boolean timeline;
+
+    @Option(
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Print this help.")
@@ -76,13 +93,27 @@ public final class ScaleCommand implements Callable<Integer> {
         Timing timing = new Timing(
                 Options.duration(commandLine, "--warmup", warmup), Options.duration(commandLine, "--seconds", seconds));
         DataDirectory data = new DataDirectory(commandLine, directory);
+        DataDirectory observerData =
+                observerDirectory == null ? data : new DataDirectory(commandLine, "--observer-dir", observerDirectory);
+        List<String> launcher = observerCores == null ? List.of() : List.of("taskset", "--cpu-list", observerCores);
         List<String> options = Stream.concat(HEAP.stream(), jvmOptions.stream()).toList();
         PrintWriter progress = commandLine.getErr();
         List<ScaleRun.Result> results = new ArrayList<>();
         for (int count : counts) {
             progress.printf("Measuring three voters with %d observers%n", count);
             try {
-                results.add(data.inSubdirectory(path -> ScaleRun.measure(count, timing, kills, options, path)));
+                ScaleRun.Result result =
+                        data.inSubdirectory(path -> observerData.inSubdirectory(observerPath -> ScaleRun.measure(
+                                count,
+                                timing,
+                                kills,
+                                options,
+                                path,
+                                new ObserverJvms.Placement(launcher, observerPath))));
+                results.add(result);
+                if (timeline) {
+                    result.kills().forEach(kill -> kill.timeline().forEach(progress::println));
+                }
             } catch (Exception e) {
                 progress.println("That failed and is left out. Run java with -Dlog=WARN to see the nodes' logs.");
                 e.printStackTrace(progress);
@@ -92,12 +123,14 @@ public final class ScaleCommand implements Callable<Integer> {
         commandLine
                 .getOut()
                 .printf(
-                        "%s; %s; --warmup %s --seconds %s --kills %d%n%n%s",
+                        "%s; %s; --warmup %s --seconds %s --kills %d%s%s%n%n%s",
                         data.describeMachine(),
                         String.join(" ", options),
                         warmup,
                         seconds,
                         kills,
+                        observerCores == null ? "" : " --observer-cores " + observerCores,
+                        observerDirectory == null ? "" : " --observer-dir " + observerDirectory,
                         ScaleTable.markdown(results));
         return results.size() == counts.size() ? 0 : 1;
     }

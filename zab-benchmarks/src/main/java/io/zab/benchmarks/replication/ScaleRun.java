@@ -40,10 +40,16 @@ final class ScaleRun {
         this.timing = timing;
     }
 
-    static Result measure(int count, Timing timing, int kills, List<String> jvmOptions, Path directory)
+    static Result measure(
+            int count,
+            Timing timing,
+            int kills,
+            List<String> jvmOptions,
+            Path directory,
+            ObserverJvms.Placement placement)
             throws Exception {
         try (JvmCluster voters = JvmCluster.startDynamic(directory, jvmOptions);
-                ObserverJvms observers = ObserverJvms.start(voters.layout(), count, jvmOptions)) {
+                ObserverJvms observers = ObserverJvms.start(voters.layout(), count, placement, jvmOptions)) {
             return new ScaleRun(voters, observers, timing).run(count, kills);
         }
     }

@@ -33,7 +33,14 @@ public final class ChildJvm implements AutoCloseable {
 
     /** Starts a JVM. Its main class must call {@link #listenToParent}. */
     public ChildJvm(List<String> jvmOptions, Class<?> mainClass, List<String> arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
+        this(List.of(), jvmOptions, mainClass, arguments);
+    }
+
+    /** Starts a JVM through a launcher, such as {@code taskset}, that replaces itself with the JVM. */
+    public ChildJvm(List<String> launcher, List<String> jvmOptions, Class<?> mainClass, List<String> arguments)
+            throws IOException {
+        List<String> command = new ArrayList<>(launcher);
+        command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 // Otherwise a killed JVM leaves a file in the temporary directory.
                 "-XX:-UsePerfData",

@@ -26,19 +26,24 @@ public final class DataDirectory {
 
     /** Creates the directory, and checks that it is on a disk. */
     public DataDirectory(CommandLine commandLine, Path root) {
+        this(commandLine, "--dir", root);
+        if (MEMORY_FILE_SYSTEMS.contains(fileSystem)) {
+            throw new ParameterException(
+                    commandLine,
+                    "--dir " + root + " is on " + fileSystem
+                            + ", where fsync does nothing. Name a directory on a disk");
+        }
+    }
+
+    /** Creates the directory that another option names. It may be on any file system. */
+    public DataDirectory(CommandLine commandLine, String option, Path root) {
         this.root = root;
         warnings = commandLine.getErr();
         try {
             fileSystem = Files.getFileStore(Files.createDirectories(root)).type();
         } catch (IOException e) {
             throw new ParameterException(
-                    commandLine, "--dir " + root + " cannot be used (" + e + "). Name a writable directory");
-        }
-        if (MEMORY_FILE_SYSTEMS.contains(fileSystem)) {
-            throw new ParameterException(
-                    commandLine,
-                    "--dir " + root + " is on " + fileSystem
-                            + ", where fsync does nothing. Name a directory on a disk");
+                    commandLine, option + " " + root + " cannot be used (" + e + "). Name a writable directory");
         }
     }
 

@@ -56,7 +56,12 @@ public final class VoterJvm implements AutoCloseable {
 
     /** Starts a JVM without voters. */
     public VoterJvm(List<String> jvmOptions) throws IOException {
-        process = new ChildJvm(jvmOptions, VoterHost.class, List.of());
+        this(List.of(), jvmOptions);
+    }
+
+    /** Starts a JVM without voters through a launcher, such as {@code taskset}. */
+    public VoterJvm(List<String> launcher, List<String> jvmOptions) throws IOException {
+        process = new ChildJvm(launcher, jvmOptions, VoterHost.class, List.of());
     }
 
     /** Converts a time to microseconds since 1970. All processes read the same wall clock. */
