@@ -162,7 +162,7 @@ final class HistorySender {
      * retain the whole log for ever. If its records are compacted, it gets a snapshot in its next session.
      */
     Zxid retainAfter() {
-        if (observer && snapshotLength == 0 && receiverEnd.isBefore(firstEnd)) {
+        if (observer && mode == Mode.STREAMING && snapshotLength == 0 && receiverEnd.isBefore(firstEnd)) {
             return context.history.last();
         }
         long kept = snapshotLength + context.settings.limits().catchUpLogBytes();

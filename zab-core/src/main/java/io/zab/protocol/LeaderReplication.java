@@ -78,7 +78,7 @@ final class LeaderReplication {
         while ((admitted = observerSnapshots.next()) != null) {
             startSender(admitted, epoch);
         }
-        FollowerProgress failed = null;
+        boolean anyFailed = false;
         for (FollowerProgress session : sessions.all()) {
             if (session != sessions.own()) {
                 boolean observer = sessions.isObserver(session);
@@ -87,11 +87,18 @@ final class LeaderReplication {
                 if (due || beat && !session.isBehindOnHeartbeats(heartbeats)) {
                     sendHeartbeat(session, epoch);
                 }
-                failed = session.sender != null && session.sender.failure() != null ? session : failed;
+                anyFailed |= session.sender != null && session.sender.failure() != null;
             }
         }
-        if (failed != null && failed.sender != null && failed.sender.failure() != null) {
-            sessions.end(failed, Message.Rejection.RETRY, failed.sender.failure()); // At most one per round.
+        if (anyFailed) {
+            sessions.copy().forEach(this::endIfFailed);
+        }
+    }
+
+    private void endIfFailed(FollowerProgress session) {
+        String failure = session.sender == null ? null : session.sender.failure();
+        if (failure != null) {
+            sessions.end(session, Message.Rejection.RETRY, failure);
         }
     }
 

@@ -131,6 +131,22 @@ class ObserverLoadTest {
     }
 
     @Test
+    void observerWhoseSnapshotIsBeingOpenedDefersCompaction() {
+        join(40, "1:2");
+        leader.peer.snapshotWritten(Zxid.of(1, 9));
+        assertThat(leader.ops).last().isEqualTo(new StoreOp.PublishSnapshot(Zxid.of(1, 9), Zxid.NONE));
+    }
+
+    @Test
+    void allSessionsWhoseRecordsWereCompactedEndInOneRound() {
+        List.of(40, 41).forEach(id -> join(id, "1:5"));
+        List.copyOf(leader.reads.keySet()).forEach(id -> leader.peer.read(id, new ReadResult.Unavailable("compacted")));
+        leader.round(1);
+        assertThat(leader.sentTo(40, Message.Reject.class)).hasSize(1);
+        assertThat(leader.sentTo(41, Message.Reject.class)).hasSize(1);
+    }
+
+    @Test
     void readRoundSendsNoHeartbeatToObservers() {
         join(40, "1:9");
         leader.receive(40, new Message.Ack(40, 2, Zxid.of(2, 0)))
