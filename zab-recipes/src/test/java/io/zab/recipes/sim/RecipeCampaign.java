@@ -40,12 +40,14 @@ public final class RecipeCampaign {
             Fault.COUP);
 
     private static final String USAGE = "Usage: RecipeCampaign (--seed=N [--trace] | --seeds=FROM..TO | --minutes=N)"
-            + " [--threads=N] [--lines=N] [--failures=N] [--peers=N] [--leases=N] [--without=FAULT,...]";
+            + " [--threads=N] [--lines=N] [--failures=N] [--peers=N] [--leases=N] [--without=FAULT,...]"
+            + " [--membership]";
 
     private final PrintStream out;
     private final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
     private final Map<Simulation, RecipeRun> running = Collections.synchronizedMap(new WeakHashMap<>());
     private int leases = 12;
+    private boolean membership;
     private int lines = 60;
     private int failuresToPrint = 3;
     private long lastTraceHash;
@@ -87,6 +89,7 @@ public final class RecipeCampaign {
                 case "lines" -> lines = Integer.parseInt(value);
                 case "failures" -> failuresToPrint = Integer.parseInt(value);
                 case "trace" -> trace = true;
+                case "membership" -> membership = true;
                 default -> plan = plan.with(option[0], value);
             }
         }
@@ -122,8 +125,10 @@ public final class RecipeCampaign {
         // The cost of a run grows with the square of the cluster size, so most seeds use three peers.
         int peers = plan.peers() == 0 && plan.seed() % 5 != 0 ? 3 : plan.peers();
         RecipeRun recipes = new RecipeRun(plan.seed(), leases);
-        Simulation simulation =
-                new Simulation(new Options(plan.seed(), peers, plan.steps(), load, setup), recipes, trace, kept);
+        Options options = membership
+                ? Options.withMembership(plan.seed(), plan.peers(), plan.steps(), load, setup)
+                : new Options(plan.seed(), peers, plan.steps(), load, setup);
+        Simulation simulation = new Simulation(options, recipes, trace, kept);
         running.put(simulation, recipes);
         return simulation;
     }
@@ -146,7 +151,7 @@ public final class RecipeCampaign {
 
     String replayLine(Plan plan) {
         return "replay with: java -cp \"$RECIPES\" " + RecipeCampaign.class.getName() + " " + plan.words()
-                + " --leases=" + leases;
+                + " --leases=" + leases + (membership ? " --membership" : "");
     }
 
     Map<Activity, Long> counts() {

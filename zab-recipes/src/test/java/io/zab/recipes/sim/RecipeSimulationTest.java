@@ -53,6 +53,13 @@ class RecipeSimulationTest {
     }
 
     @Test
+    @Tag("long")
+    void invariantsHoldOnObserversAndAcrossVoterChanges() throws InterruptedException {
+        assertPasses("--membership", "--seeds=1..15", "--leases=6");
+        assertExercised(Activity.GRANTS, Activity.EXPIRIES, Activity.ACKS, Activity.WATCH_EVENTS, Activity.ITEM_STARTS);
+    }
+
+    @Test
     void replayLineRepeatsTheRun() throws InterruptedException {
         Plan plan = Plan.of(5).peers(2);
         Simulation original = campaign.simulation(plan, null, 1);

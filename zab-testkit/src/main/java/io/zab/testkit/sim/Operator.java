@@ -94,7 +94,7 @@ final class Operator {
 
     // ---- Observers
 
-    /** Stops an observer, or replaces it with an empty one. A third of those take the id of another machine. */
+    /** Stops an observer, or replaces it with an empty one. The new one may take the id of another machine. */
     private void churn(int machine) {
         if (simulation.process(machine) != null && dice.nextInt(4) == 0) {
             machines.switchOff(machine, false);
@@ -102,7 +102,9 @@ final class Operator {
             machines.switchOn(machine);
         } else {
             int first = (dice.nextInt(4) == 0 ? layout.founders() : layout.listening()) + 1;
-            replace(machine, dice.nextInt(3) == 0 ? machine : dice.nextInt(first, layout.size() + 1));
+            // An application that needs all peers healed also needs each to have its own id.
+            boolean ownId = options.healsAll || dice.nextInt(3) == 0;
+            replace(machine, ownId ? machine : dice.nextInt(first, layout.size() + 1));
         }
     }
 
@@ -167,7 +169,7 @@ final class Operator {
     @Nullable
     HealthyQuorum awaitSuccess(long until) {
         dice.take("end");
-        int ending = model.committed().sealed() ? dice.nextInt(4) : 0;
+        int ending = model.committed().sealed() && !options.healsAll ? dice.nextInt(4) : 0;
         int before = changes.successes();
         if (ending == 1) {
             for (int i = 0; i < options.steps && changes.successes() == before; i++) {

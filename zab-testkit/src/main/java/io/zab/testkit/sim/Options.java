@@ -124,7 +124,12 @@ public final class Options {
      * @param founders the initial number of voters, or 0 to let the seed choose
      */
     public static Options withMembership(long seed, int founders, int steps, Reduction reduction) {
-        return new Options(seed, founders, steps, reduction, Setup.DRAWN, true);
+        return withMembership(seed, founders, steps, reduction, Setup.DRAWN);
+    }
+
+    /** Like {@link #withMembership(long, int, int, Reduction)}, but keeps what {@code setup} fixes. */
+    public static Options withMembership(long seed, int founders, int steps, Reduction reduction, Setup setup) {
+        return new Options(seed, founders, steps, reduction, setup, true);
     }
 
     private Options(long seed, int peers, int steps, Reduction reduction, Setup setup, boolean membership) {

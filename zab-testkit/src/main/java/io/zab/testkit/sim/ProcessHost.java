@@ -6,6 +6,8 @@ import io.zab.protocol.Outcome;
 import io.zab.protocol.PeerStatus;
 import io.zab.testkit.predicate.Predicates;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -92,7 +94,9 @@ public final class ProcessHost {
 
     /** Whether this process has a link to the peer and has heard from it within the given time. */
     public boolean hasHeardFrom(int peer, long withinNanos) {
-        for (PeerStatus.Other other : process.status().peers()) {
+        List<PeerStatus.Other> others = new ArrayList<>(process.status().peers());
+        others.addAll(process.observers());
+        for (PeerStatus.Other other : others) {
             if (other.peer().value() == peer) {
                 return other.connected() && other.silentNanos() + (clock() - lastRoundAt) < withinNanos;
             }

@@ -25,6 +25,7 @@ import io.zab.testkit.model.Violation;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -149,6 +150,10 @@ public final class SimProcess {
     /** Returns the status that the peer reports. */
     public PeerStatus status() {
         return peer.status();
+    }
+
+    List<PeerStatus.Other> observers() {
+        return peer.observers();
     }
 
     /** Returns the model's view of the peer. */
