@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.actuate.health.Status;
@@ -41,6 +42,7 @@ class MembershipTest {
     Path directory;
 
     @Test
+    @Tag("long")
     void observersWithTheSameSettingsShareALockAndTakeABackup() throws Exception {
         Path key = directory.resolve("zab.key");
         Tls.createSharedKey(key);
@@ -125,6 +127,7 @@ class MembershipTest {
     }
 
     @Test
+    @Tag("long")
     void adminBeanGrowsOneVoterToThreeAndRemovesTheFirst() {
         String all = peers(3);
         String founder = all.substring(0, all.indexOf(','));

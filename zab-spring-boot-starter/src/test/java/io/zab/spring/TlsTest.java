@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.env.RandomValuePropertySource;
@@ -79,6 +80,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("long")
     void observersShareOneBundle() throws Exception {
         TestIdentity shared = TestIdentity.create(directory, "observer", 365);
         String peers = peers(1);
