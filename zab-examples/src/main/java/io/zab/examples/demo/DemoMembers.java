@@ -111,6 +111,11 @@ final class DemoMembers {
         return changing;
     }
 
+    private boolean shows(int id, boolean voter) {
+        MemberReport members = report(true);
+        return members.pendingVoters().isEmpty() && members.votes(id) == voter;
+    }
+
     private void change(ControlledNode leader, int id, boolean add) {
         // Every node restarts with the full list, so the settings count as updated.
         String path = MembersRoute.PATH + "?settingsUpdated=true&timeout=" + CHANGE.toMillis()
@@ -123,7 +128,7 @@ final class DemoMembers {
             }
             // Keep the buttons off until the page shows the result.
             long deadline = System.nanoTime() + Duration.ofSeconds(5).toNanos();
-            while (report(true).votes(id) != add && System.nanoTime() - deadline < 0) {
+            while (!shows(id, add) && System.nanoTime() - deadline < 0) {
                 Thread.sleep(50);
             }
         } catch (IOException | InterruptedException e) {
