@@ -18,10 +18,10 @@ public final class Hearing {
     private long now;
     private long clock;
 
-    /** Creates the tracker for a new process that has heard from no peer.  */
-    public Hearing(int self, long heartbeatNanos, long leaderTimeoutNanos, long clockNanos) {
+    /** Creates the tracker for a new process that has heard from no peer. Peers are numbered from 1 to {@code size}. */
+    public Hearing(int self, int size, long heartbeatNanos, long leaderTimeoutNanos, long clockNanos) {
         this.self = self;
-        heard = new long[self + 1];
+        heard = new long[Math.max(self, size) + 1];
         heartbeat = heartbeatNanos;
         // A leader checks for silent followers only ten times per heartbeat interval.
         silenceMax = leaderTimeoutNanos + heartbeatNanos / 10;
@@ -45,8 +45,13 @@ public final class Hearing {
         }
     }
 
+    /** Returns the number of peers heard from within the leader timeout, including this one. */
+    public int lately() {
+        return peersHeardLately().size();
+    }
+
     /** Returns the peers heard from within the leader timeout, including this one. */
-    public Set<PeerId> lately() {
+    public Set<PeerId> peersHeardLately() {
         Set<PeerId> peers = new TreeSet<>();
         for (int peer = 1; peer < heard.length; peer++) {
             if (peer == self || now - heard[peer] <= silenceMax) {

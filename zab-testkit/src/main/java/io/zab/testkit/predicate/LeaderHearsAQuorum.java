@@ -16,7 +16,7 @@ final class LeaderHearsAQuorum extends Predicate {
 
     @Override
     public void leads(ModelPeer leader, Hearing hearing, long epochRecordsMax) {
-        Set<PeerId> lately = hearing.lately();
+        Set<PeerId> lately = hearing.peersHeardLately();
         check(
                 model().isMajority(lately, leader.asked().tip()),
                 "%s keeps leading, but recently heard only from peers %s",

@@ -92,6 +92,7 @@ public final class SimProcess {
         this.epochRecordsMax = settings.limits().epochRecordsMax();
         this.hearing = new Hearing(
                 id(),
+                settings.voters().size(),
                 settings.timings().heartbeat().toNanos(),
                 settings.timings().leaderTimeout().toNanos(),
                 clock());
