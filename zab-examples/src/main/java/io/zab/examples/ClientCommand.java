@@ -96,7 +96,7 @@ abstract class ClientCommand extends Command {
                 }
             }
             // Retry, so that the command works right after the nodes were started.
-            if (!retry || System.nanoTime() - end >= 0) {
+            if (!retry || round.forbidden || System.nanoTime() - end >= 0) {
                 throw round.failed();
             }
             Thread.sleep(RETRY_MILLIS);
@@ -108,6 +108,8 @@ abstract class ClientCommand extends Command {
         private final boolean write;
         private final List<String> failures = new ArrayList<>();
         private int status = ExitStatus.FAILED;
+        /** Whether a server refused this client. Another server may accept it, but another round would not help. */
+        private boolean forbidden;
 
         Round(boolean write) {
             this.write = write;
@@ -131,7 +133,8 @@ abstract class ClientCommand extends Command {
                 requireRepeatable(!write);
                 return null;
             }
-            if (answer.status() == MISDIRECTED) {
+            if (answer.status() == MISDIRECTED || answer.status() == 403) {
+                forbidden |= answer.status() == 403;
                 failures.add(server + ": " + answer.error());
                 return null;
             }

@@ -149,7 +149,7 @@ final class MembersCommand extends ClientCommand {
         boolean leaves = change.removed().stream().anyMatch(id -> id.toString().equals(self));
         out.println("leader     "
                 + (leaves
-                        ? "node " + self + " is handing over to a voter"
+                        ? "node " + self + " is transferring its leadership to a voter"
                         : Objects.toString(view.get("leader"), "unknown")));
         printMembers(out, view, view.get("id"));
         if (!change.added().isEmpty() || !change.removed().isEmpty()) {

@@ -2,6 +2,7 @@ package io.zab.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.zab.examples.json.Json;
 import io.zab.examples.kv.KvReply;
 import io.zab.examples.kv.KvServer;
@@ -10,6 +11,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +64,8 @@ class MembersCommandTest {
         assertThat(shell.json("members --add 2 --remove 1 --server 8083,8082,8081"))
                 .containsEntry("voters", List.of(2L))
                 .containsEntry("pendingVoters", List.of());
-        assertThat(shell.json("members --add 2 --remove 1 --server 8081,8082")).containsEntry("leader", 2L);
+        // Node 1 may still answer the repeated change, until it has transferred its leadership.
+        assertThat(shell.json("members --add 2 --remove 1 --server 8081,8082")).containsEntry("voters", List.of(2L));
         shell.json("put a 2 --server 8081");
         assertThat(shell.run(0, "status --server 8081").out())
                 .contains("the node is an observer", "voters     2\n")
@@ -70,7 +73,7 @@ class MembersCommandTest {
     }
 
     @Test
-    void observerDrawsItsIdAndServesEveryRouteOverTls() throws Exception {
+    void observerChoosesItsIdAndServesEveryRouteOverTls() throws Exception {
         shell.run(0, "keygen --out key");
         shell.node("--dynamic --id 1 --data n1 --http 8081 --shared-key key" + ONE);
         CommandRun observer = shell.node("--observer --data o --http 8091 --shared-key key --ownership-log log" + ONE);
@@ -96,6 +99,28 @@ class MembersCommandTest {
         }
         assertThat(directory.resolve("log")).content().contains("\"node\":" + id + ",");
         assertThat(shell.run(1, "members --add " + id + " --server 8081").err()).contains("--observer");
+    }
+
+    @Test
+    void administrativeCommandsTryTheNextServerAfterA403() throws Exception {
+        shell.node("--dynamic --id 1 --data n1 --http 8081" + ONE);
+        shell.json("put a 1 --server 8081");
+        HttpServer refusing = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        refusing.createContext("/", exchange -> {
+            byte[] body = "{\"error\":\"loopback only\"}".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(403, body.length);
+            exchange.getResponseBody().write(body);
+            exchange.close();
+        });
+        refusing.start();
+        try {
+            String server = " --server " + refusing.getAddress().getPort();
+            assertThat(shell.json("members --add 1" + server + ",8081")).containsEntry("voters", List.of(1L));
+            assertThat(shell.json("backup --out backup" + server + ",8081")).containsKey("zxid");
+            assertThat(shell.run(1, "members --add 1" + server).err()).contains("loopback only");
+        } finally {
+            refusing.stop(0);
+        }
     }
 
     @Test
@@ -152,7 +177,7 @@ class MembersCommandTest {
                                     "--server",
                                     server.address().getPort())
                             .out())
-                    .contains("node 1 is handing over", "an empty directory")
+                    .contains("node 1 is transferring its leadership", "an empty directory")
                     .doesNotContain("outdated", "unknown");
         }
     }

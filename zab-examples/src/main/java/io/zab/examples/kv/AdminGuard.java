@@ -37,7 +37,8 @@ public final class AdminGuard {
             return KvReply.error(
                     403,
                     "This route accepts only direct connections from a loopback address. Run the command on the node's"
-                            + " machine, with a server address such as 127.0.0.1:8081");
+                            + " machine, with a server address such as 127.0.0.1:8081. The host of its --http option must"
+                            + " be a loopback address or 0.0.0.0");
         }
         String host = request.header("Host");
         if (host == null || !LOOPBACK_HOST.matcher(host).matches()) {
