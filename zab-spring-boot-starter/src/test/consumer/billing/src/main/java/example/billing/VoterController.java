@@ -2,6 +2,7 @@ package example.billing;
 
 import io.zab.ClusterAdmin;
 import io.zab.Members;
+import io.zab.OutcomeUnknownException;
 import io.zab.VoterChange;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
@@ -29,7 +30,9 @@ class VoterController {
         } catch (IllegalArgumentException e) {
             return ResponseEntity.badRequest().body(e.getMessage());
         } catch (ExecutionException e) {
-            return ResponseEntity.status(409).body(e.getCause().getMessage());
+            // After an unknown outcome, keep all voters running and repeat the request.
+            int status = e.getCause() instanceof OutcomeUnknownException ? 504 : 409;
+            return ResponseEntity.status(status).body(e.getCause().getMessage());
         }
     }
 }
