@@ -46,9 +46,9 @@ public final class ZabNodeBuilder {
     /**
      * Sets the voters of the cluster, including this node unless it is an {@link #observer()}. Required.
      *
-     * <p>The ids must be the same on every node, and only {@link #dynamicMembership()} lets them change after the
-     * cluster is bootstrapped. Hosts and ports may change. A cluster of two nodes tolerates no failure, so each of them
-     * logs a warning when it starts.
+     * <p>A new cluster needs the same ids on every node. Only {@link #dynamicMembership()} lets them change or differ
+     * later. Hosts and ports may change. A cluster of two nodes tolerates no failure, so each of them logs a warning
+     * when it starts.
      *
      * <p>Commas, semicolons, spaces or line breaks separate the entries, and {@code id@host:port} is also accepted.
      * Quotes, brackets around the list, a trailing separator and invisible characters such as a byte order mark are
@@ -64,9 +64,9 @@ public final class ZabNodeBuilder {
     }
 
     /**
-     * Sets the members of the cluster, as an alternative to {@link #peers(String)}. The later call wins.
+     * Sets the voters of the cluster, as an alternative to {@link #peers(String)}. The later call wins.
      *
-     * @param peers the addresses of all nodes, including this one, in any order; the collection is copied
+     * @param peers the addresses of the voters in any order; the collection is copied
      * @return this builder
      */
     public ZabNodeBuilder peers(Collection<PeerAddress> peers) {
@@ -91,7 +91,8 @@ public final class ZabNodeBuilder {
 
     /**
      * Makes this node an observer, which proposes, reads and uses mounts like any other node but never votes or leads.
-     * The voters must run with {@link #dynamicMembership()}. A cluster admits 128 observers.
+     * The voters must run with {@link #dynamicMembership()}. The leader admits as many observers as fit into its
+     * {@link #memoryBudget}, and at most 128.
      *
      * <p>An observer opens no port and is not in {@code peers(...)}. Without {@link #id}, it chooses an id from 32768 to
      * 65535 at random and keeps it in its data directory, so all instances of a service can use the same settings. A

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param disk the {@code io.zab.storage.Disk}, typed loosely so that the API does not depend on that interface
  * @param callbackExecutor the application's executor, or null to use a thread of the node
  * @param level the feature level, 1 or 2
- * @param idDrawn whether {@code self} was chosen at random, so that the data directory's id takes precedence
+ * @param idIsRandom whether {@code self} was chosen at random, so that the data directory's id takes precedence
  */
 public record NodeConfig(
         String cluster,
@@ -49,7 +49,7 @@ public record NodeConfig(
         NodeListener listener,
         List<MountSpec> mounts,
         int level,
-        boolean idDrawn) {
+        boolean idIsRandom) {
     static final int OBSERVER_ID_MIN = 32_768;
     private static final Duration DISCOVERY = Duration.ofSeconds(1);
     private static final Duration SYNC = Duration.ofSeconds(1);
@@ -98,7 +98,7 @@ public record NodeConfig(
                 listener,
                 mounts,
                 level,
-                idDrawn);
+                idIsRandom);
     }
 
     PeerSettings peerSettings(BootId boot) {

@@ -78,7 +78,7 @@ public final class NodeStarter {
      */
     public static ZabNode start(NodeConfig given) {
         RuntimeMark.load();
-        NodeConfig config = given.idDrawn() ? Stores.withStoredId(given) : given;
+        NodeConfig config = given.idIsRandom() ? Stores.withStoredId(given) : given;
         for (int attempt = 0; attempt < ID_ATTEMPTS_MAX; attempt++) {
             Store store = Stores.open(config);
             try {
@@ -96,9 +96,9 @@ public final class NodeStarter {
                 + ID_ATTEMPTS_MAX + " random ids as being in use. Check their logs, or set id(...)");
     }
 
-    /** Returns null, having used neither the state machine nor a mount, if the voters refuse a drawn id. */
+    /** Returns null, having used neither the state machine nor a mount, if the voters refuse a random id. */
     private @Nullable ZabNode assemble() {
-        if (config.idDrawn()
+        if (config.idIsRandom()
                 && recovered.configurations().stream()
                         .anyMatch(entry -> entry.configuration().voters().containsKey(config.self()))) {
             throw Stores.notAnObservers(config);
@@ -118,7 +118,7 @@ public final class NodeStarter {
         if (!JvmWarmup.run(config.peerSettings(boot))) {
             log.debug("the JVM warm-up did not complete; the first leadership of this process will be slower to start");
         }
-        DrawnId id = new DrawnId(config.idDrawn(), stop);
+        RandomId id = new RandomId(config.idIsRandom(), stop);
         Endpoint endpoint = config.transport()
                 .open(
                         hello(),

@@ -16,7 +16,7 @@ final class MembershipOptions {
             names = "--cluster",
             required = true,
             paramLabel = "ID=HOST:PORT,...",
-            description = "The id and peer address of every voter. Use the same list on all nodes.")
+            description = "The id and peer address of every voter. A new cluster needs the same list on all nodes.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private String cluster;
 
@@ -27,7 +27,7 @@ final class MembershipOptions {
 
     @CommandLine.Option(
             names = "--observer",
-            description = "Serve all requests without voting. The node draws its own id and opens no peer port."
+            description = "Serve all requests without voting. The node chooses its own id and opens no peer port."
                     + " The voters must run with --dynamic.")
     private boolean observer;
 
@@ -39,7 +39,7 @@ final class MembershipOptions {
         }
     }
 
-    /** Returns the id, or null if the node draws one. */
+    /** Returns the id, or null if the node chooses one. */
     @Nullable
     Integer id() {
         return id;

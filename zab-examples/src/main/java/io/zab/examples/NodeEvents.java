@@ -23,7 +23,7 @@ final class NodeEvents implements NodeListener {
     private final boolean json;
     private final IntConsumer exit;
 
-    /** The lines that wait for the id. An observer that draws its id has it only when {@code start()} returns. */
+    /** The lines that wait for the id. An observer that chooses its id has it only when {@code start()} returns. */
     private final List<IntFunction<String>> waiting = new ArrayList<>();
 
     private @Nullable Integer id;

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 /** Registers one node's meters in one registry, and remembers them for removal. Not thread-safe. */
 final class Meters {
     /** Observers choose their ids from here upwards. */
-    private static final int DRAWN_ID_MIN = 32_768;
+    private static final int RANDOM_ID_MIN = 32_768;
 
     private final MeterRegistry registry;
     private final Tags common;
@@ -39,10 +39,10 @@ final class Meters {
     private static String nodeTag(ZabNode node) {
         PeerId id = node.status().id();
         ClusterAdmin admin = MemberMeters.adminOf(node);
-        boolean drawn = id.value() >= DRAWN_ID_MIN
+        boolean random = id.value() >= RANDOM_ID_MIN
                 && admin != null
                 && admin.members().observers().contains(id);
-        return drawn ? "observer" : id.toString();
+        return random ? "observer" : id.toString();
     }
 
     /** Returns an empty group with one more tag. Its meters are removed separately. */

@@ -79,7 +79,7 @@ final class Life implements NodeListener {
                 this,
                 /* mounts= */ List.of(),
                 /* level= */ 1,
-                /* idDrawn= */ false));
+                /* idIsRandom= */ false));
         String quarantine = node.status().quarantine();
         order.check(quarantine == null, "NoFalseDamage", "a start created %s without any corruption", quarantine);
     }

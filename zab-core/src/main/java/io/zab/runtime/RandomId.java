@@ -10,16 +10,16 @@ import java.util.concurrent.TimeUnit;
  * Follows whether the voters accept the id that an observer chose at random. It does nothing for a configured id, which
  * only an operator can change. Thread-safe.
  */
-final class DrawnId {
+final class RandomId {
     private static final long FIRST_HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final boolean drawn;
+    private final boolean random;
     private final StopSignal stop;
     private final CountDownLatch answered = new CountDownLatch(1);
     private volatile boolean refused;
 
-    DrawnId(boolean drawn, StopSignal stop) {
-        this.drawn = drawn;
+    RandomId(boolean random, StopSignal stop) {
+        this.random = random;
         this.stop = stop;
     }
 
@@ -34,11 +34,11 @@ final class DrawnId {
 
     /** Waits for the first handshake, and returns whether the node must choose another id before it starts. */
     boolean awaitRefusal() {
-        if (drawn) {
+        if (random) {
             Waiting.uninterruptibly(
                     System.nanoTime() + FIRST_HANDSHAKE_NANOS, left -> answered.await(left, TimeUnit.NANOSECONDS));
         }
-        return drawn && refused;
+        return random && refused;
     }
 
     /**
@@ -46,7 +46,7 @@ final class DrawnId {
      * processes with one id, the one that follows the leader keeps it. Protocol thread.
      */
     void stopUnlessFollowing(Peer peer) {
-        if (drawn && !peer.status().established()) {
+        if (random && !peer.status().established()) {
             stop.stop(
                     Reason.SUPERSEDED,
                     "another node has the id that this observer chose at random. Start it again, and it chooses another",
