@@ -28,19 +28,8 @@ final class JvmCluster implements AutoCloseable {
     /** Starts the JVMs together, and then the voters one after the other. */
     static JvmCluster start(Product product, Workload workload, Path directory, List<String> jvmOptions)
             throws Exception {
-        return start(product, workload, false, directory, jvmOptions);
-    }
-
-    /** Starts three voters of zab that accept observers, each in its own JVM. */
-    static JvmCluster startDynamic(Path directory, List<String> jvmOptions) throws Exception {
-        return start(Product.ZAB, Workload.THREE_JVMS, true, directory, jvmOptions);
-    }
-
-    private static JvmCluster start(
-            Product product, Workload workload, boolean dynamic, Path directory, List<String> jvmOptions)
-            throws Exception {
         List<Integer> ports = Loopback.freePorts(workload.voters() * Layout.PORTS_PER_VOTER);
-        Layout layout = new Layout(product, ports, directory.toAbsolutePath().toString(), dynamic);
+        Layout layout = new Layout(product, ports, directory.toAbsolutePath().toString());
         JvmCluster cluster = new JvmCluster(layout, jvmOptions);
         try {
             while (cluster.jvms.size() < (workload.hasJvmPerVoter() ? workload.voters() : 1)) {

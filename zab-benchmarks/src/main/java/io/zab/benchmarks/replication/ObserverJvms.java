@@ -29,7 +29,7 @@ final class ObserverJvms implements AutoCloseable {
 
     static ObserverJvms start(Layout voters, int count, Placement placement, List<String> jvmOptions) throws Exception {
         Layout layout = new Layout(
-                voters.product(), voters.ports(), placement.directory().toString(), true);
+                voters.product(), voters.ports(), placement.directory().toString());
         ObserverJvms observers = new ObserverJvms(layout, count);
         try {
             while (observers.jvms.size() < Math.min(count, 2)) {

@@ -1,6 +1,7 @@
 package io.zab.benchmarks.replication;
 
 import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.voter.Product;
 import io.zab.benchmarks.voter.Throughput;
 import io.zab.benchmarks.voter.VoterJvm;
 import java.nio.file.Path;
@@ -48,7 +49,9 @@ final class ScaleRun {
             Path directory,
             ObserverJvms.Placement placement)
             throws Exception {
-        try (JvmCluster voters = JvmCluster.startDynamic(directory, jvmOptions);
+        List<String> voterOptions = new ArrayList<>(jvmOptions);
+        voterOptions.add("-D" + VoterJvm.DYNAMIC_PROPERTY + "=true");
+        try (JvmCluster voters = JvmCluster.start(Product.ZAB, Workload.THREE_JVMS, directory, voterOptions);
                 ObserverJvms observers = ObserverJvms.start(voters.layout(), count, placement, jvmOptions)) {
             return new ScaleRun(voters, observers, timing).run(count, kills);
         }

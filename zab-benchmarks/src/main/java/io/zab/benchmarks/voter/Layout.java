@@ -9,9 +9,8 @@ import java.util.stream.IntStream;
  *
  * @param ports {@link #PORTS_PER_VOTER} consecutive loopback ports for each voter in turn
  * @param directory the parent of the voters' data directories
- * @param dynamic whether zab's voters accept observers, which have the indexes after the voters
  */
-public record Layout(Product product, List<Integer> ports, String directory, boolean dynamic) {
+public record Layout(Product product, List<Integer> ports, String directory) {
     public static final int PORTS_PER_VOTER = 3;
 
     public int voters() {

@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The parent's handle of a JVM that hosts voters. {@link VoterHost} is the other side. */
 public final class VoterJvm implements AutoCloseable {
+    /** The system property that makes zab's voters in a JVM accept observers. */
+    public static final String DYNAMIC_PROPERTY = "benchmark.dynamic";
+
     static final Gson JSON = new Gson();
 
     /** A request is one line: the command, the voter's index and an argument in JSON. The reply is JSON. */

@@ -31,7 +31,7 @@ final class ZabVoter implements Voter {
                 .stateMachine(counter);
         if (index >= layout.voters()) {
             builder.observer().memoryBudget(OBSERVER_MEMORY_BYTES);
-        } else if (layout.dynamic()) {
+        } else if (Boolean.getBoolean(VoterJvm.DYNAMIC_PROPERTY)) {
             builder.id(index + 1).dynamicMembership();
         } else {
             builder.id(index + 1);
