@@ -1,6 +1,7 @@
 package io.zab.benchmarks.replication;
 
 import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.support.Figures;
 import io.zab.benchmarks.voter.Product;
 import io.zab.benchmarks.voter.Throughput;
 import io.zab.benchmarks.voter.VoterJvm;
@@ -14,13 +15,14 @@ import org.jspecify.annotations.Nullable;
 final class ScaleRun {
     static final int IN_FLIGHT = 64;
     private static final int PAYLOAD_BYTES = 1024;
+    private static final int REPETITIONS = 3;
 
     /**
      * The figures of one cluster. CPU times are those of the leader's JVM.
      *
      * @param single with one write in flight, so that each write is a batch of its own
      * @param loaded with {@link #IN_FLIGHT} writes in flight
-     * @param catchUpMillis from the end of {@code loaded} until every observer had applied it
+     * @param catchUpMillis the longest time from the end of {@code loaded} until every observer had applied it
      * @param stalled as {@code loaded}, from the moment that one observer is stopped; null without observers
      */
     record Result(
@@ -60,20 +62,26 @@ final class ScaleRun {
     private Result run(int count, int kills) throws Exception {
         awaitObservers();
         JvmCluster.Leader leader = voters.awaitLeader();
-        // The first load also warms up the JVMs.
-        Throughput loaded = load(leader, IN_FLIGHT, timing.warmUp().multipliedBy(3));
-        long ended = System.nanoTime();
-        awaitObservers();
-        double catchUpMillis = (System.nanoTime() - ended) / 1e6;
-        Throughput stalled = null;
-        if (count > 0) {
-            // No warm-up, because the leader soon drops a stalled observer.
-            observers.first().pause();
-            stalled = load(leader, IN_FLIGHT, Duration.ZERO);
-            observers.first().resume();
+        List<Throughput> loaded = new ArrayList<>();
+        List<Throughput> stalled = new ArrayList<>();
+        List<Throughput> single = new ArrayList<>();
+        double catchUpMillis = 0;
+        // The loads alternate, because the speed of the disk drifts.
+        for (int repetition = 0; repetition < REPETITIONS; repetition++) {
+            // The first load also warms up the JVMs.
+            loaded.add(load(leader, IN_FLIGHT, timing.warmUp().multipliedBy(repetition == 0 ? 3 : 1)));
+            long ended = System.nanoTime();
             awaitObservers();
+            catchUpMillis = Math.max(catchUpMillis, (System.nanoTime() - ended) / 1e6);
+            if (count > 0) {
+                // No warm-up, because the leader soon drops a stalled observer.
+                observers.first().pause();
+                stalled.add(load(leader, IN_FLIGHT, Duration.ZERO));
+                observers.first().resume();
+                awaitObservers();
+            }
+            single.add(load(leader, 1, timing.warmUp()));
         }
-        Throughput single = load(leader, 1, timing.warmUp());
         if (!voters.awaitLeader().equals(leader)) {
             throw new IllegalStateException("The leader changed under load, so the wrong JVM was measured");
         }
@@ -84,7 +92,19 @@ final class ScaleRun {
             observers.await(kill.epoch() + 1, 0);
             failovers.add(kill);
         }
-        return new Result(count, single, loaded, catchUpMillis, stalled, failovers);
+        return new Result(
+                count, median(single), median(loaded), catchUpMillis, count == 0 ? null : median(stalled), failovers);
+    }
+
+    /** Returns the median of each figure, and the sum of the errors. */
+    private static Throughput median(List<Throughput> loads) {
+        return new Throughput(
+                Figures.median(loads, Throughput::perSecond),
+                Figures.median(loads, Throughput::p50Millis),
+                Figures.median(loads, Throughput::p999Millis),
+                Figures.median(loads, Throughput::cpuMicros),
+                loads.stream().mapToLong(Throughput::errors).sum(),
+                null);
     }
 
     private Throughput load(JvmCluster.Leader leader, int inFlight, Duration warmUp) throws Exception {
