@@ -127,7 +127,12 @@ class LifecycleTest {
                         "org.springframework.boot.health"))
                 .run(context -> assertThat(context.getBeanDefinitionNames())
                         .filteredOn(name -> name.matches("zab[A-Z].*") && !name.endsWith("Configuration"))
-                        .containsOnly("zabEventPublisher", "zabManagedNode", "zabNode", "zabCoordination"));
+                        .containsOnly(
+                                "zabEventPublisher",
+                                "zabManagedNode",
+                                "zabNode",
+                                "zabCoordination",
+                                "zabClusterAdmin"));
     }
 
     @Test
