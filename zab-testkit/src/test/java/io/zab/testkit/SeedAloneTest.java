@@ -41,9 +41,9 @@ class SeedAloneTest {
             "testkit.MachineWorkload");
 
     /** Classes that only real processes use. */
-    private static final Pattern NOT_SIMULATED =
-            Pattern.compile(".*\\.(FileDisk|ChannelFile|DirectoryLock|LockOwner|DescriptorRetry|CrossDeviceMove|"
-                    + "FileRemover|NewFile|SpaceReclaimer|Inspection|HistoryRecorder)\\b.*");
+    private static final Pattern NOT_SIMULATED = Pattern.compile(
+            ".*\\.(FileDisk|ChannelFile|DirectoryLock|LockOwner|DescriptorRetry|CrossDeviceMove|"
+                    + "FileRemover|SpaceReclaimer|Inspection|HistoryRecorder|NewFile|BackupFile|RestoredDirectory)\\b.*");
 
     private static final List<JavaClass> SIMULATED = new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages("io.zab").stream()
