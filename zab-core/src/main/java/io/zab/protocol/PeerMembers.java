@@ -17,19 +17,19 @@ import java.util.TreeSet;
  */
 public record PeerMembers(
         SortedSet<PeerId> voters, SortedSet<PeerId> pendingVoters, SortedSet<PeerId> observers, int level) {
-    private static final SortedSet<PeerId> NOBODY = Collections.emptySortedSet();
+    private static final SortedSet<PeerId> NO_PEERS = Collections.emptySortedSet();
 
     /** The view of a peer that has not started. */
-    static final PeerMembers UNKNOWN = new PeerMembers(NOBODY, NOBODY, NOBODY, 1);
+    static final PeerMembers UNKNOWN = new PeerMembers(NO_PEERS, NO_PEERS, NO_PEERS, 1);
 
     static PeerMembers of(PeerContext context) {
         SortedSet<PeerId> voters = context.settings.voters();
-        SortedSet<PeerId> pending = NOBODY;
+        SortedSet<PeerId> pending = NO_PEERS;
         if (context.membership().formed()) {
             voters = new TreeSet<>(
                     settled(context.history).configuration().voters().keySet());
             SortedSet<PeerId> newest = context.membership().newestVoters();
-            pending = newest.equals(voters) ? NOBODY : newest;
+            pending = newest.equals(voters) ? NO_PEERS : newest;
         }
         TreeSet<PeerId> observers = context.links.peers();
         observers.add(context.self);

@@ -19,9 +19,9 @@ record Layout(int founders, int spares, int observers) {
     private static final int[] OBSERVERS = {0, 0, 1, 2, 2, 3};
 
     /** Chooses a layout for voter changes. If {@code founders} is 0, chooses their number too. */
-    static Layout draw(SplittableRandom random, int founders) {
-        int drawn = FOUNDERS[random.nextInt(FOUNDERS.length)];
-        int first = founders == 0 ? drawn : founders;
+    static Layout choose(SplittableRandom random, int founders) {
+        int chosen = FOUNDERS[random.nextInt(FOUNDERS.length)];
+        int first = founders == 0 ? chosen : founders;
         int spares = first == 1 ? 2 + random.nextInt(3) : 1 + random.nextInt(first > 3 ? 2 : 3);
         return new Layout(first, spares, OBSERVERS[random.nextInt(OBSERVERS.length)]);
     }

@@ -140,7 +140,7 @@ public final class Options {
         this.seed = seed;
         int drawn = PEERS[random.nextInt(PEERS.length)];
         this.layout = membership
-                ? Layout.draw(Randoms.of(seed, "layout"), peers)
+                ? Layout.choose(Randoms.of(seed, "layout"), peers)
                 : new Layout(peers == 0 ? drawn : peers, 0, 0);
         this.peers = layout.size();
         SplittableRandom aims = Randoms.of(seed, "aim");
