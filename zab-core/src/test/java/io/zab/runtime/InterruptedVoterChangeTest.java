@@ -9,8 +9,8 @@ import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.ZabNodeBuilder;
-import io.zab.Zxid;
 import io.zab.message.Message;
+import io.zab.message.RecordKind;
 import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
@@ -29,20 +29,21 @@ class InterruptedVoterChangeTest {
 
     private final TestCluster cluster = new TestCluster("interrupted", 2);
 
-    /** Acknowledgements of later records are lost. */
-    private volatile Zxid acknowledgedMax = new Zxid(Long.MAX_VALUE);
+    /** Set when the leader sends the change. Until then, the new voter must acknowledge every record to catch up. */
+    private volatile boolean losingAcks;
 
     @Test
     void changeWhoseLeaderStopsAfterAppendingItHasAnUnknownOutcomeAndIsSafeToRepeat() {
         try (cluster) {
-            cluster.start(1, builder -> builder.dynamicMembership().peers("1=a:1"));
+            cluster.start(
+                    1, builder -> builder.dynamicMembership().peers("1=a:1").transport(new LosingAcks()));
             cluster.leader();
             cluster.start(2, builder -> builder.dynamicMembership().transport(new LosingAcks()));
-            acknowledgedMax = cluster.node(2).propose(new byte[0], WAIT).join().zxid();
 
             CompletableFuture<Members> change = cluster.node(1).admin().change(GROWTH, WAIT);
             cluster.await(
-                    "the change to start", () -> !members().pendingVoters().isEmpty());
+                    "the change to start",
+                    () -> losingAcks && !members().pendingVoters().isEmpty());
             assertThat(members().voters()).containsExactly(PeerId.of(1));
             cluster.close(1);
 
@@ -50,7 +51,7 @@ class InterruptedVoterChangeTest {
                     .cause()
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasMessageContaining("repeat the request");
-            acknowledgedMax = new Zxid(Long.MAX_VALUE);
+            losingAcks = false;
             cluster.start(1, ZabNodeBuilder::dynamicMembership);
             assertThat(cluster.node(cluster.leader())
                             .admin()
@@ -78,7 +79,12 @@ class InterruptedVoterChangeTest {
             return new Endpoint() {
                 @Override
                 public void send(PeerId to, long link, Message message) {
-                    if (!(message instanceof Message.Ack ack && ack.durable().isAfter(acknowledgedMax))) {
+                    if (message instanceof Message.Records records
+                            && records.batch() != null
+                            && records.batch().kind() == RecordKind.CONFIGURATION) {
+                        losingAcks = true;
+                    }
+                    if (!(losingAcks && message instanceof Message.Ack)) {
                         real.send(to, link, message);
                     }
                 }
