@@ -218,14 +218,17 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    /** Waits until {@code condition} holds, checking after each event and every few milliseconds. */
+    /**
+     * Waits until {@code condition} holds, checking after each event and every few milliseconds. The condition runs
+     * without the monitor, because it may wait for a future that completes on a listener's thread.
+     */
     void await(String what, BooleanSupplier condition) {
         long until = System.nanoTime() + TIMEOUT.toNanos();
-        synchronized (events) {
-            while (!condition.getAsBoolean()) {
-                if (System.nanoTime() - until > 0) {
-                    throw new AssertionError("Timed out waiting for: " + what + "\n" + dump());
-                }
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - until > 0) {
+                throw new AssertionError("Timed out waiting for: " + what + "\n" + dump());
+            }
+            synchronized (events) {
                 try {
                     TimeUnit.MILLISECONDS.timedWait(events, 5);
                 } catch (InterruptedException e) {
