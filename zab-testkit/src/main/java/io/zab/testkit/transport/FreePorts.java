@@ -2,24 +2,18 @@ package io.zab.testkit.transport;
 
 import io.zab.PeerAddress;
 import io.zab.PeerId;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Finds free ports on the loopback interface. The ports lie below the ephemeral range, so that an outgoing connection
- * of a concurrent test cannot take one before it is used.
+ * of a concurrent test cannot take one before it is used. Each process takes its ports from a block of its own, in turn,
+ * so that concurrent test processes do not choose the same port.
  */
 public final class FreePorts {
-    private static final int LOWEST = 15_000;
-    private static final int HIGHEST = 32_000;
+    /** Claimed until the process ends. */
+    private static final PortBlock BLOCK = PortBlock.claim();
 
     private FreePorts() {}
 
@@ -35,36 +29,6 @@ public final class FreePorts {
 
     /** Returns {@code count} distinct free ports. */
     public static List<Integer> ports(int count) {
-        List<ServerSocket> held = new ArrayList<>();
-        List<Integer> ports = new ArrayList<>();
-        try {
-            for (int attempt = 0; ports.size() < count && attempt < 1000; attempt++) {
-                int port = ThreadLocalRandom.current().nextInt(LOWEST, HIGHEST);
-                ServerSocket socket = new ServerSocket();
-                held.add(socket);
-                try {
-                    socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-                    ports.add(port);
-                } catch (IOException taken) {
-                    // Try another port.
-                }
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        } finally {
-            held.forEach(FreePorts::close);
-        }
-        if (ports.size() < count) {
-            throw new IllegalStateException("Only " + ports.size() + " of " + count + " ports were free");
-        }
-        return ports;
-    }
-
-    private static void close(ServerSocket socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return BLOCK.take(count);
     }
 }
