@@ -27,7 +27,9 @@ class LinkTest {
             .queueBytesMax(16 << 20)
             .handshakeMillis(20_000)
             .build();
-    private final TestPeer two = new TestPeer(transport, hello(2), addresses);
+    /** A raw peer answers no ping, so only the tests of the idle check shorten this peer's follower timeout. */
+    private final TestPeer two = new TestPeer(transport, TlsPeers.helloOf(2), addresses);
+
     private final PeerAddress address = addresses.get(PeerId.of(2));
 
     @AfterEach
@@ -39,7 +41,7 @@ class LinkTest {
     @Test
     void malformedFrameBreaksTheLinkWithAReasonOnBothSides() throws Exception {
         try (RawPeer one = new RawPeer(address)) {
-            one.link(hello(1), 1);
+            one.link(TlsPeers.helloOf(1), 1);
             two.link(1);
 
             one.send(Wire.Frame.newBuilder()
@@ -56,7 +58,7 @@ class LinkTest {
     @Test
     void aPeerMayNotForwardInAnothersName() throws Exception {
         try (RawPeer one = new RawPeer(address)) {
-            one.link(hello(1), 1);
+            one.link(TlsPeers.helloOf(1), 1);
             two.link(1);
 
             one.send(Wiring.bytes(java.util.List.of(SampleMessages.forward(PeerId.of(3), 1, 10))));
@@ -68,7 +70,7 @@ class LinkTest {
     @Test
     void aProcessThatDiesIsNoticedWithoutATimer() throws Exception {
         try (RawPeer one = new RawPeer(address)) {
-            one.link(hello(1), 1);
+            one.link(TlsPeers.helloOf(1), 1);
             two.link(1);
 
             one.reset();
@@ -80,6 +82,7 @@ class LinkTest {
 
     @Test
     void pingsAnIdleLinkAndThenBreaksIt() throws Exception {
+        two.hello(hello(2));
         try (RawPeer one = new RawPeer(address)) {
             one.link(hello(1), 1);
             two.link(1);
@@ -94,6 +97,7 @@ class LinkTest {
 
     @Test
     void pongKeepsTheLinkButIsNotReportedAsLiveness() throws Exception {
+        two.hello(hello(2));
         try (RawPeer one = new RawPeer(address)) {
             one.link(hello(1), 1);
             long link = two.link(1);
@@ -112,7 +116,7 @@ class LinkTest {
     void piecesOfALargeMessageAreReportedAsLiveness() throws Exception {
         byte[] bytes = Wiring.bytes(java.util.List.of(SampleMessages.chunk(1, 300_000)));
         try (RawPeer one = new RawPeer(address)) {
-            one.link(hello(1), 1);
+            one.link(TlsPeers.helloOf(1), 1);
             two.link(1);
             // Send slowly. Liveness is first reported a quarter of a heartbeat interval after the link is up.
             int half = bytes.length / 2;
@@ -135,7 +139,7 @@ class LinkTest {
     @Test
     void aPeerThatDoesNotReadCostsBoundedMemory() throws Exception {
         try (RawPeer one = new RawPeer(address)) {
-            one.link(hello(1), 1);
+            one.link(TlsPeers.helloOf(1), 1);
             two.link(1);
 
             // Send the same chunk for 64 MiB. At the limit the link breaks and the rest is dropped.
@@ -154,7 +158,7 @@ class LinkTest {
     @Test
     void sendDoesNotThrowAfterTheTransportIsClosed() throws Exception {
         try (RawPeer one = new RawPeer(address)) {
-            one.link(hello(1), 1);
+            one.link(TlsPeers.helloOf(1), 1);
             two.link(1);
             PeerConnector connector =
                     ((NettyEndpoint) two.endpoint()).connectors().get(PeerId.of(1));
@@ -171,14 +175,15 @@ class LinkTest {
     @Test
     void anUrgentMessageOvertakesALargeOneInItsMiddle() throws Exception {
         try (RawPeer one = new RawPeer(address)) {
-            one.link(hello(1), 1);
+            one.link(TlsPeers.helloOf(1), 1);
             two.link(1);
 
             two.send(1, SampleMessages.records(1, 12 << 20));
+            long before = one.read().getRawHere();
+            assertThat(before).as("the first piece").isPositive();
             two.send(1, SampleMessages.ordinary(2));
             two.send(1, SampleMessages.urgent(3));
 
-            long before = 0;
             Wire.Frame frame = one.read();
             while (!frame.hasHeartbeat()) {
                 before += frame.getRawHere();
