@@ -7,6 +7,7 @@ import io.zab.PeerId;
 import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.Zxid;
 import io.zab.protocol.DriverControl;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
@@ -55,6 +56,10 @@ class ObserverChurnTest {
                 cluster.await(
                         "no observers",
                         () -> voter.admin().members().observers().isEmpty());
+                // The search also walks the collections of the apply and log threads, so both must be idle.
+                Zxid last = voter.readBarrier(Duration.ofSeconds(30)).join();
+                cluster.await(
+                        "a durable log", () -> !voter.status().durableZxid().isBefore(last));
                 CompletableFuture<Map<String, Integer>> traces = new CompletableFuture<>();
                 ((DriverControl) voter)
                         .runOnProtocolThread(() -> traces.completeAsync(() -> search(voter), Runnable::run));

@@ -140,6 +140,8 @@ class MembershipRecipesTest {
             int listening = cluster.addSpares(1).get(0);
             cluster.get(observer).lock("observer").acquire().join();
             cluster.get(listening).lock("listening").acquire().join();
+            // A fast release covers only the sessions that the leader has applied, and its apply thread may lag.
+            cluster.node(1).readBarrier().join();
 
             cluster.kill(observer);
             cluster.kill(listening);
