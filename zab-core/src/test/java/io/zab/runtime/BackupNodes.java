@@ -7,6 +7,7 @@ import io.zab.Codec;
 import io.zab.Mount;
 import io.zab.PeerId;
 import io.zab.Snapshot;
+import io.zab.Timeouts;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.ZabNode;
@@ -24,6 +25,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -35,6 +39,10 @@ final class BackupNodes implements AutoCloseable {
 
     /** Just before an interval of the token rule begins, so that a restore hardly waits. */
     static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z").minusMillis(1);
+
+    /** Long enough that a slow fsync does not end a leader's term, which would fail a voter change. */
+    private static final Timeouts TIMEOUTS =
+            new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(5), Duration.ofSeconds(5));
 
     final InMemoryNetwork network = new InMemoryNetwork();
     private final Path root;
@@ -76,6 +84,11 @@ final class BackupNodes implements AutoCloseable {
                     .join();
         }
 
+        /** Waits until this node's own disk holds a write. A commit needs only the disks of a majority. */
+        void awaitDurable(Zxid zxid) {
+            await(zxid + " to be durable", () -> !node.status().durableZxid().isBefore(zxid));
+        }
+
         Zxid backUp(Path file) {
             return node.admin().backup(file, LONG).join();
         }
@@ -87,6 +100,16 @@ final class BackupNodes implements AutoCloseable {
 
     static Mount<Long, Long, Sum> sum() {
         return Mount.of(1, "sum", 1, Codec.longs(), new Sum());
+    }
+
+    static void await(String what, BooleanSupplier condition) {
+        long until = System.nanoTime() + LONG.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - until > 0) {
+                throw new AssertionError("Timed out waiting for " + what);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(5));
+        }
     }
 
     Running start(String directory, int id, String peers) {
@@ -102,6 +125,7 @@ final class BackupNodes implements AutoCloseable {
                 .dataDir(root.resolve(directory))
                 .segmentBytes(64 << 10)
                 .diskReserve(0)
+                .timeouts(TIMEOUTS)
                 .proposeTimeout(LONG)
                 .transport(network.transport(id))
                 .stateMachine(journal)

@@ -31,31 +31,9 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
-class OnlineBackupTest {
-    @TempDir
-    Path root;
-
-    private BackupNodes nodes;
-    private Path file;
-
-    @BeforeEach
-    void createNodes() throws IOException {
-        nodes = new BackupNodes(root);
-        file = Files.createDirectory(root.resolve("backups")).resolve("backup");
-    }
-
-    @AfterEach
-    void closeNodes() {
-        nodes.close();
-    }
-
+class OnlineBackupTest extends BackupFixture {
     /** Starts a single node whose state machine returns this view. */
     private Running startWith(Snapshot view) {
         Journal journal = new Journal() {
@@ -194,7 +172,7 @@ class OnlineBackupTest {
         for (int i = 0; i < 4; i++) {
             running.add(source.node().admin().backup(file.resolveSibling("backup-" + i), LONG));
         }
-        writing.acquireUninterruptibly(4);
+        BackupNodes.await("four backups to write", () -> writing.availablePermits() == 4);
         assertThatThrownBy(() -> source.backUp(file)).hasCauseInstanceOf(OverloadedException.class);
         var unused = CompletableFuture.allOf(running.toArray(CompletableFuture[]::new))
                 .whenComplete((none, failure) -> failed.complete(null));

@@ -27,32 +27,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
-class RestoreTest {
-    @TempDir
-    Path root;
-
-    private BackupNodes nodes;
-    private Path file;
-
-    @BeforeEach
-    void createNodes() throws IOException {
-        nodes = new BackupNodes(root);
-        file = Files.createDirectory(root.resolve("backups")).resolve("backup");
-    }
-
-    @AfterEach
-    void closeNodes() {
-        nodes.close();
-    }
-
+class RestoreTest extends BackupFixture {
     private Zxid backUpSingleNode() {
         Running source = nodes.start("old", 1, ONE);
         source.write("kept");
@@ -155,14 +133,13 @@ class RestoreTest {
     }
 
     @Test
-    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void oldNodeCannotJoinEvenUnderTheSameClusterName() throws IOException {
         Running source = nodes.start("old-1", 1, THREE);
-        nodes.start("old-2", 2, THREE);
+        Running survivor = nodes.start("old-2", 2, THREE);
         nodes.start("old-3", 3, THREE);
         source.write("kept");
         source.backUp(file);
-        source.write("lost");
+        survivor.awaitDurable(source.write("lost"));
         nodes.close();
         Inspection before = Inspection.of(root.resolve("old-2"));
         nodes.restore(file, "1", NOW, 0);
@@ -171,10 +148,10 @@ class RestoreTest {
         ZabNode old = nodes.start("old-2", 2, THREE).node();
         restored.write("new");
 
-        while (old.status().peers().stream()
-                .noneMatch(peer -> String.valueOf(peer.trouble()).contains("two clusters were formed"))) {
-            restored.node().readBarrier().join();
-        }
+        BackupNodes.await(
+                "the refusal",
+                () -> old.status().peers().stream()
+                        .anyMatch(peer -> String.valueOf(peer.trouble()).contains("two clusters were formed")));
         assertThatThrownBy(restored.node().admin().change(VoterChange.create().add(2), Duration.ofMillis(500))::join)
                 .hasMessageContaining("were not changed");
         assertThat(old.status().ready()).isFalse();
@@ -198,6 +175,7 @@ class RestoreTest {
                 .id(7)
                 .peers("7=a:1")
                 .dataDir(root.resolve("7"))
+                .diskReserve(0)
                 .transport(nodes.network.transport(7))
                 .stateMachine(journal)
                 .start()) {
@@ -254,8 +232,8 @@ class RestoreTest {
                 "Everything after " + zxid + " is lost",
                 "confirm with " + zxid);
         assertRefused(() -> Backups.restore(file, target, "new", 1, zxid, RestoreEpoch.MAX + 1), refused, "268435456");
-        assertRefused(() -> Backups.restore(file, root.resolve("old"), "new", 1, zxid, 0), refused, "not an empty");
-        assertRefused(() -> Backups.restore(file, file, "new", 1, zxid, 0), refused, "not an empty");
+        assertRefused(() -> nodes.restore(file, "old", NOW, 0), refused, "not an empty");
+        assertRefused(() -> nodes.restore(file, "backups/backup", NOW, 0), refused, "not an empty");
         assertRefused(
                 () -> Backups.restore(root.resolve("none"), target, "new", 1, zxid, 0), refused, "does not exist");
         assertRefused(() -> Backups.restore(root.resolve("old"), target, "new", 1, zxid, 0), refused, "is not a file");

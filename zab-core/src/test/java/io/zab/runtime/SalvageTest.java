@@ -29,35 +29,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Timeout(120)
-class SalvageTest {
-    @TempDir
-    Path root;
-
-    private BackupNodes nodes;
-    private Path file;
-
-    @BeforeEach
-    void createNodes() throws IOException {
-        nodes = new BackupNodes(root);
-        file = Files.createDirectory(root.resolve("backups")).resolve("backup");
-    }
-
-    @AfterEach
-    void closeNodes() {
-        nodes.close();
-    }
-
+class SalvageTest extends BackupFixture {
     private Zxid salvage(String directory) {
         return Backups.salvage(root.resolve(directory), new Journal(), List.of(BackupNodes.sum()), file);
+    }
+
+    private Zxid salvageWithoutChanging(String directory) throws IOException {
+        Map<String, String> before = contents(root.resolve(directory));
+        Zxid zxid = salvage(directory);
+        assertThat(contents(root.resolve(directory))).isEqualTo(before);
+        return zxid;
     }
 
     /** Fills several segments of the directory "1", stops its node and returns the state. */
@@ -83,11 +68,10 @@ class SalvageTest {
     void replaysSnapshotAndLogOfSeveralRunsWithoutChangingTheDirectory(long snapshotEvery) throws IOException {
         fill(snapshotEvery);
         State state = fill(snapshotEvery);
-        Map<String, String> before = contents(root.resolve("1"));
 
-        assertThat(salvage("1")).isEqualTo(Inspection.of(root.resolve("1")).last());
+        assertThat(salvageWithoutChanging("1"))
+                .isEqualTo(Inspection.of(root.resolve("1")).last());
 
-        assertThat(contents(root.resolve("1"))).isEqualTo(before);
         assertThat(nodes.stateOf(file)).isEqualTo(state);
     }
 
@@ -95,11 +79,9 @@ class SalvageTest {
     void leavesOutATornTailWithoutRepairingIt() throws IOException {
         State state = fill(100_000);
         Files.writeString(newestSegment(), "torn".repeat(300), StandardOpenOption.APPEND);
-        Map<String, String> before = contents(root.resolve("1"));
 
-        salvage("1");
+        salvageWithoutChanging("1");
 
-        assertThat(contents(root.resolve("1"))).isEqualTo(before);
         assertThat(nodes.stateOf(file)).isEqualTo(state);
     }
 
@@ -115,11 +97,9 @@ class SalvageTest {
         byte[] segment = Files.readAllBytes(newestSegment());
         int tear = new String(segment, StandardCharsets.ISO_8859_1).indexOf("torn write");
         Files.write(crashed.resolve("log").resolve(newestSegment().getFileName()), Arrays.copyOf(segment, tear));
-        Map<String, String> before = contents(crashed);
 
-        salvage("crashed");
+        salvageWithoutChanging("crashed");
 
-        assertThat(contents(crashed)).isEqualTo(before);
         assertThat(nodes.stateOf(file)).isEqualTo(state);
     }
 
@@ -135,11 +115,9 @@ class SalvageTest {
     void directoryThatIsMarkedAsRolledBackIsSalvagedAndKeepsItsMarker() throws IOException {
         State state = fill(9);
         Files.writeString(root.resolve("1/condemned"), "peer 2 has seen a later epoch\n");
-        Map<String, String> before = contents(root.resolve("1"));
 
-        salvage("1");
+        salvageWithoutChanging("1");
 
-        assertThat(contents(root.resolve("1"))).isEqualTo(before);
         assertThat(nodes.stateOf(file)).isEqualTo(state);
     }
 
@@ -158,21 +136,23 @@ class SalvageTest {
             cluster.awaitAllReady();
             leader = cluster.leader();
             ZabNode node = cluster.node(leader);
+            // Each node registers before its first write, so no record but the last write follows these two.
+            cluster.node(3 - leader).propose(Journal.bytes("first"), patient).join();
             Zxid committed =
-                    node.propose(Journal.bytes("committed"), patient).join().zxid();
+                    node.propose(Journal.bytes("second"), patient).join().zxid();
             cluster.network.cutOneWay(leader, 3 - leader);
             var unused = node.propose(Journal.bytes("uncommitted"), patient);
             cluster.await("the write", () -> node.status().durableZxid().isAfter(committed));
             cluster.network.cut(1, 2);
             cluster.close();
-            assertThat(cluster.journal(leader).texts()).containsExactly("committed");
+            assertThat(cluster.journal(leader).texts()).containsExactly("first", "second");
         }
 
         salvage("peer-" + leader);
 
         assertThat(nodes.stateOf(file).lines())
                 .extracting(Journal.Line::text)
-                .containsExactly("committed", "uncommitted");
+                .containsExactly("first", "second", "uncommitted");
     }
 
     @Test
@@ -181,7 +161,7 @@ class SalvageTest {
         nodes.start("2", 2, THREE);
         nodes.start("3", 3, THREE).write("from 3");
         Running observer = nodes.start("9", 9, THREE, new Journal(), ZabNodeBuilder::observer);
-        observer.write("from 9");
+        observer.awaitDurable(observer.write("from 9"));
         State state = observer.state();
         nodes.close();
 

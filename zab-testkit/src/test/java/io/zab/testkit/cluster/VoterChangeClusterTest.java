@@ -12,6 +12,7 @@ import io.zab.VoterChange;
 import io.zab.ZabNode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -130,7 +131,7 @@ class VoterChangeClusterTest {
 
         assertThat(cluster.awaitLeader()).isNotEqualTo(leader);
         removed.propose(new byte[0]).join();
-        assertThat(removed.admin().members().observers()).containsExactly(PeerId.of(leader));
+        cluster.await(() -> removed.admin().members().observers().equals(Set.of(PeerId.of(leader))));
         cluster.await(() -> removed.health().ready().ok()
                 && removed.health().safeToRestart().ok());
         cluster.changeVoters(NONE.add(leader));
@@ -163,9 +164,13 @@ class VoterChangeClusterTest {
         assertRefused(cluster, NONE.remove(1)).hasMessageContaining("would leave 0 voters");
         assertRefused(cluster, NONE.add(11, 12, 13, 14, 15, 16, 17, 18, 19)).hasMessageContaining("1 to 9");
         assertRefused(cluster, NONE.add(2)).hasMessageContaining("peer 2 was started with observer()");
-        assertFails(cluster.node(1).admin().change(NONE.add(9).settingsUpdated(), Duration.ofMillis(200)))
-                .isInstanceOf(NotAppliedException.class)
-                .hasMessageContaining("peer 9 is not connected");
+        // On a busy machine, the short deadline may pass before the leader has examined the request.
+        cluster.await("a refusal that names the missing peer", () -> {
+            var change = cluster.node(1).admin().change(NONE.add(9).settingsUpdated(), Duration.ofMillis(200));
+            Throwable refusal =
+                    assertFails(change).isInstanceOf(NotAppliedException.class).actual();
+            return refusal.getMessage().contains("peer 9 is not connected");
+        });
         assertFails(cluster.node(1).admin().change(NONE, Duration.ZERO)).isInstanceOf(DeadlinePassedException.class);
 
         cluster.addSpares(1);
@@ -200,6 +205,8 @@ class VoterChangeClusterTest {
                 assertThat(cluster.get(id).add(1)).isEqualTo(id);
             }
 
+            // The change needs node 1, and a restarted node 3 may lead before it has a link to it.
+            cluster.awaitConverged();
             assertThat(cluster.changeVoters(NONE.remove(2)).level()).isEqualTo(2);
         }
     }
