@@ -30,7 +30,6 @@ final class BackupJob {
     private static final long READ_GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long POLL_MILLIS = 20;
-    private static final long SPACE_CHECK_BYTES = 1 << 20;
 
     private final Path file;
     private final Duration deadline;
@@ -48,7 +47,6 @@ final class BackupJob {
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean reading;
     private volatile boolean writing = true;
-    private long uncheckedBytes;
 
     BackupJob(
             Path file,
@@ -147,8 +145,13 @@ final class BackupJob {
     private Zxid write() throws IOException, ExecutionException, InterruptedException {
         try (NewFile target = NewFile.create(file)) {
             View view = takeView();
-            BackupFile.write(target, view.header(), view.format(), view.state(), bytes -> beforeWrite(target, bytes));
-            requireWanted();
+            BackupFile.write(
+                    target,
+                    view.header(),
+                    view.format(),
+                    view.state(),
+                    this::requireWanted,
+                    () -> requireSpace(target));
             target.publish();
             return view.header().zxid();
         }
@@ -180,16 +183,11 @@ final class BackupJob {
     }
 
     /** Keeps the reserve free, because the node's log may be on the same disk. */
-    private void beforeWrite(NewFile target, int bytes) throws IOException {
-        requireWanted();
-        uncheckedBytes += bytes;
-        if (uncheckedBytes >= SPACE_CHECK_BYTES) {
-            uncheckedBytes = 0;
-            long usable = target.usableBytes();
-            if (usable < reserveBytes) {
-                throw new IOException("its disk has " + usable + " bytes free, less than the diskReserve of "
-                        + reserveBytes + ". Free some space or choose another disk");
-            }
+    private void requireSpace(NewFile target) throws IOException {
+        long usable = target.usableBytes();
+        if (usable < reserveBytes) {
+            throw new IOException("its disk has " + usable + " bytes free, less than the diskReserve of " + reserveBytes
+                    + ". Free some space or choose another disk");
         }
     }
 

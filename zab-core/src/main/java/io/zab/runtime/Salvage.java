@@ -89,7 +89,7 @@ public final class Salvage {
         }
         try {
             Snapshot view = Objects.requireNonNull(machines.snapshot(), "snapshot returned null");
-            BackupFile.write(target, header, machines.snapshotFormat(), view, bytes -> {});
+            BackupFile.write(target, header, machines.snapshotFormat(), view, () -> {}, () -> {});
         } catch (RuntimeException e) {
             throw failed("write their snapshot", e);
         }

@@ -7,9 +7,8 @@ import io.zab.message.RecordKind;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import io.zab.storage.Store;
+import io.zab.storage.ViewOutput;
 import io.zab.transport.Waiting;
-import java.io.BufferedOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.concurrent.TimeUnit;
@@ -35,9 +34,6 @@ final class SnapshotWriter {
      * snapshot removes, and an idle cluster may write nothing else for years.
      */
     private static final long CHANGE_WEIGHT = 1000;
-
-    /** The number of bytes written between checks of the free space. */
-    private static final long LOOK_BYTES = 1 << 20;
 
     private final StateMachineRunner runner;
     private final Store store;
@@ -203,14 +199,16 @@ final class SnapshotWriter {
 
     private void writeFile(SnapshotHeader header, int format, Snapshot view) throws IOException {
         long logReserveBytes = space.logReserveBytes();
-        Output output = new Output(store.writeSnapshot(header, format), logReserveBytes);
         // Closing makes the file durable. An abandoned snapshot is closed too, but never reported.
-        try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(output, 1 << 16))) {
-            view.writeTo(out);
-            // If the application closed the stream and then wrote more, flushing exposes the error.
-            out.flush();
+        try (OutputStream file = store.writeSnapshot(header, format)) {
+            ViewOutput.writeView(view, file, this::requireOpen, () -> space.require(logReserveBytes));
         }
-        output.requireComplete();
+    }
+
+    private void requireOpen() throws IOException {
+        if (closed) {
+            throw new IOException("the node is closing");
+        }
     }
 
     /** Abandons the snapshot in progress. Any thread. */
@@ -222,66 +220,5 @@ final class SnapshotWriter {
     @Nullable
     Thread thread() {
         return writing;
-    }
-
-    /**
-     * The stream that the application writes to. It rejects writes once the node closes or a write has failed, because
-     * a {@link java.io.PrintStream} swallows errors and later writes would follow a gap.
-     */
-    private final class Output extends OutputStream {
-        private final OutputStream file;
-        private final long logReserveBytes;
-        private long bytesSinceSpaceCheck;
-        private @Nullable Throwable failure;
-
-        Output(OutputStream file, long logReserveBytes) {
-            this.file = file;
-            this.logReserveBytes = logReserveBytes;
-        }
-
-        @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            requireComplete();
-            try {
-                checkFreeSpace(length);
-                file.write(bytes, offset, length);
-            } catch (Throwable t) {
-                failure = t;
-                throw t;
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            try {
-                file.close();
-            } catch (Throwable t) {
-                failure = t;
-                throw t;
-            }
-        }
-
-        private void checkFreeSpace(int length) throws IOException {
-            bytesSinceSpaceCheck += length;
-            if (bytesSinceSpaceCheck >= LOOK_BYTES) {
-                bytesSinceSpaceCheck = 0;
-                space.require(logReserveBytes);
-            }
-        }
-
-        /** Throws if the snapshot is incomplete, even if the application noticed no error. */
-        void requireComplete() throws IOException {
-            if (closed) {
-                throw new IOException("the node is closing");
-            }
-            if (failure != null) {
-                throw new IOException("part of the snapshot could not be written: " + failure, failure);
-            }
-        }
     }
 }

@@ -6,15 +6,11 @@ import io.zab.Zxid;
 import io.zab.message.SnapshotHeader;
 import io.zab.storage.disk.FileDisk;
 import io.zab.storage.disk.NewFile;
-import java.io.BufferedOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
 /** An open, verified backup. A backup is a snapshot file outside a data directory. */
 public final class BackupFile implements AutoCloseable {
@@ -22,12 +18,6 @@ public final class BackupFile implements AutoCloseable {
     private final String name;
     private final SnapshotHeader header;
     private final int format;
-
-    /** Decides whether writing may continue. */
-    public interface Progress {
-        /** Called before each write. It throws to abandon the backup. */
-        void beforeWrite(int bytes) throws IOException;
-    }
 
     BackupFile(DiskFile file, String name) throws IOException {
         this.file = file;
@@ -92,58 +82,21 @@ public final class BackupFile implements AutoCloseable {
     }
 
     /** Writes a backup into the temporary file of {@code target}, and reads it back to verify it. */
-    public static void write(NewFile target, SnapshotHeader header, int format, Snapshot view, Progress progress)
+    public static void write(
+            NewFile target,
+            SnapshotHeader header,
+            int format,
+            Snapshot view,
+            ViewOutput.Check wanted,
+            ViewOutput.Check space)
             throws IOException {
         try (FileDisk disk = new FileDisk(target.directory())) {
             SnapshotOutput file =
                     new SnapshotOutput(disk, String.valueOf(target.temporary().getFileName()), header, format);
             try {
-                Output output = new Output(file, progress);
-                DataOutputStream out = new DataOutputStream(new BufferedOutputStream(output, 1 << 16));
-                view.writeTo(out);
-                out.flush();
-                output.requireComplete();
-                file.close();
+                ViewOutput.writeView(view, file, wanted, space);
             } finally {
                 file.abandon();
-            }
-        }
-    }
-
-    /** The stream that the application writes to. It ignores {@code close}, and remembers a swallowed error. */
-    private static final class Output extends OutputStream {
-        private final OutputStream file;
-        private final Progress progress;
-        private @Nullable Exception failure;
-
-        Output(OutputStream file, Progress progress) {
-            this.file = file;
-            this.progress = progress;
-        }
-
-        @Override
-        public void write(int b) throws IOException {
-            write(new byte[] {(byte) b}, 0, 1);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            requireComplete();
-            try {
-                for (int left = length; left > 0; left -= SnapshotFormat.CHUNK_BYTES) {
-                    int count = Math.min(left, SnapshotFormat.CHUNK_BYTES);
-                    progress.beforeWrite(count);
-                    file.write(bytes, offset + length - left, count);
-                }
-            } catch (IOException | RuntimeException e) {
-                failure = e;
-                throw e;
-            }
-        }
-
-        void requireComplete() throws IOException {
-            if (failure != null) {
-                throw new IOException("an earlier write failed: " + failure.getMessage(), failure);
             }
         }
     }

@@ -1,0 +1,92 @@
+package io.zab.storage;
+
+import io.zab.Snapshot;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The stream to which the application writes a snapshot or a backup. It rejects all writes once one has failed, because
+ * a {@link java.io.PrintStream} swallows errors and later writes would follow a gap.
+ */
+public final class ViewOutput extends OutputStream {
+    private static final long SPACE_CHECK_BYTES = 1 << 20;
+
+    /** Throws to abandon the file. */
+    public interface Check {
+        void run() throws IOException;
+    }
+
+    private final OutputStream file;
+    private final Check wanted;
+    private final Check space;
+    private long bytesSinceSpaceCheck;
+    private @Nullable Throwable failure;
+
+    private ViewOutput(OutputStream file, Check wanted, Check space) {
+        this.file = file;
+        this.wanted = wanted;
+        this.space = space;
+    }
+
+    /**
+     * Writes a view and closes the file. If the file is incomplete, this throws even if the application noticed no
+     * error, and the caller must release the file.
+     *
+     * @param wanted runs before each chunk, and at the end
+     * @param space runs once per MiB
+     */
+    public static void writeView(Snapshot view, OutputStream file, Check wanted, Check space) throws IOException {
+        ViewOutput output = new ViewOutput(file, wanted, space);
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(output, 1 << 16));
+        view.writeTo(out);
+        // If the application closed the stream and then wrote more, flushing exposes the error.
+        out.flush();
+        output.requireComplete();
+        file.close();
+        wanted.run();
+    }
+
+    @Override
+    public void write(int b) throws IOException {
+        write(new byte[] {(byte) b}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        requireComplete();
+        try {
+            for (int left = length; left > 0; left -= SnapshotFormat.CHUNK_BYTES) {
+                int count = Math.min(left, SnapshotFormat.CHUNK_BYTES);
+                wanted.run();
+                bytesSinceSpaceCheck += count;
+                if (bytesSinceSpaceCheck >= SPACE_CHECK_BYTES) {
+                    bytesSinceSpaceCheck = 0;
+                    space.run();
+                }
+                file.write(bytes, offset + length - left, count);
+            }
+        } catch (Throwable t) {
+            failure = t;
+            throw t;
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            file.close();
+        } catch (Throwable t) {
+            failure = t;
+            throw t;
+        }
+    }
+
+    private void requireComplete() throws IOException {
+        if (failure != null) {
+            throw new IOException("an earlier write failed: " + failure, failure);
+        }
+    }
+}
