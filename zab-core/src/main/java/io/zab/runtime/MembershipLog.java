@@ -4,6 +4,7 @@ import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
+import io.zab.transport.Endpoint;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,13 +13,15 @@ import java.util.stream.Collectors;
 /** Logs changes of the voters and of this node's part in them, and warns of risky ones. Protocol thread. */
 final class MembershipLog {
     private final NodeConfig config;
+    private final Endpoint endpoint;
     private final NodeLog log;
     private Set<PeerId> loggedVoters = Set.of();
     /** The listed peers that this process has seen as voters. */
     private final Set<PeerId> onceVoters = new HashSet<>();
 
-    MembershipLog(NodeConfig config, NodeLog log) {
+    MembershipLog(NodeConfig config, Endpoint endpoint, NodeLog log) {
         this.config = config;
+        this.endpoint = endpoint;
         this.log = log;
     }
 
@@ -88,8 +91,10 @@ final class MembershipLog {
                         + " are meant to vote, add them with a voter change. Otherwise remove them from the list";
     }
 
+    /** Leaves a placeholder for a voter that is not listed and whose address has not been announced. */
     private String entry(PeerId voter) {
-        PeerAddress address = config.addresses().get(voter);
+        PeerAddress listed = config.addresses().get(voter);
+        PeerAddress address = listed == null ? endpoint.learnedAddress(voter) : listed;
         return address == null ? voter + "=<host>:<port>" : address.toString();
     }
 }

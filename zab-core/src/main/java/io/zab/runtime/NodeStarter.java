@@ -219,7 +219,7 @@ public final class NodeStarter {
                         warning -> log.warnRateLimited("apply stall", warning)),
                 mounts,
                 mountEvents,
-                new MembershipLog(config, log),
+                new MembershipLog(config, endpoint, log),
                 config.timeouts().heartbeat().toNanos());
         NodeThreads threads =
                 new NodeThreads(protocol, logThread, applyThread, own, callbacks, snapshots, backups, stop, log);

@@ -1,7 +1,9 @@
 package io.zab.transport;
 
+import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.message.Message;
+import org.jspecify.annotations.Nullable;
 
 /** One peer's side of a {@link Transport}. Thread-safe. No method throws, and only {@link #close} may block. */
 public interface Endpoint extends AutoCloseable {
@@ -26,6 +28,14 @@ public interface Endpoint extends AutoCloseable {
      * @param reason the reason, logged on both sides
      */
     void disconnect(PeerId peer, long link, String reason);
+
+    /**
+     * Returns the address that this endpoint has learned for a peer at feature level 2, or null if it has none or does
+     * not report it. The node uses it only in log messages.
+     */
+    default @Nullable PeerAddress learnedAddress(PeerId peer) {
+        return null;
+    }
 
     /**
      * Stops listening and connecting, and breaks all links. Idempotent.

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -45,6 +46,9 @@ final class AddressBook {
     /** The peers with a learned address, each with the number of checks that found it unused. */
     private final Map<PeerId, Integer> learned = new HashMap<>();
 
+    /** The addresses of the peers in {@link #learned}, for other threads. */
+    private final Map<PeerId, PeerAddress> published = new ConcurrentHashMap<>();
+
     private @Nullable Future<?> check;
     private boolean refreshDue;
 
@@ -58,6 +62,12 @@ final class AddressBook {
         this.endpoint = endpoint;
         this.own = own;
         this.checkMillis = forgetMillis / UNUSED_CHECKS;
+    }
+
+    /** Returns a peer's learned address, or null. Any thread. */
+    @Nullable
+    PeerAddress learnedAddress(PeerId peer) {
+        return published.get(peer);
     }
 
     void onLinkUp(Link link) {
@@ -144,8 +154,10 @@ final class AddressBook {
         boolean changed = connector.addresses.learn(address);
         if (configured) {
             learned.remove(peer);
+            published.remove(peer);
         } else {
             learned.put(peer, 0);
+            published.put(peer, address);
             checkLater();
         }
         if (changed) {
@@ -198,6 +210,7 @@ final class AddressBook {
 
     private void forget(PeerId peer) {
         learned.remove(peer);
+        published.remove(peer);
         PeerConnector connector = endpoint.connectors().getOrAdd(peer);
         connector.addresses.forgetLearned();
         endpoint.releaseLater(connector);

@@ -351,6 +351,11 @@ final class NettyEndpoint implements Endpoint {
         });
     }
 
+    @Override
+    public @Nullable PeerAddress learnedAddress(PeerId peer) {
+        return addressBook.learnedAddress(peer);
+    }
+
     // ---- Closing
 
     @Override
