@@ -2,11 +2,8 @@ package io.zab.examples.typed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.Backups;
-import io.zab.Storage;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
-import io.zab.Zxid;
 import io.zab.examples.counter.Counter;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
@@ -53,17 +50,12 @@ class CounterClusterTest {
         byte[] addOne = ByteBuffer.allocate(8).putLong(1).array();
         cluster.node(1).propose(addOne).get();
         Path file = temp.resolve("backup");
-        Zxid zxid = cluster.node(2).admin().backup(file, Duration.ofSeconds(30)).get();
+        cluster.node(2).admin().backup(file, Duration.ofSeconds(30)).get();
+        cluster.node(1).propose(addOne).get(); // this write is lost
 
-        Path data = temp.resolve("data");
-        Backups.restore(file, data, "restored", 1, zxid, 1L << 27); // a high epoch avoids the wait for the clock
-        try (TestCluster<Counter> restored = TestCluster.start(1, builder -> {
-            Counter counter = new Counter();
-            builder.cluster("restored").storage(Storage.directory(data)).stateMachine(counter);
-            return counter;
-        })) {
-            byte[] sum = restored.node(1).propose(addOne).get().result();
-            assertThat(ByteBuffer.wrap(sum).getLong()).isEqualTo(2);
-        }
+        cluster.restore(file);
+
+        byte[] sum = cluster.node(3).propose(addOne).get().result();
+        assertThat(ByteBuffer.wrap(sum).getLong()).isEqualTo(2);
     }
 }

@@ -29,10 +29,11 @@ final class Roster {
 
     private final SortedMap<Integer, Entry> entries = new TreeMap<>();
     private List<Integer> voters;
-    /** The end of the durable log of the node that reported {@link #voters}. */
+    /** The log position at which {@link #voters} was reported. */
     private Zxid votersAt = Zxid.NONE;
 
     private int lastId;
+    private boolean restored;
 
     Roster(int founders) {
         voters = add(Kind.FOUNDER, founders);
@@ -50,6 +51,12 @@ final class Roster {
 
     synchronized void remove(int id) {
         entries.remove(id);
+    }
+
+    /** Gives one node the restored storage and all others an empty one, whatever the setup function chooses. */
+    synchronized void replaceStorage(int id, Storage storage) {
+        entries.replaceAll((each, entry) -> new Entry(entry.kind, each == id ? storage : Storage.inMemory()));
+        restored = true;
     }
 
     synchronized List<Integer> ids() {
@@ -74,10 +81,15 @@ final class Roster {
         Members members = node.admin().members();
         // Without a pending change, the members reflect the whole durable log. They may lag behind the commit point,
         // which the apply thread also publishes.
-        if (status.formed()
-                && members.pendingVoters().isEmpty()
-                && !status.durableZxid().isBefore(votersAt)) {
-            votersAt = status.durableZxid();
+        if (status.formed() && members.pendingVoters().isEmpty()) {
+            learnVoters(members, status.durableZxid());
+        }
+    }
+
+    /** Takes the voters as of a log position, unless they are known for a later one. */
+    synchronized void learnVoters(Members members, Zxid position) {
+        if (!position.isBefore(votersAt)) {
+            votersAt = position;
             voters = members.voters().stream().map(PeerId::value).toList();
         }
     }
@@ -94,8 +106,11 @@ final class Roster {
                     .filter(other -> entry(other).kind != Kind.OBSERVER)
                     .forEach(listed::add);
         }
-        if (kind == Kind.SPARE) {
+        if (kind == Kind.SPARE || restored) {
             builder.dynamicMembership();
+        }
+        if (restored) {
+            builder.storage(storage(id));
         }
         builder.id(id)
                 .peers(listed.stream().map(each -> each + "=node" + each + ":1").collect(Collectors.joining(",")));

@@ -1,33 +1,22 @@
 package io.zab.testkit.cluster;
 
 import io.zab.Members;
-import io.zab.NodeStatus;
 import io.zab.NotAppliedException;
-import io.zab.Role;
 import io.zab.StateMachine;
-import io.zab.Timeouts;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
-import io.zab.transport.Transport;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,30 +50,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TestCluster<T extends @Nullable Object> implements AutoCloseable {
     private static final int SIZE_MAX = 15;
-    private static final Duration WAIT = Duration.ofSeconds(30);
-    private static final Timeouts TIMEOUTS =
-            new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(2), Duration.ofMillis(1800));
 
-    /** Numbers the clusters, so that the log lines and threads of parallel tests can be told apart. */
-    private static final AtomicInteger CLUSTERS = new AtomicInteger();
-
-    private final String name = "test" + CLUSTERS.incrementAndGet();
     private final Roster roster;
-    private final BiFunction<Integer, ZabNodeBuilder, T> setup;
     private final ClusterNetwork network = new ClusterNetwork();
-
-    /** Each node's latest incarnation. Readable without the lock, because callbacks may run during a kill. */
-    private final Map<Integer, Incarnation<T>> nodes = new ConcurrentSkipListMap<>();
-
-    /** The highest zxid that an ended incarnation had applied. */
-    private volatile Zxid appliedByEnded = Zxid.NONE;
-
-    private volatile boolean closed;
+    private final ClusterNodes<T> nodes;
+    private final ClusterWaits waits;
 
     private TestCluster(int size, BiFunction<Integer, ZabNodeBuilder, T> setup) {
         this.roster = new Roster(size);
-        this.setup = setup;
-        roster.ids().forEach(network::add);
+        this.nodes = new ClusterNodes<>(roster, network, setup);
+        this.waits = new ClusterWaits(nodes, roster, network);
     }
 
     /**
@@ -146,60 +121,46 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
 
     /** Returns the ids of all nodes except {@code id}, running or not, in ascending order. */
     public List<Integer> others(int id) {
-        requireId(id);
+        nodes.requireId(id);
         return ids().stream().filter(other -> other != id).toList();
     }
 
     /** Returns what the setup function returned for the node's latest incarnation, even if that has ended. */
     public T get(int id) {
-        return incarnation(id).value();
+        return nodes.incarnation(id).value();
     }
 
     /** Returns the node's latest incarnation, even if that has ended. */
     public ZabNode node(int id) {
-        return incarnation(id).node();
+        return nodes.incarnation(id).node();
     }
 
     /** Returns whether the node runs: it is not killed, stopped or paused, and has not stopped by itself. */
     public boolean isRunning(int id) {
-        return incarnation(id).isRunning();
+        return nodes.incarnation(id).isRunning();
     }
 
     // ---- Membership
 
     /** Returns the ids of the voters after the last completed change, in ascending order. */
     public List<Integer> voters() {
-        learnVoters();
-        return roster.voters();
+        return nodes.voters();
     }
 
     /** Starts a new {@linkplain ZabNodeBuilder#observer() observer} and returns its id. Does not wait for it. */
-    public int addObserver() {
-        return add(Roster.Kind.OBSERVER, 1).get(0);
+    public synchronized int addObserver() {
+        return nodes.add(Roster.Kind.OBSERVER, 1).get(0);
     }
 
     /**
      * Starts new nodes that {@link #changeVoters} can make voters, and returns their ids. They are observers until
      * then. Start all nodes of one change in one call, so that they list each other. Does not wait for them.
      */
-    public List<Integer> addSpares(int count) {
+    public synchronized List<Integer> addSpares(int count) {
         if (count < 1 || count > SIZE_MAX) {
             throw new IllegalArgumentException("Cannot add " + count + " spare nodes. Add 1 to " + SIZE_MAX);
         }
-        return add(Roster.Kind.SPARE, count);
-    }
-
-    private synchronized List<Integer> add(Roster.Kind kind, int count) {
-        requireOpen();
-        List<Integer> added = roster.add(kind, count);
-        added.forEach(network::add);
-        try {
-            added.forEach(this::start);
-        } catch (RuntimeException | Error e) {
-            added.stream().filter(id -> !nodes.containsKey(id)).forEach(this::forget);
-            throw e;
-        }
-        return added;
+        return nodes.add(Roster.Kind.SPARE, count);
     }
 
     /**
@@ -210,50 +171,12 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      * @throws NotAppliedException if the leader refuses the change
      */
     public Members changeVoters(VoterChange change) {
-        Objects.requireNonNull(change, "change");
-        return poll("the voters to change", WAIT, () -> {
-            NodeStatus before = Convergence.findLeader(running(), network);
-            if (before == null) {
-                return null;
-            }
-            ZabNode leader = node(before.id().value());
-            try {
-                // The extra time lets the leader report why it missed the deadline.
-                return leader.admin()
-                        .change(change.settingsUpdated(), WAIT)
-                        .get(2 * WAIT.toSeconds(), TimeUnit.SECONDS);
-            } catch (ExecutionException e) {
-                NodeStatus after = leader.status();
-                if (after.role() == Role.LEADING
-                        && after.epoch() == before.epoch()
-                        && e.getCause() instanceof NotAppliedException refusal) {
-                    throw refusal;
-                }
-                return null;
-            }
-        });
+        return waits.changeVoters(Objects.requireNonNull(change, "change"));
     }
 
     /** Stops a node that is not a voter, unless it is down already, and discards it and its storage. */
     public synchronized void remove(int id) {
-        requireOpen();
-        if (voters().contains(id)) {
-            throw new IllegalStateException("Cannot remove node " + id + ": it is a voter. Call changeVoters first");
-        }
-        if (!incarnation(id).hasEnded()) {
-            stop(id);
-        }
-        forget(id);
-    }
-
-    private void forget(int id) {
-        roster.remove(id);
         nodes.remove(id);
-        network.remove(id);
-    }
-
-    private void learnVoters() {
-        nodes.values().forEach(node -> roster.learnVoters(node.node()));
     }
 
     // ---- Process faults
@@ -268,19 +191,12 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      * nothing that they propose is sent or stored.
      */
     public synchronized void kill(int id) {
-        Incarnation<T> node = requireUp(id, "kill");
-        node.kill();
-        onEnded(id, node);
+        nodes.kill(id);
     }
 
     /** Stops a node gracefully with {@link ZabNode#close()}. A leader transfers its leadership first. */
     public synchronized void stop(int id) {
-        Incarnation<T> node = requireUp(id, "stop");
-        if (node.isPaused()) {
-            throw new IllegalStateException("Cannot stop node " + id + ": it is paused. Resume or kill it");
-        }
-        node.stop();
-        onEnded(id, node);
+        nodes.stop(id);
     }
 
     /**
@@ -288,29 +204,12 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      * ready, because there may be no quorum; see {@link #awaitReady}.
      */
     public synchronized void start(int id) {
-        requireOpen();
-        requireId(id);
-        Incarnation<T> previous = nodes.get(id);
-        if (previous != null && !previous.hasEnded()) {
-            throw new IllegalStateException(
-                    "Cannot start node " + id + ": it was not killed or stopped. Use restart(" + id + ")");
-        }
-        ZabNodeBuilder builder = ZabNode.builder()
-                .cluster(name)
-                .storage(roster.storage(id))
-                .timeouts(TIMEOUTS)
-                .proposeTimeout(WAIT);
-        T value = setup.apply(id, builder);
-        Transport transport = network.transport(id);
-        learnVoters();
-        roster.configure(id, builder);
-        ZabNode node = builder.transport(transport).start();
-        nodes.put(id, new Incarnation<>(node, transport, value));
+        nodes.start(id);
     }
 
     /** {@linkplain #kill Kills} the node unless it is down already, and then {@linkplain #start(int) starts} it. */
     public synchronized void restart(int id) {
-        if (!incarnation(id).hasEnded()) {
+        if (!nodes.incarnation(id).hasEnded()) {
             kill(id);
         }
         start(id);
@@ -327,27 +226,41 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      * have. The clock advances. Threads of the application and of its mounts are not paused, so their timers fire.
      */
     public synchronized void pause(int id) {
-        Incarnation<T> node = requireUp(id, "pause");
-        if (node.isPaused()) {
-            throw new IllegalStateException("Cannot pause node " + id + ": it is paused already");
-        }
-        node.pause();
-        network.pause(id);
+        nodes.pause(id);
     }
 
     /** Lets a paused node continue. It receives what was sent to it meanwhile over links that are still up. */
     public synchronized void resume(int id) {
-        Incarnation<T> node = requireUp(id, "resume");
-        if (!node.isPaused()) {
-            throw new IllegalStateException("Cannot resume node " + id + ": it is not paused");
-        }
-        network.resume(id);
-        node.resume();
+        nodes.resume(id);
     }
 
-    private void onEnded(int id, Incarnation<T> node) {
-        network.resume(id);
-        appliedByEnded = Zxid.max(appliedByEnded, node.node().status().appliedZxid());
+    // ---- Disaster recovery
+
+    /**
+     * Destroys the cluster and recovers it from a backup, as an operator would. Returns once all nodes are ready and all
+     * their mounts are active.
+     *
+     * <p>It kills all nodes, discards their storage and ends all cuts. It then {@linkplain io.zab.Backups#restore
+     * restores} the backup for the first voter, starts all nodes and adds the other voters again. New zxids exceed those
+     * of the backup and all that this cluster has applied.
+     *
+     * <p>From then on, the nodes run with {@link ZabNodeBuilder#dynamicMembership()} and ignore a storage that the setup
+     * function sets. The first voter keeps its data in a temporary directory, which {@link #close} deletes.
+     *
+     * @param backup a file from {@link io.zab.ClusterAdmin#backup} or a salvage, of this or any other cluster
+     * @throws io.zab.ZabException if the file is missing, corrupt or truncated, which leaves the cluster untouched, or
+     *     if the new state machines cannot restore it
+     * @throws IllegalStateException if the cluster has more than 9 voters
+     */
+    public void restore(Path backup) {
+        Objects.requireNonNull(backup, "backup");
+        List<Integer> voters;
+        synchronized (this) {
+            voters = nodes.restore(backup);
+        }
+        awaitReady(voters.get(0));
+        changeVoters(VoterChange.create().add(voters.stream().mapToInt(id -> id).toArray()));
+        ids().forEach(this::awaitReady);
     }
 
     // ---- Network faults
@@ -367,10 +280,10 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      * @param side the nodes on one side of the partition; at least one, and not all
      */
     public synchronized void partition(int... side) {
-        requireOpen();
+        nodes.requireOpen();
         Set<Integer> inside = new HashSet<>();
         for (int id : side) {
-            requireId(id);
+            nodes.requireId(id);
             inside.add(id);
         }
         if (inside.isEmpty() || inside.size() == ids().size()) {
@@ -382,9 +295,9 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
 
     /** Holds back the messages from one node to another until {@link #heal}. The other direction keeps working. */
     public synchronized void cutOneWay(int from, int to) {
-        requireOpen();
-        requireId(from);
-        requireId(to);
+        nodes.requireOpen();
+        nodes.requireId(from);
+        nodes.requireId(to);
         if (from == to) {
             throw new IllegalArgumentException("Cannot cut node " + from + " off from itself. Name two nodes");
         }
@@ -393,7 +306,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
 
     /** Ends all partitions and one-way cuts. Paused nodes stay paused. */
     public synchronized void heal() {
-        requireOpen();
+        nodes.requireOpen();
         network.heal();
     }
 
@@ -404,9 +317,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      * that was just killed, paused or cut off is never returned, even if it has not noticed yet.
      */
     public int awaitLeader() {
-        return poll("a leader", WAIT, () -> Convergence.findLeader(running(), network))
-                .id()
-                .value();
+        return waits.awaitLeader();
     }
 
     /**
@@ -415,13 +326,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      * @throws io.zab.ZabException if the node has stopped
      */
     public void awaitReady(int id) {
-        try {
-            node(id).awaitMountsActive(WAIT);
-        } catch (TimeoutException e) {
-            throw new AssertionError(e.getMessage() + "\n" + this, e);
-        } catch (InterruptedException e) {
-            throw Polling.interrupted("node " + id, e);
-        }
+        waits.awaitReady(id);
     }
 
     /**
@@ -432,7 +337,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
      *     machine
      */
     public Zxid awaitConverged() {
-        return poll("all running nodes to apply the same zxid", WAIT, this::findCommonZxid);
+        return waits.awaitConverged();
     }
 
     /** Waits until {@code condition} returns true. An exception from it ends the wait. */
@@ -442,7 +347,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
 
     /** Like {@link #await(Callable)}, with a description of the awaited event for the timeout message. */
     public void await(String description, Callable<Boolean> condition) {
-        await(description, WAIT, condition);
+        await(description, ClusterWaits.WAIT, condition);
     }
 
     /** Like {@link #await(String, Callable)}, with its own timeout. The condition is checked at least once. */
@@ -450,29 +355,7 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
         Objects.requireNonNull(description, "description");
         Objects.requireNonNull(timeout, "timeout");
         Objects.requireNonNull(condition, "condition");
-        poll(description, timeout, () -> condition.call() ? description : null);
-    }
-
-    private <V> V poll(String description, Duration timeout, Callable<@Nullable V> probe) {
-        requireOpen();
-        return Polling.until(description, timeout, probe, this::toString);
-    }
-
-    private List<ZabNode> running() {
-        return nodes.values().stream()
-                .filter(Incarnation::isRunning)
-                .map(Incarnation::node)
-                .toList();
-    }
-
-    private @Nullable Zxid findCommonZxid() {
-        nodes.forEach((id, node) -> {
-            Throwable failure = node.node().status().failure();
-            if (failure != null && !node.hasEnded()) {
-                throw new AssertionError("Node " + id + " has failed and cannot converge\n" + this, failure);
-            }
-        });
-        return Convergence.findCommonZxid(running(), network, appliedByEnded);
+        waits.poll(description, timeout, () -> condition.call() ? description : null);
     }
 
     // ---- Lifecycle
@@ -480,46 +363,12 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
     /** Kills all nodes and waits for their threads to end. Idempotent. */
     @Override
     public synchronized void close() {
-        closed = true;
-        List<Incarnation<T>> up =
-                nodes.values().stream().filter(node -> !node.hasEnded()).toList();
-        // Freeze all nodes first, so that none reacts to the others' deaths.
-        up.forEach(Incarnation::requestPause);
-        up.forEach(Incarnation::kill);
+        nodes.close();
     }
 
     /** Returns the status of every node and the network faults, one per line. */
     @Override
     public String toString() {
-        List<String> lines = new ArrayList<>();
-        nodes.forEach((id, node) -> lines.add("node " + id + ": " + node));
-        lines.add("network: " + network);
-        return lines.stream().collect(Collectors.joining("\n  ", "Test cluster \"" + name + "\"\n  ", ""));
-    }
-
-    private Incarnation<T> requireUp(int id, String action) {
-        requireOpen();
-        Incarnation<T> node = incarnation(id);
-        if (node.hasEnded()) {
-            throw new IllegalStateException("Cannot " + action + " node " + id + ": it is down. Start it first");
-        }
-        return node;
-    }
-
-    private Incarnation<T> incarnation(int id) {
-        requireId(id);
-        return Objects.requireNonNull(nodes.get(id));
-    }
-
-    private void requireId(int id) {
-        if (!roster.contains(id)) {
-            throw new IllegalArgumentException("The test cluster has no node " + id + ". Its nodes are " + ids());
-        }
-    }
-
-    private void requireOpen() {
-        if (closed) {
-            throw new IllegalStateException("The test cluster is closed. Start a new one");
-        }
+        return nodes.toString();
     }
 }
