@@ -21,14 +21,17 @@ final class DemoMembers {
 
     private final List<ControlledNode> nodes;
     private final KvClient client;
+    private final Background.Step awaitReport;
 
     // Guarded by this.
     private MemberReport last;
     private CompletableFuture<?> changing = CompletableFuture.completedFuture(true);
 
-    DemoMembers(List<ControlledNode> nodes, int founders, KvClient client) {
+    /** @param awaitReport waits until the nodes may have been polled again */
+    DemoMembers(List<ControlledNode> nodes, int founders, KvClient client, Background.Step awaitReport) {
         this.nodes = nodes;
         this.client = client;
+        this.awaitReport = awaitReport;
         this.last =
                 new MemberReport(IntStream.rangeClosed(1, founders).boxed().toList(), List.of(), List.of(), 2, null);
     }
@@ -129,7 +132,7 @@ final class DemoMembers {
             // Keep the buttons off until the page shows the result.
             long deadline = System.nanoTime() + Duration.ofSeconds(5).toNanos();
             while (!shows(id, add) && System.nanoTime() - deadline < 0) {
-                Thread.sleep(50);
+                awaitReport.run();
             }
         } catch (IOException | InterruptedException e) {
             throw new CompletionException(e);

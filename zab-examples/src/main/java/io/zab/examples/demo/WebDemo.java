@@ -71,7 +71,7 @@ public final class WebDemo {
                 .map(process -> new ControlledNode(
                         process, client, failovers::add, process.id() <= count ? State.STARTING : State.ABSENT))
                 .toList();
-        members = new DemoMembers(nodes, count, client);
+        members = new DemoMembers(nodes, count, client, () -> Thread.sleep(50));
         load = new LightLoad(nodes, count, client, traffic);
         try {
             server = KvServer.at(new InetSocketAddress(HOST, port));
