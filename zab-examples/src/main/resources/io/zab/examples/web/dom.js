@@ -18,6 +18,17 @@ export function setText(target, text) {
   }
 }
 
+/** Runs action when the button is pressed, unless it is disabled or its last action has not ended. */
+export function onPress(button, action) {
+  button.onclick = async () => {
+    if (button.ariaDisabled !== 'true' && button.ariaBusy !== 'true') {
+      button.ariaBusy = 'true';
+      await action();
+      button.ariaBusy = 'false';
+    }
+  };
+}
+
 const shown = new WeakMap();
 
 /** Replaces the children of target with the result of build(), unless data is the same as last time. */

@@ -1,5 +1,5 @@
 // The voters, a change in progress, and the observers. Observers get a chip each, because there may be over a hundred.
-import {byId, element, lagText, plural, setText, update} from './dom.js';
+import {byId, element, lagText, onPress, plural, setText, update} from './dom.js';
 
 /** Returns whether a node is a voter or an observer, or is joining or leaving the voters. */
 export function partOf(id, {voters, pendingVoters}) {
@@ -45,5 +45,5 @@ export function showMembers(state, members, act) {
   const add = byId('add-observer');
   add.hidden = state.self !== null;
   add.ariaDisabled = String(members.spare === null);
-  add.onclick = () => members.spare !== null && act(members.spare, 'start');
+  onPress(add, () => act(members.spare, 'start'));
 }

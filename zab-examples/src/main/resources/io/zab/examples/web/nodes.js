@@ -1,5 +1,5 @@
 // One card per node. The cards and their buttons are updated in place, so that the keyboard focus stays.
-import {byId, count, element, lagText, name, setText, update} from './dom.js';
+import {byId, count, element, lagText, name, onPress, setText, update} from './dom.js';
 import {partOf} from './members.js';
 
 const CHIPS_MAX = 8;
@@ -31,13 +31,7 @@ const cards = new Map();
 function createButton(node, act) {
   const button = element('button', '');
   button.type = 'button';
-  button.addEventListener('click', async () => {
-    if (button.ariaDisabled !== 'true' && button.ariaBusy !== 'true') {
-      button.ariaBusy = 'true';
-      await act(node, button.dataset.action);
-      button.ariaBusy = 'false';
-    }
-  });
+  onPress(button, () => act(node, button.dataset.action));
   return button;
 }
 

@@ -12,6 +12,8 @@ const ACTION_TIMEOUT_MILLIS = 30000;
 const ERROR_MILLIS = 10000;
 
 const main = document.querySelector('main');
+// One callback for each action that has been answered, but whose result the page does not show yet.
+const answered = [];
 let last = null;
 let errorTimer;
 
@@ -45,6 +47,7 @@ function showUnreachable() {
   });
 }
 
+/** Sends an action. Resolves when the page shows its result. */
 async function act(node, action) {
   const error = byId('error');
   error.hidden = true;
@@ -62,6 +65,7 @@ async function act(node, action) {
     clearTimeout(errorTimer);
     errorTimer = setTimeout(() => error.hidden = true, ERROR_MILLIS);
   }
+  await new Promise(resolve => answered.push(resolve));
 }
 
 async function load(path) {
@@ -76,12 +80,15 @@ async function load(path) {
 async function poll() {
   try {
     if (last === null || !document.hidden) {
+      // This poll may miss the result of an action that is answered while it is in flight.
+      const covered = answered.length;
       const [state, members] = await Promise.all([load('live/state'), load('live/members')]);
       if (state === null || members === null) {
         showUnreachable();
       } else {
         last = state;
         show(state, members);
+        answered.splice(0, covered).forEach(resolve => resolve());
       }
     }
   } finally {

@@ -40,10 +40,7 @@ class LivePageTest {
             restartingTheLeaderHandsOver();
             observerBecomesAVoterAndLeavesAgain();
             namesStayTextAndFitANarrowWindow(survivor);
-            // The demo refuses a repeated click of change(...) that arrives before the page shows the result.
-            assertThat(browser.problems())
-                    .filteredOn(problem -> !problem.matches(".*/nodes/4/(promote|demote) .* 409 .*"))
-                    .isEmpty();
+            assertThat(browser.problems()).isEmpty();
             nodePageNoticesThatItsNodeIsGone(survivor);
         }
     }
@@ -153,7 +150,7 @@ class LivePageTest {
         browser.awaitText("#observers-hint", "No observers");
     }
 
-    /** Presses the button whenever it is offered, because a change of leader can fail a request. */
+    /** Keeps pressing the button like an impatient visitor. The page must send only one request. */
     private void change(int node, String action, String expected) {
         browser.await("#voters", voters -> {
             browser.run("document.querySelector(arguments[0])?.click()", button(node, action));
@@ -212,6 +209,6 @@ class LivePageTest {
     }
 
     private static String button(int node, String action) {
-        return "#node-" + node + " [data-action=" + action + "][aria-disabled=false]";
+        return "#node-" + node + " [data-action=" + action + "][aria-disabled=false]:not([aria-busy=true])";
     }
 }
