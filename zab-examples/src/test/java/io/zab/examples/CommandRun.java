@@ -6,11 +6,14 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 /** One command of the program, running on its own thread in this JVM. */
 public final class CommandRun {
+    private static final int CHANGE_ATTEMPTS = 5;
+
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
     private final FutureTask<Integer> status;
@@ -31,11 +34,20 @@ public final class CommandRun {
         thread.start();
     }
 
-    /** Runs a command to its end, and checks its exit status. */
+    /**
+     * Runs a command to its end, and checks its exit status. It repeats a voter change whose outcome is unknown, as the
+     * command advises, because any change of leader can cause that.
+     */
     public static CommandRun expect(int status, Object... arguments) throws Exception {
-        CommandRun run =
-                new CommandRun(Arrays.stream(arguments).map(String::valueOf).toArray(String[]::new));
-        assertThat(run.status()).as(run::err).isEqualTo(status);
+        String[] words = Arrays.stream(arguments).map(String::valueOf).toArray(String[]::new);
+        CommandRun run = new CommandRun(words);
+        int attempts = words[0].equals("members") && status != ExitStatus.NO_QUORUM ? CHANGE_ATTEMPTS : 1;
+        while (--attempts > 0 && run.status() == ExitStatus.NO_QUORUM) {
+            run = new CommandRun(words);
+        }
+        assertThat(run.status())
+                .as("%s: %s", String.join(" ", words), run.err())
+                .isEqualTo(status);
         return run;
     }
 
@@ -44,10 +56,18 @@ public final class CommandRun {
         return status.get(120, TimeUnit.SECONDS);
     }
 
-    /** Interrupts the command and waits for its end. A node closes gracefully. */
+    /** Interrupts the command and waits for its end. A node closes gracefully, and frees its ports and its directory. */
     void stop() throws Exception {
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
         thread.interrupt();
         status();
+        // The command abandons a part that closes slowly, and relies on the exit of its process.
+        for (Thread closing : Thread.getAllStackTraces().keySet()) {
+            if (closing.getName().startsWith("close ") && !before.contains(closing)) {
+                closing.join(TimeUnit.MINUTES.toMillis(1));
+                assertThat(closing.isAlive()).as(closing.getName()).isFalse();
+            }
+        }
     }
 
     boolean hasEnded() {

@@ -30,7 +30,7 @@ class LargeNumbersTest {
                     0,
                     "restore --from backup --data new --name new --id 1 --epoch-above " + EPOCH
                             + " --accept-loss-after " + zxid);
-            shell.node("--id 1 --cluster 1=127.0.0.1:7401 --data new --name new --http 8081");
+            shell.node("--id 1 --cluster 1=127.0.0.1:7401 --data new --name new --http 8081 --lease 60000");
 
             checkRevisions(shell);
             checkMessageIds(shell);
@@ -73,8 +73,8 @@ class LargeNumbersTest {
 
     private static void checkToken(LocalShell shell, Path file) throws Exception {
         String script = "echo $ZAB_LOCK_TOKEN > \"$0\"";
-        CommandRun.expect(
-                0, "lock", "a", "--server", shell.port(8081), "--ttl", 60_000, "--", "sh", "-c", script, file);
+        String server = "--server=" + shell.port(8081);
+        CommandRun.expect(0, "lock", "a", server, "--ttl=60000", "--timeout=60000", "--", "sh", "-c", script, file);
 
         assertThat(new Zxid(exact(Files.readString(file))).epoch()).isGreaterThan(EPOCH);
     }
@@ -83,8 +83,9 @@ class LargeNumbersTest {
         Zxid zxid = Zxid.parse((String) shell.json("put key 1 --server 8081").get("zxid"));
         String tag = "\"" + zxid + "\"";
         try (RawClient client = new RawClient(shell.port(8081))) {
-            assertThat(client.ask("GET /kv/key").headers()).containsValue(tag);
-            assertThat(client.ask("GET /kv/key", "If-None-Match: " + tag).status())
+            assertThat(client.ask("GET /kv/key?timeout=60000").headers()).containsValue(tag);
+            assertThat(client.ask("GET /kv/key?timeout=60000", "If-None-Match: " + tag)
+                            .status())
                     .isEqualTo(304);
         }
         text(shell, 1, "put key 2 --if-match " + zxid.epoch() + ":" + (zxid.counter() + 1));

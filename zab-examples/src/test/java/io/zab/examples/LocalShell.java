@@ -43,7 +43,8 @@ final class LocalShell implements AutoCloseable {
 
     /** Starts a node and waits until it serves HTTP. */
     CommandRun node(String options) {
-        CommandRun node = start("node " + options);
+        CommandRun node = new CommandRun(words("node " + options));
+        started.add(node);
         RawClient.await(
                 "the start of node " + options,
                 () -> node.hasEnded() || node.out().contains("http://"));
@@ -53,9 +54,7 @@ final class LocalShell implements AutoCloseable {
 
     /** Runs a command and checks its exit status. */
     CommandRun run(int status, String line) throws Exception {
-        CommandRun run = start(line);
-        assertThat(run.status()).as(() -> line + ": " + run.err()).isEqualTo(status);
-        return run;
+        return CommandRun.expect(status, (Object[]) words(line));
     }
 
     /** Runs a client command with a generous timeout, and returns its JSON result. */
@@ -100,19 +99,17 @@ final class LocalShell implements AutoCloseable {
         return outputs;
     }
 
-    private CommandRun start(String line) {
+    private String[] words(String line) {
         String[] words = line.split(" +");
         for (int i = 1; i < words.length; i++) {
             words[i] = PATH_OPTIONS.contains(words[i - 1])
                     ? directory.resolve(words[i]).toString()
                     : PORT.matcher(words[i]).replaceAll(match -> "" + port(Integer.parseInt(match.group())));
         }
-        CommandRun run = new CommandRun(words);
-        started.add(run);
-        return run;
+        return words;
     }
 
-    /** Stops all commands that still run. */
+    /** Stops all nodes that still run. */
     void stopAll() throws Exception {
         for (CommandRun run : started) {
             run.stop();

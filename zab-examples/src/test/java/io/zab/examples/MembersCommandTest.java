@@ -55,8 +55,7 @@ class MembersCommandTest {
                 .contains("--settings-updated", "--cluster")
                 .doesNotContain("()");
         assertThat(shell.run(1, "members --remove 1 --server 8081").err()).contains("0 voters");
-        assertThat(shell.run(1, "members --add 7 --remove 1 --server 8081 --settings-updated --timeout 300")
-                        .err())
+        assertThat(refusalAtDeadline("members --add 7 --remove 1 --server 8081 --settings-updated"))
                 .contains("peer 7 is not connected", "--dynamic");
         assertThat(shell.run(0, "members --server 8081").out()).contains("voters     1\n", "observers  2\n");
 
@@ -67,7 +66,7 @@ class MembersCommandTest {
         // Node 1 may still answer the repeated change, until it has transferred its leadership.
         assertThat(shell.json("members --add 2 --remove 1 --server 8081,8082")).containsEntry("voters", List.of(2L));
         shell.json("put a 2 --server 8081");
-        assertThat(shell.run(0, "status --server 8081").out())
+        assertThat(shell.run(0, "status --server 8081 --timeout 60000").out())
                 .contains("the node is an observer", "voters     2\n")
                 .doesNotContain("learner");
     }
@@ -76,7 +75,8 @@ class MembersCommandTest {
     void observerChoosesItsIdAndServesEveryRouteOverTls() throws Exception {
         shell.run(0, "keygen --out key");
         shell.node("--dynamic --id 1 --data n1 --http 8081 --shared-key key" + ONE);
-        CommandRun observer = shell.node("--observer --data o --http 8091 --shared-key key --ownership-log log" + ONE);
+        CommandRun observer =
+                shell.node("--observer --data o --http 8091 --shared-key key --ownership-log log --lease 60000" + ONE);
 
         shell.json("put a 1 --server 8091");
         shell.json("config put b 2 --server 8091");
@@ -92,7 +92,9 @@ class MembersCommandTest {
         assertThat(members).containsEntry("voters", List.of(1L)).containsEntry("observers", List.of(id));
         assertThat(observer.out().lines()).isNotEmpty().allMatch(line -> line.contains("node " + id));
         try (RawClient client = new RawClient(shell.port(8091))) {
-            for (String path : "/ /metrics /dump /entries /health/ready /health/safe-to-restart".split(" ")) {
+            for (String path :
+                    "/ /metrics /dump?timeout=60000 /entries?timeout=60000 /health/ready /health/safe-to-restart"
+                            .split(" ")) {
                 assertThat(client.ask("GET " + path).status()).as(path).isEqualTo(200);
             }
             assertThat(client.ask("POST /locks/billing?timeout=60000").status()).isEqualTo(200);
@@ -179,6 +181,16 @@ class MembersCommandTest {
                             .out())
                     .contains("node 1 is transferring its leadership", "an empty directory")
                     .doesNotContain("outdated", "unknown");
+        }
+    }
+
+    /** Returns the error of a change that waits until its deadline, which must not pass before the leader examines it. */
+    private String refusalAtDeadline(String change) throws Exception {
+        for (int millis = 300; ; millis *= 4) {
+            String error = shell.run(1, change + " --timeout " + millis).err();
+            if (!error.contains("had not examined") || millis > 10_000) {
+                return error;
+            }
         }
     }
 

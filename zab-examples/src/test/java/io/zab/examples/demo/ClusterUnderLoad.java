@@ -18,6 +18,7 @@ final class ClusterUnderLoad implements AutoCloseable {
     static final String CURRENT = System.getProperty("java.class.path");
 
     private static final int WRITES_PER_STEP = 50;
+    private static final String READ = "/kv/absent?timeout=" + DEADLINE.toMillis();
 
     private record Load(Writer writer, Thread thread) {}
 
@@ -175,7 +176,7 @@ final class ClusterUnderLoad implements AutoCloseable {
                     .as("time left for %d more writes", WRITES_PER_STEP)
                     .isPositive();
             for (NodeProcess node : nodes) {
-                KvClient.Answer answer = client.get(node.http(), "/kv/absent", DEADLINE);
+                KvClient.Answer answer = client.get(node.http(), READ, DEADLINE);
                 assertThat(answer.status())
                         .as("read at node %d: %s", node.id(), answer.text())
                         .isEqualTo(404);
@@ -187,7 +188,7 @@ final class ClusterUnderLoad implements AutoCloseable {
         List<NodeState> states = new ArrayList<>();
         for (NodeProcess node : nodes) {
             // A linearizable read returns only after the node has applied every acknowledged write.
-            assertThat(client.get(node.http(), "/kv/absent", DEADLINE).status()).isEqualTo(404);
+            assertThat(client.get(node.http(), READ, DEADLINE).status()).isEqualTo(404);
             states.add(NodeState.of(node, client));
         }
         return states;

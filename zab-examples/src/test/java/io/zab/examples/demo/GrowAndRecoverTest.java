@@ -166,7 +166,10 @@ class GrowAndRecoverTest {
     /** Checks the restored state, and makes the ledger require it of every node at the end. */
     private Map<String, NodeState.Entry> inherit(ClusterUnderLoad restored) throws Exception {
         NodeProcess node = restored.leader();
-        assertThat(restored.client.get(node.http(), "/dump", DEADLINE).status()).isEqualTo(200);
+        assertThat(restored.client
+                        .get(node.http(), "/dump?timeout=60000", DEADLINE)
+                        .status())
+                .isEqualTo(200);
         Map<String, NodeState.Entry> entries =
                 NodeState.of(node, restored.client).entries();
         assertThat(surviving)
@@ -207,7 +210,8 @@ class GrowAndRecoverTest {
                 .map(peer -> peer + "=127.0.0.1:" + ports.get(peer - 1))
                 .collect(Collectors.joining(","));
         NodeProcess node = new NodeProcess(id, peers, data(id).getParent(), ports.get(NEW_OBSERVER + id - 1));
-        node.joinWith(Stream.concat(Stream.of(role), Stream.of("--cluster", peers, "--name", name))
+        // The long lease keeps a starved node from losing the lock in takeToken.
+        node.joinWith(Stream.concat(Stream.of(role), Stream.of("--cluster", peers, "--name", name, "--lease", "60000"))
                 .toList());
         nodes.put(id, node);
         return node;

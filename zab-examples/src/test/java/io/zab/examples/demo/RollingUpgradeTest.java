@@ -106,7 +106,8 @@ class RollingUpgradeTest {
                 cluster.restart(last, baseline);
                 cluster.throttleForStart();
                 observer.start();
-                assertRefused(cluster, cluster.leader().http().toString(), observer, last, removed);
+                // The new leader is asked first, and the others only if it has lost its leadership.
+                assertRefused(cluster, cluster.leader().http() + "," + servers, observer, last, removed);
 
                 upgradeToDynamic(cluster, last);
                 cluster.include(observer);

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 class MembershipPagesTest {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 
+    private interface Change {
+        Members on(ZabNode leader) throws Exception;
+    }
+
     private final NettyTransport transport = NettyTransport.builder().build();
     private final List<ZabNode> nodes = new ArrayList<>();
 
@@ -33,16 +38,23 @@ class MembershipPagesTest {
         try {
             startVoter(1, peers(ports, 1), root.resolve("1"), Coordination.create());
             Coordination zab = Coordination.create();
-            startObserver(peers(ports, 1), root.resolve("observer"), zab).awaitReady(DEADLINE);
+            ZabNode observer = startObserver(peers(ports, 1), root.resolve("observer"), zab);
+            observer.awaitMountsActive(DEADLINE);
             zab.counter("ids").addAndGet(40).get();
 
             startVoter(2, peers(ports, 3), root.resolve("2"), Coordination.create());
             startVoter(3, peers(ports, 3), root.resolve("3"), Coordination.create());
-            assertThat(grow(nodes.get(0)).voters()).extracting(PeerId::value).containsExactly(1, 2, 3);
+            assertThat(onLeader(MembershipPagesTest::grow).voters())
+                    .extracting(PeerId::value)
+                    .containsExactly(1, 2, 3);
 
             startVoter(4, peers(ports, 4), root.resolve("4"), Coordination.create())
                     .awaitReady(DEADLINE);
-            assertThat(replace(leader()).voters()).extracting(PeerId::value).containsExactly(2, 3, 4);
+            assertThat(onLeader(MembershipPagesTest::replace).voters())
+                    .extracting(PeerId::value)
+                    .containsExactly(2, 3, 4);
+            // The counter has only the default deadline, which a change of leader could use up.
+            observer.readBarrier(DEADLINE).get();
             assertThat(zab.counter("ids").addAndGet(2).get()).isEqualTo(42);
         } finally {
             nodes.forEach(ZabNode::close);
@@ -56,13 +68,23 @@ class MembershipPagesTest {
                 .collect(Collectors.joining(","));
     }
 
-    private ZabNode leader() throws Exception {
-        nodes.get(0).readBarrier(DEADLINE).get();
-        PeerId leader = nodes.get(0).status().leader();
-        return nodes.stream()
-                .filter(node -> node.status().id().equals(leader))
-                .findFirst()
-                .orElseThrow();
+    /** Asks each node in turn, because any voter may lead, and may stop leading during the change. */
+    private Members onLeader(Change change) throws Exception {
+        long deadline = System.nanoTime() + DEADLINE.toNanos();
+        while (true) {
+            nodes.get(0).readBarrier(DEADLINE).get();
+            List<Throwable> failures = new ArrayList<>();
+            for (ZabNode node : nodes) {
+                try {
+                    return change.on(node);
+                } catch (ExecutionException e) {
+                    failures.add(e.getCause());
+                }
+            }
+            assertThat(deadline - System.nanoTime())
+                    .as("time left after %s", failures)
+                    .isPositive();
+        }
     }
 
     private ZabNode startVoter(int id, String peers, Path directory, Coordination zab) {

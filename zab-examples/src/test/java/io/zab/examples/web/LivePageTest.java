@@ -6,6 +6,7 @@ import io.zab.examples.kv.Keys;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -134,7 +135,9 @@ class LivePageTest {
     }
 
     private void observerBecomesAVoterAndLeavesAgain() throws Exception {
-        browser.click("#add-observer[aria-disabled=false]");
+        // A pointer could miss the buttons below the first row of cards, which move when work items do.
+        browser.awaitText("#add-observer[aria-disabled=false]");
+        press("#add-observer");
         browser.awaitText("#node-4", "Observer", "Follower");
         browser.awaitText("#observers", "Node 4", "lag");
         browser.awaitText("#node-4 .chip", "shard-");
@@ -145,17 +148,24 @@ class LivePageTest {
         assertThat(demo.send(demo.url, "POST", "/nodes/4/stop").status()).isEqualTo(409);
         change(4, "demote", "Voters 1, 2, 3. A quorum needs 2.");
 
-        browser.click(button(4, "stop"));
-        browser.await(".node", cards -> cards.size() == 3);
+        pressUntil(button(4, "stop"), ".node", cards -> cards.size() == 3);
         browser.awaitText("#observers-hint", "No observers");
     }
 
-    /** Keeps pressing the button like an impatient visitor. The page must send only one request. */
     private void change(int node, String action, String expected) {
-        browser.await("#voters", voters -> {
-            browser.run("document.querySelector(arguments[0])?.click()", button(node, action));
-            return voters.equals(List.of(expected));
+        pressUntil(button(node, action), "#voters", List.of(expected)::equals);
+    }
+
+    /** Keeps pressing the button like an impatient visitor. The page must send only one request. */
+    private void pressUntil(String button, String selector, Predicate<List<String>> condition) {
+        browser.await(selector, texts -> {
+            press(button);
+            return condition.test(texts);
         });
+    }
+
+    private void press(String button) {
+        browser.run("document.querySelector(arguments[0])?.click()", button);
     }
 
     private void namesStayTextAndFitANarrowWindow(int node) throws Exception {

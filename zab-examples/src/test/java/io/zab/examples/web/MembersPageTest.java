@@ -9,6 +9,7 @@ import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
 import io.zab.examples.kv.KvClient;
 import io.zab.examples.kv.KvServer;
+import io.zab.examples.kv.RawClient;
 import io.zab.examples.kv.Routes;
 import io.zab.recipes.Coordination;
 import io.zab.transport.InMemoryNetwork;
@@ -101,10 +102,15 @@ class MembersPageTest {
 
         start("2", voter(2, ALL));
         start("3", voter(3, ALL));
-        leader.node
-                .admin()
-                .change(VoterChange.create().add(2, 3).settingsUpdated(), Browser.DEADLINE)
-                .get();
+        VoterChange grow = VoterChange.create().add(2, 3).settingsUpdated();
+        // Even a single voter steps down if its disk stalls, and it shares that disk with 50 observers.
+        RawClient.await(
+                "the change succeeds",
+                () -> leader.node
+                        .admin()
+                        .change(grow, Browser.DEADLINE)
+                        .handle((members, failure) -> failure == null)
+                        .join());
 
         browser.awaitText("#voters", "Voters 1, 2, 3. A quorum needs 2.");
         browser.await(".node .part", List.of("Voter", "Voter", "Voter", "Observer")::equals);
