@@ -317,7 +317,7 @@ final class Leading extends PeerRole {
             context.effects.mark(Mark.SUCCESSOR_ESTABLISHED);
         }
         broadcast.begin();
-        context.notifyAll(this);
+        context.notifier.sendToAll(this);
     }
 
     // ---- leadership transfer

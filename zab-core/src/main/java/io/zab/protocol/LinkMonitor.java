@@ -18,8 +18,8 @@ final class LinkMonitor {
         return 2 * context.settings.timings().followerTimeout().toNanos();
     }
 
-    /** Sends the pings if they are due, and then returns the silent links. Called once per round. */
-    List<Links.Link> ping() {
+    /** Sends the pings and deferred notifications if they are due, and returns the silent links. Called once per round. */
+    List<Links.Link> ping(PeerRole role) {
         if (context.now - pingAt < 0) {
             return List.of();
         }
@@ -27,6 +27,9 @@ final class LinkMonitor {
         List<Links.Link> silent = new ArrayList<>();
         for (Links.Link link : context.links.all()) {
             context.send(link.peer, new Message.LinkPing(context.links.heardFor(link.peer, context.now)));
+            if (link.notificationDeferred) {
+                context.notifier.sendNow(link, role);
+            }
             if (context.now - link.lastHeard > silenceMaxNanos()) {
                 silent.add(link);
             }

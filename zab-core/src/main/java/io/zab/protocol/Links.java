@@ -37,8 +37,11 @@ final class Links {
 
         Message.@Nullable Notify latest;
 
-        /** Whether the other side is dial-only and the last notification to it said that this peer is looking. */
-        boolean knowsOfElection;
+        /** Whether the last notification to the other side said that this peer is an established leader. */
+        boolean announcedLeadership;
+
+        /** Whether a notification waits for the next ping (rule O4). */
+        boolean notificationDeferred;
 
         Link(PeerId peer, long number, Opening opening, int level, SortedSet<PeerId> listed, long now) {
             this.peer = peer;

@@ -379,7 +379,7 @@ final class Looking extends PeerRole {
         announced = new Announced(vote, candidate, context.links.recentlyHeard(context.now));
         repeatAt = context.now + repeatEvery;
         repeatEvery = Math.min(2 * repeatEvery, REPEAT_MAX_NANOS);
-        context.notifyAll(this);
+        context.notifier.sendToAll(this);
     }
 
     @Override

@@ -106,7 +106,7 @@ public final class Peer {
         }
         context.feed.pump();
         context.history.trimCache(Zxid.min(context.feed.cursor(), role.retainAfter()));
-        for (Links.Link silent : linkMonitor.ping()) {
+        for (Links.Link silent : linkMonitor.ping(role)) {
             linkMonitor.disconnect(silent);
             linkDown(silent.peer, silent.number, "silent");
         }
@@ -156,7 +156,7 @@ public final class Peer {
         if (added.listens) {
             checkForRollback(peer, theirs);
         }
-        context.notify(peer, role);
+        context.notifier.sendNow(added, role);
         step(role.linkUp(peer));
     }
 
@@ -202,7 +202,7 @@ public final class Peer {
             current.heardByRemote = notify.heard();
             current.latest = notify;
             if (notify.state() == PeerState.LOOKING && role.role() != Role.LOOKING) {
-                context.notify(from, role); // Help the looking peer find the leader.
+                context.notifier.send(current, role); // Help the looking peer find the leader.
             }
         }
         if (message instanceof Message.Forgotten forgotten) {
@@ -324,7 +324,7 @@ public final class Peer {
      */
     public void applyStalled(long nanos) {
         if (context.applyHealth.report(nanos) && role.role() != Role.STOPPED) {
-            context.notifyAll(role);
+            context.notifier.sendToAll(role);
         }
     }
 
@@ -334,7 +334,7 @@ public final class Peer {
             snapshots.onInstalled(zxid);
             context.ownEntry = own;
             context.submissions.onRestored(zxid, own);
-            context.notifyAll(role); // Announce the normal priority again.
+            context.notifier.sendToAll(role); // Announce the normal priority again.
         }
     }
 
@@ -401,14 +401,14 @@ public final class Peer {
                 former.role(), successor.role(), next.reason(), leader, epoch, context.history.last(), next.detail());
         successor.enter();
         if (successor.role() != Role.LOOKING) {
-            context.notifyAll(successor);
+            context.notifier.sendToAll(successor);
         }
     }
 
     /** Repeats this peer's notification, so that the other followers learn how far its log is durable. */
     public void announce() {
         if (role.role() == Role.FOLLOWING) {
-            context.notifyAll(role);
+            context.notifier.sendToAll(role);
         }
     }
 

@@ -36,6 +36,7 @@ final class PeerContext {
     final RandomGenerator random;
     final History history;
     final Links links;
+    final Notifier notifier = new Notifier(this);
     final PendingLogReads logReads;
     final DurableGate gate;
     final ApplyFeed feed;
@@ -214,34 +215,6 @@ final class PeerContext {
                     linkNumber,
                     message instanceof Message.AckEpoch ack ? rollbackTracker.withLateDetections(ack) : message);
         }
-    }
-
-    /** Sends this peer's current state to all connected peers. Dial-only peers are not told of changing votes. */
-    void notifyAll(PeerRole role) {
-        for (Links.Link link : links.all()) {
-            if (!link.knowsOfElection || !(role instanceof Looking)) {
-                notify(link.peer, role);
-            }
-        }
-    }
-
-    void notify(PeerId to, PeerRole role) {
-        Looking looking = role instanceof Looking ? (Looking) role : null;
-        Links.Link link = links.to(to);
-        if (link != null) {
-            link.knowsOfElection = looking != null && !link.listens;
-        }
-        send(
-                to,
-                new Message.Notify(
-                        role.state(),
-                        credentials(),
-                        looking == null ? null : looking.vote(),
-                        looking != null && looking.candidate(),
-                        links.heardFor(to, now),
-                        role.leader(),
-                        role.epoch(),
-                        history.committedPlace()));
     }
 
     void reportStep(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {

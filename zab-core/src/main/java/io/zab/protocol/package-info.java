@@ -79,7 +79,7 @@
  * <ul>
  *   <li>{@code PeerContext}: the accepted epoch, the clocks and references to the shared state.
  *   <li>{@code Membership}: the voting members; decides every quorum.
- *   <li>{@code Links}, {@code LinkMonitor}: the live links, each peer's latest notification, and pings.
+ *   <li>{@code Links}, {@code Notifier}, {@code LinkMonitor}: the live links, and notifications and pings over them.
  *   <li>{@code DurableGate}: holds back acknowledgements until the log is durable.
  *   <li>{@code Submissions}, {@code ReadBarriers}, {@code TransferWaiters}: the application's unfinished writes, reads
  *       and transfer requests.
