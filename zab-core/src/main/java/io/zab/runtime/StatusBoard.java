@@ -100,9 +100,22 @@ final class StatusBoard {
     void add(FailoverStep step) {
         lock.lock();
         try {
+            if (steps.size() == STEPS_MAX) {
+                evictExcessSynchronisation();
+            }
             keep(steps, step, STEPS_MAX);
         } finally {
             lock.unlock();
+        }
+    }
+
+    /** Each joining observer adds a step. These must not push out the steps of the last election. */
+    private void evictExcessSynchronisation() {
+        List<FailoverStep> synchronising = steps.stream()
+                .filter(step -> step.kind() == FailoverStep.Kind.SYNCHRONISING)
+                .toList();
+        if (synchronising.size() > STEPS_MAX / 2) {
+            steps.remove(synchronising.get(0));
         }
     }
 

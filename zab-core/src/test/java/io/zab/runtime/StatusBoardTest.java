@@ -2,17 +2,19 @@ package io.zab.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.FailoverStep;
 import io.zab.NodeStatus;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.Zxid;
 import io.zab.message.Message;
 import io.zab.protocol.PeerStatus;
+import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests how a leader's status reports a peer that it rejected. */
+/** Tests how a leader's status reports a peer that it rejected, and which failover steps it keeps. */
 class StatusBoardTest {
     private static final PeerId OTHER = PeerId.of(2);
     private final StatusBoard board =
@@ -47,10 +49,28 @@ class StatusBoardTest {
         board.publish(is(role, acknowledged), 0);
     }
 
+    private NodeStatus status() {
+        return board.status(0, new DiskSpace.Measurement(Long.MAX_VALUE, false));
+    }
+
     private NodeStatus.Peer other() {
-        return board.status(0, new DiskSpace.Measurement(Long.MAX_VALUE, false))
-                .peers()
-                .get(0);
+        return status().peers().get(0);
+    }
+
+    private void step(FailoverStep.Kind kind, int peer) {
+        board.add(new FailoverStep(Instant.EPOCH, 0, kind, PeerId.of(peer), 1, Zxid.NONE, ""));
+    }
+
+    @Test
+    void joiningObserversDoNotEvictTheStepsOfTheElection() {
+        step(FailoverStep.Kind.ESTABLISHED, 1);
+        for (int observer = 100; observer < 300; observer++) {
+            step(FailoverStep.Kind.SYNCHRONISING, observer);
+        }
+        List<FailoverStep> steps = status().failoverSteps();
+        assertThat(steps).hasSize(128);
+        assertThat(steps.get(0).kind()).isEqualTo(FailoverStep.Kind.ESTABLISHED);
+        assertThat(steps.get(127).peer()).isEqualTo(PeerId.of(299));
     }
 
     @Test
