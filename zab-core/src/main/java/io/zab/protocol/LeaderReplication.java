@@ -4,6 +4,7 @@ import io.zab.Zxid;
 import io.zab.message.Message;
 import io.zab.message.SyncPlan;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /** Sends the leader's history and heartbeats to its followers, during both synchronisation and broadcast. */
 final class LeaderReplication {
@@ -49,9 +50,24 @@ final class LeaderReplication {
 
     /** The position after which the log must stay readable for the followers. */
     Zxid retainAfter() {
+        return oldestNeeded(session -> true);
+    }
+
+    /**
+     * As {@link #retainAfter}, but without observers that have missed two heartbeats. A full cache lengthens the leader's
+     * garbage collections, so a stalled observer would slow commits (rule O4).
+     */
+    Zxid cacheAfter() {
+        long silenceMax = 2 * context.settings.timings().heartbeat().toNanos();
+        return oldestNeeded(session -> context.now - session.lastHeard <= silenceMax || !sessions.isObserver(session));
+    }
+
+    private Zxid oldestNeeded(Predicate<FollowerProgress> included) {
         Zxid from = context.history.last();
         for (FollowerProgress session : sessions.all()) {
-            from = session.sender == null ? from : Zxid.min(from, session.sender.retainAfter());
+            if (session.sender != null && included.test(session)) {
+                from = Zxid.min(from, session.sender.retainAfter());
+            }
         }
         return from;
     }

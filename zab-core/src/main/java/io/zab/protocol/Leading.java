@@ -259,6 +259,11 @@ final class Leading extends PeerRole {
         return replication.retainAfter();
     }
 
+    @Override
+    Zxid cacheAfter() {
+        return replication.cacheAfter();
+    }
+
     // ---- discovery
 
     private Transition onAckEpoch(FollowerProgress session, Message.AckEpoch ack) {

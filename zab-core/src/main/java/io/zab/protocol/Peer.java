@@ -105,7 +105,7 @@ public final class Peer {
             snapshots.publishDurable();
         }
         context.feed.pump();
-        context.history.trimCache(Zxid.min(context.feed.cursor(), role.retainAfter()));
+        context.history.trimCache(Zxid.min(context.feed.cursor(), role.cacheAfter()));
         for (Links.Link silent : linkMonitor.ping(role)) {
             linkMonitor.disconnect(silent);
             linkDown(silent.peer, silent.number, "silent");

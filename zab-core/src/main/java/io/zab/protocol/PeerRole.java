@@ -50,6 +50,11 @@ abstract class PeerRole {
         return context.history.last();
     }
 
+    /** The position after which other peers should be served from memory. It is not before {@link #retainAfter}. */
+    Zxid cacheAfter() {
+        return retainAfter();
+    }
+
     /** Called when more log operations have become durable. */
     Transition stored() {
         return Transition.STAY;
