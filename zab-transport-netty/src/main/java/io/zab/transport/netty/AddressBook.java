@@ -33,6 +33,9 @@ final class AddressBook {
     /** An address is forgotten after this many checks in a row have found it unused. */
     private static final int UNUSED_CHECKS = 10;
 
+    /** A lost link may start an election, so the frames that withdraw its address wait until that has usually ended. */
+    private static final long WITHDRAWAL_DELAY_MILLIS = 500;
+
     private final NettyEndpoint endpoint;
     private final @Nullable PeerAddress own;
     private final long checkMillis;
@@ -50,6 +53,7 @@ final class AddressBook {
     private final Map<PeerId, PeerAddress> published = new ConcurrentHashMap<>();
 
     private @Nullable Future<?> check;
+    private @Nullable Future<?> withdrawal;
     private boolean refreshDue;
 
     /**
@@ -77,8 +81,8 @@ final class AddressBook {
 
     void onLinkDown(Link link) {
         sent.remove(link);
-        if (received.remove(link) != null) {
-            refreshLater();
+        if (received.remove(link) != null && !endpoint.isClosed() && (withdrawal == null || withdrawal.isDone())) {
+            withdrawal = endpoint.schedule(this::refreshLater, WITHDRAWAL_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 
@@ -220,6 +224,9 @@ final class AddressBook {
     void close() {
         if (check != null) {
             check.cancel(false);
+        }
+        if (withdrawal != null) {
+            withdrawal.cancel(false);
         }
     }
 }
