@@ -46,6 +46,9 @@ final class ClusterNodes<T extends @Nullable Object> {
 
     private @Nullable RestoredStorage restored;
 
+    /** The voters before a restore that has not added them again yet, perhaps because it failed. */
+    private @Nullable List<Integer> votersToRestore;
+
     ClusterNodes(Roster roster, ClusterNetwork network, BiFunction<Integer, ZabNodeBuilder, T> setup) {
         this.roster = roster;
         this.network = network;
@@ -158,7 +161,9 @@ final class ClusterNodes<T extends @Nullable Object> {
     List<Integer> restore(Path backup) {
         requireOpen();
         Zxid zxid = Backups.verify(backup);
-        List<Integer> voters = voters();
+        List<Integer> voters = votersToRestore == null
+                ? voters()
+                : votersToRestore.stream().filter(roster::contains).toList();
         if (voters.size() > PeerSettings.VOTERS_MAX) {
             throw new IllegalStateException("Cannot restore a cluster of " + voters.size()
                     + " voters: a restored cluster can have at most " + PeerSettings.VOTERS_MAX + ". Use fewer nodes");
@@ -166,6 +171,7 @@ final class ClusterNodes<T extends @Nullable Object> {
         int first = voters.get(0);
         // The setup function may have changed the name.
         String cluster = incarnation(first).node().status().cluster();
+        votersToRestore = voters;
         killAll();
         network.heal();
         RestoredStorage storage = RestoredStorage.create(backup, zxid, appliedByEnded, cluster, first);
@@ -174,6 +180,10 @@ final class ClusterNodes<T extends @Nullable Object> {
         roster.replaceStorage(first, storage.storage());
         roster.ids().forEach(this::start);
         return voters;
+    }
+
+    void onRestored() {
+        votersToRestore = null;
     }
 
     private void killAll() {

@@ -260,6 +260,9 @@ public final class TestCluster<T extends @Nullable Object> implements AutoClosea
         }
         awaitReady(voters.get(0));
         changeVoters(VoterChange.create().add(voters.stream().mapToInt(id -> id).toArray()));
+        synchronized (this) {
+            nodes.onRestored();
+        }
         ids().forEach(this::awaitReady);
     }
 

@@ -6,11 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.Backups;
+import io.zab.FailoverStep;
+import io.zab.NodeListener;
+import io.zab.Snapshot;
+import io.zab.StateMachine;
 import io.zab.Storage;
+import io.zab.Transaction;
 import io.zab.VoterChange;
 import io.zab.ZabException;
 import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +25,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -147,6 +156,54 @@ class RestoreClusterTest {
             assertThatThrownBy(() -> other.restore(file))
                     .isInstanceOf(ZabException.class)
                     .hasMessageContaining("\"sum\"");
+        }
+    }
+
+    @Test
+    @ZabCluster(nodes = 1)
+    void restoreAfterAFailedOneRecoversAllVoters(TestCluster<Tally> source) throws IOException {
+        Path tally = Files.move(backUp(source.node(1)), temp.resolve("tally"));
+        try (TestCluster<?> cluster = TestCluster.start(3, Wide::new)) {
+            Path own = backUp(cluster.node(1));
+            assertThatThrownBy(() -> cluster.restore(tally)).isInstanceOf(ZabException.class);
+
+            cluster.restore(own);
+
+            assertThat(cluster.voters()).containsExactly(1, 2, 3);
+        }
+    }
+
+    /** Rejects the shorter snapshot of a {@link Tally}, but only once its node leads as the only voter. */
+    private static final class Wide implements StateMachine, NodeListener {
+        private final CompletableFuture<Void> established = new CompletableFuture<>();
+
+        Wide(ZabNodeBuilder builder) {
+            builder.stateMachine(this).listener(this);
+        }
+
+        @Override
+        public void onFailoverStep(FailoverStep step) {
+            if (step.kind() == FailoverStep.Kind.ESTABLISHED) {
+                established.complete(null);
+            }
+        }
+
+        @Override
+        public byte[] apply(Transaction transaction) {
+            return new byte[0];
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> out.writeLong(0);
+        }
+
+        @Override
+        public void restore(DataInputStream in) throws IOException {
+            if (in.readAllBytes().length < Long.BYTES) {
+                established.orTimeout(30, TimeUnit.SECONDS).join();
+                throw new IOException("the snapshot is too short");
+            }
         }
     }
 
