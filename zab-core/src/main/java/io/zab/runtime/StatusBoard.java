@@ -113,6 +113,8 @@ final class StatusBoard {
     private void evictExcessSynchronisation() {
         List<FailoverStep> synchronising = steps.stream()
                 .filter(step -> step.kind() == FailoverStep.Kind.SYNCHRONISING)
+                .filter(step ->
+                        peer().peers().stream().noneMatch(voter -> voter.peer().equals(step.peer())))
                 .toList();
         if (synchronising.size() > STEPS_MAX / 2) {
             steps.remove(synchronising.get(0));

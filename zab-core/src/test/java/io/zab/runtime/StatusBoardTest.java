@@ -63,13 +63,15 @@ class StatusBoardTest {
 
     @Test
     void joiningObserversDoNotEvictTheStepsOfTheElection() {
+        step(FailoverStep.Kind.SYNCHRONISING, OTHER.value());
         step(FailoverStep.Kind.ESTABLISHED, 1);
         for (int observer = 100; observer < 300; observer++) {
             step(FailoverStep.Kind.SYNCHRONISING, observer);
         }
         List<FailoverStep> steps = status().failoverSteps();
         assertThat(steps).hasSize(128);
-        assertThat(steps.get(0).kind()).isEqualTo(FailoverStep.Kind.ESTABLISHED);
+        assertThat(steps.get(0).peer()).isEqualTo(OTHER);
+        assertThat(steps.get(1).kind()).isEqualTo(FailoverStep.Kind.ESTABLISHED);
         assertThat(steps.get(127).peer()).isEqualTo(PeerId.of(299));
     }
 
