@@ -34,7 +34,7 @@ final class AddressBook {
     private static final int UNUSED_CHECKS = 10;
 
     /** A lost link may start an election, so the frames that withdraw its address wait until that has usually ended. */
-    private static final long WITHDRAWAL_DELAY_MILLIS = 500;
+    static final long WITHDRAWAL_DELAY_MILLIS = 500;
 
     private final NettyEndpoint endpoint;
     private final @Nullable PeerAddress own;

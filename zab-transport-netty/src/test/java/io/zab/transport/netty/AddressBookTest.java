@@ -91,12 +91,17 @@ class AddressBookTest {
         peers.openDynamic(1, plaintext(), first);
         try (RawPeer observer = new RawPeer(first).link(listing(OBSERVER, 1), 1)) {
             assertThat(announced(observer)).containsExactly(first);
+            long closing;
             try (RawPeer two = new RawPeer(first).link(listing(2, 1, 2), 1)) {
                 two.send(AddressCodec.encode(List.of(second, third)));
 
                 assertThat(announced(observer)).containsExactly(first, second);
+                closing = System.nanoTime();
             }
             assertThat(announced(observer)).containsExactly(first);
+            assertThat(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - closing))
+                    .as("the withdrawal leaves time for an election")
+                    .isGreaterThanOrEqualTo(AddressBook.WITHDRAWAL_DELAY_MILLIS);
         }
     }
 
