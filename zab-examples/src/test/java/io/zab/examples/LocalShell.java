@@ -57,6 +57,11 @@ final class LocalShell implements AutoCloseable {
         return CommandRun.expect(status, (Object[]) words(line));
     }
 
+    /** Starts a command that is never repeated, whatever its outcome. */
+    CommandRun runOnce(String line) {
+        return new CommandRun(words(line));
+    }
+
     /** Runs a client command with a generous timeout, and returns its JSON result. */
     Map<String, Object> json(String line) throws Exception {
         return JsonReader.parseObject(run(0, line + " --json --timeout 60000").out());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.zab.examples.json.Json;
+import io.zab.examples.json.JsonReader;
 import io.zab.examples.kv.KvReply;
 import io.zab.examples.kv.KvServer;
 import io.zab.examples.kv.RawClient;
@@ -60,7 +61,9 @@ class MembersCommandTest {
         assertThat(shell.run(0, "members --server 8081").out()).contains("voters     1\n", "observers  2\n");
 
         // Nothing listens at the first server, and the second is not the leader.
-        assertThat(shell.json("members --add 2 --remove 1 --server 8083,8082,8081"))
+        CommandRun change = shell.runOnce("members --add 2 --remove 1 --server 8083,8082,8081 --json --timeout 60000");
+        assertThat(change.status()).as(change::err).isZero();
+        assertThat(JsonReader.parseObject(change.out()))
                 .containsEntry("voters", List.of(2L))
                 .containsEntry("pendingVoters", List.of());
         // Node 1 may still answer the repeated change, until it has transferred its leadership.
