@@ -5,6 +5,7 @@ import io.zab.Reason;
 import io.zab.Role;
 import io.zab.protocol.Mark;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,7 +40,9 @@ final class StaysForItsSuccessor extends PeerInvariant {
 
     @Override
     void turns(Reason reason, @Nullable PeerId leader) {
-        if (reason == Reason.CLOSED && !excused) {
+        // A voter change can return the leadership to a closing peer. As the only voter, it has no successor.
+        boolean leadsAlone = it.term.established && it.voters().equals(Set.of(it.self));
+        if (reason == Reason.CLOSED && !excused && !leadsAlone) {
             leaves();
         }
         if (it.term.established && it.term.handsOver) {

@@ -29,7 +29,8 @@ final class UnfitDoesNotLead extends PeerInvariant {
         if (it.reads == 0 || !it.isPast(it.readsWaitSince, it.timings.diskStall())) {
             return;
         }
-        if (it.term.elects && isCandidate && !it.links.isEmpty()) {
+        // Only a listening peer is notified of a withdrawn candidacy at once (rule O4).
+        if (it.term.elects && isCandidate && it.links.stream().anyMatch(link -> link.listens)) {
             throw broken("is a candidate although a disk read is stalled");
         }
         if (it.term.leads()

@@ -65,6 +65,16 @@ class MembershipRunsTest {
     }
 
     @Test
+    void closingPeerThatLeadsAgainAsTheOnlyVoterMayLeaveAtOnce() {
+        assertThat(failures(389093375410L, 389093375410L)).isEmpty();
+    }
+
+    @Test
+    void candidateLinkedOnlyToObserversMayReportItsWithdrawalLater() {
+        assertThat(failures(389093379660L, 389093379660L)).isEmpty();
+    }
+
+    @Test
     @Tag("long")
     void runsKeepAllInvariantsAndReachTheMembershipEvents() {
         assertThat(failures(1, SEEDS)).isEmpty();
