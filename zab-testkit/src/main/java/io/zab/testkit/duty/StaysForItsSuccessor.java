@@ -5,7 +5,6 @@ import io.zab.Reason;
 import io.zab.Role;
 import io.zab.protocol.Mark;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +40,7 @@ final class StaysForItsSuccessor extends PeerInvariant {
     @Override
     void turns(Reason reason, @Nullable PeerId leader) {
         // A voter change can return the leadership to a closing peer. As the only voter, it has no successor.
-        boolean leadsAlone = it.term.established && it.voters().equals(Set.of(it.self));
+        boolean leadsAlone = it.term.established && it.voters().stream().allMatch(it.self::equals);
         if (reason == Reason.CLOSED && !excused && !leadsAlone) {
             leaves();
         }
