@@ -101,7 +101,7 @@ final class StatusBoard {
         lock.lock();
         try {
             if (steps.size() == STEPS_MAX) {
-                evictExcessSynchronisation();
+                evictObserverStep();
             }
             keep(steps, step, STEPS_MAX);
         } finally {
@@ -109,8 +109,8 @@ final class StatusBoard {
         }
     }
 
-    /** Each joining observer adds a step. These must not push out the steps of the last election. */
-    private void evictExcessSynchronisation() {
+    /** Drops the oldest step of a joining observer if such steps fill half the list, to keep those of elections. */
+    private void evictObserverStep() {
         List<FailoverStep> synchronising = steps.stream()
                 .filter(step -> step.kind() == FailoverStep.Kind.SYNCHRONISING)
                 .filter(step ->

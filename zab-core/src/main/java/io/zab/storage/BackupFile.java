@@ -87,14 +87,14 @@ public final class BackupFile implements AutoCloseable {
             SnapshotHeader header,
             int format,
             Snapshot view,
-            ViewOutput.Check wanted,
-            ViewOutput.Check space)
+            ViewOutput.Check cancelCheck,
+            ViewOutput.Check spaceCheck)
             throws IOException {
         try (FileDisk disk = new FileDisk(target.directory())) {
             SnapshotOutput file =
                     new SnapshotOutput(disk, String.valueOf(target.temporary().getFileName()), header, format);
             try {
-                ViewOutput.writeView(view, file, wanted, space);
+                ViewOutput.writeView(view, file, cancelCheck, spaceCheck);
             } finally {
                 file.abandon();
             }

@@ -20,33 +20,34 @@ public final class ViewOutput extends OutputStream {
     }
 
     private final OutputStream file;
-    private final Check wanted;
-    private final Check space;
+    private final Check cancelCheck;
+    private final Check spaceCheck;
     private long bytesSinceSpaceCheck;
     private @Nullable Throwable failure;
 
-    private ViewOutput(OutputStream file, Check wanted, Check space) {
+    private ViewOutput(OutputStream file, Check cancelCheck, Check spaceCheck) {
         this.file = file;
-        this.wanted = wanted;
-        this.space = space;
+        this.cancelCheck = cancelCheck;
+        this.spaceCheck = spaceCheck;
     }
 
     /**
      * Writes a view and closes the file. If the file is incomplete, this throws even if the application noticed no
      * error, and the caller must release the file.
      *
-     * @param wanted runs before each chunk, and at the end
-     * @param space runs once per MiB
+     * @param cancelCheck runs before each chunk, and at the end
+     * @param spaceCheck runs once per MiB
      */
-    public static void writeView(Snapshot view, OutputStream file, Check wanted, Check space) throws IOException {
-        ViewOutput output = new ViewOutput(file, wanted, space);
+    public static void writeView(Snapshot view, OutputStream file, Check cancelCheck, Check spaceCheck)
+            throws IOException {
+        ViewOutput output = new ViewOutput(file, cancelCheck, spaceCheck);
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(output, 1 << 16));
         view.writeTo(out);
         // If the application closed the stream and then wrote more, flushing exposes the error.
         out.flush();
         output.requireComplete();
         file.close();
-        wanted.run();
+        cancelCheck.run();
     }
 
     @Override
@@ -60,11 +61,11 @@ public final class ViewOutput extends OutputStream {
         try {
             for (int left = length; left > 0; left -= SnapshotFormat.CHUNK_BYTES) {
                 int count = Math.min(left, SnapshotFormat.CHUNK_BYTES);
-                wanted.run();
+                cancelCheck.run();
                 bytesSinceSpaceCheck += count;
                 if (bytesSinceSpaceCheck >= SPACE_CHECK_BYTES) {
                     bytesSinceSpaceCheck = 0;
-                    space.run();
+                    spaceCheck.run();
                 }
                 file.write(bytes, offset + length - left, count);
             }
