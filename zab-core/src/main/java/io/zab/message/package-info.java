@@ -13,7 +13,7 @@
  * </ul>
  *
  * <p>Start reading at {@code Message}. {@code docs/internals/protocol.md} describes when each message is sent, and
- * {@code docs/reference/formats.md} describes the encoding.
+ * {@code docs/internals/formats.md} describes the encoding.
  *
  * <p>All types except the builders are immutable and thread-safe. A {@code Batch} does not copy the bytes it is given.
  * Read a message's buffer through a duplicate, so that its position does not change. Bytes that cannot be decoded cause

@@ -11,7 +11,7 @@
  *   Disk                  FileDisk, InMemoryDisk or the simulator's disk
  * </pre>
  *
- * <p>Start with {@link io.zab.storage.DiskStore}. {@code docs/reference/formats.md} specifies the formats and recovery
+ * <p>Start with {@link io.zab.storage.DiskStore}. {@code docs/internals/formats.md} specifies the formats and recovery
  * rules. After a crash, the log is a prefix of what was appended and includes everything reported durable.
  *
  * <p>This package uses the value types of {@code io.zab} and {@code io.zab.message}, knows nothing about roles, and is

@@ -19,7 +19,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Pins the bytes that docs/reference/formats.md specifies for mounts. */
+/** Pins the bytes that docs/internals/formats.md specifies for mounts. */
 class MountFormatsTest {
     private static final MountVersion SUM = new MountVersion(1, "sum", 2);
     private static final String SUM_HEX = "0001" + "0003" + "73756d" + "00000002";

@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
-/** Pins one example of each format in docs/reference/formats.md. Changing one changes the on-disk format. */
+/** Pins one example of each format in docs/internals/formats.md. Changing one changes the on-disk format. */
 class FormatsTest {
     private final InMemoryDisk disk = new InMemoryDisk();
 

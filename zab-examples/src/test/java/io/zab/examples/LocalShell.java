@@ -67,9 +67,9 @@ final class LocalShell implements AutoCloseable {
         return JsonReader.parseObject(run(0, line + " --json --timeout 60000").out());
     }
 
-    /** Returns the lines of a how-to page's code blocks that have no language. */
+    /** Returns the lines of the code blocks without a language on a page in {@code docs/operate}. */
     static List<String> commandsOf(String page) throws IOException {
-        return BLOCK.matcher(Files.readString(Path.of("../docs/how-to", page)))
+        return BLOCK.matcher(Files.readString(Path.of("../docs/operate", page)))
                 .results()
                 .filter(block -> block.group(1).isEmpty())
                 .flatMap(block -> block.group(2).lines())

@@ -42,7 +42,7 @@ class DocumentedSettingsTest {
 
     /** Binds a YAML example, which must be complete with that many properties. */
     private static ZabProperties bindExample(int index, int size) throws IOException {
-        byte[] example = matches(YAML, page("spring-boot.md")).get(index).getBytes(UTF_8);
+        byte[] example = matches(YAML, page("develop/spring-boot.md")).get(index).getBytes(UTF_8);
         var source = new YamlPropertySourceLoader()
                 .load("page", new ByteArrayResource(example))
                 .get(0);
@@ -58,7 +58,7 @@ class DocumentedSettingsTest {
 
     @Test
     void otherExamplesAreTheSettingsOfTheConsumerApplication() throws IOException {
-        List<String> examples = matches(YAML, page("spring-boot.md"));
+        List<String> examples = matches(YAML, page("develop/spring-boot.md"));
 
         assertThat(Path.of("src/test/consumer/billing/src/main/resources/application.yaml"))
                 .content(UTF_8)
@@ -70,7 +70,7 @@ class DocumentedSettingsTest {
         Object metadata = new Yaml()
                 .load(Files.readString(Path.of("target/classes/META-INF/spring-configuration-metadata.json")));
         List<?> properties = (List<?>) at(metadata, "properties");
-        String page = page("spring-boot.md");
+        String page = page("develop/spring-boot.md");
 
         assertThat(properties)
                 .allSatisfy(property ->
@@ -185,7 +185,7 @@ class DocumentedSettingsTest {
     /** Returns the objects of the manifest by kind. */
     private static Map<Object, Object> manifest() {
         Map<Object, Object> objects = new HashMap<>();
-        for (String example : matches(YAML, page("kubernetes.md"))) {
+        for (String example : matches(YAML, page("operate/kubernetes.md"))) {
             new Yaml().loadAll(example).forEach(each -> objects.put(at(each, "kind"), each));
         }
         return objects;
@@ -205,6 +205,6 @@ class DocumentedSettingsTest {
     }
 
     private static String page(String name) {
-        return contentOf(Path.of("../docs/how-to", name).toFile(), UTF_8);
+        return contentOf(Path.of("../docs", name).toFile(), UTF_8);
     }
 }

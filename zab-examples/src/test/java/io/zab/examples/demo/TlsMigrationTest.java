@@ -18,7 +18,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Migrates three plaintext processes of the baseline release to TLS under load, as docs/how-to/secure.md describes. */
+/** Migrates three plaintext processes of the baseline release to TLS under load. See docs/operate/secure.md. */
 @Tag("long")
 @Timeout(400)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGTERM and Bash")

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The Java examples in docs/how-to/scale-out.md and change-voters.md. */
+/** The Java examples in docs/operate/scale-out.md and change-voters.md. */
 @Timeout(240)
 class MembershipPagesTest {
     private static final Duration DEADLINE = Duration.ofSeconds(60);

@@ -48,7 +48,7 @@ class MonitorPageTest {
 
     @BeforeAll
     static void start() throws IOException {
-        page = Files.readString(Path.of("..", "docs", "how-to", "monitor.md"));
+        page = Files.readString(Path.of("..", "docs", "operate", "monitor.md"));
         transport = NettyTransport.plaintext();
         cluster = TestCluster.start(3, builder -> {
             Coordination zab = Coordination.create();

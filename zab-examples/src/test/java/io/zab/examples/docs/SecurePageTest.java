@@ -26,11 +26,11 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the Java examples and the OpenSSL commands of docs/how-to/secure.md. */
+/** Runs the Java examples and the OpenSSL commands of docs/operate/secure.md. */
 @Tag("long")
 @Timeout(180)
 class SecurePageTest {
-    private static final Path PAGE = Path.of("..", "docs", "how-to", "secure.md");
+    private static final Path PAGE = Path.of("..", "docs", "operate", "secure.md");
     private static final Pattern SCRIPT = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);
 
     private final List<NettyTransport> transports = new ArrayList<>();
