@@ -27,8 +27,9 @@ class DocumentsTest {
     private static final Path RULES = ROOT.resolve("docs/internals/rules.md");
     private static final Path DECISIONS = ROOT.resolve("docs/internals/decisions");
 
-    /** Pages that are kept beside the files they list. */
+    /** Pages that are kept beside the files they describe. */
     private static final List<Path> CATALOGUES = List.of(
+            ROOT.resolve("zab-benchmarks/README.md"),
             ROOT.resolve("zab-testkit/marks.md"),
             ROOT.resolve("zab-testkit/mutants/README.md"),
             ROOT.resolve("zab-testkit/src/test/resources/scenarios/known-bugs/README.md"));

@@ -75,7 +75,12 @@ class PagesTest {
 
     private static List<Path> pages() {
         return Stream.concat(
-                        Stream.of("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md")
+                        Stream.of(
+                                        "README.md",
+                                        "CHANGELOG.md",
+                                        "CONTRIBUTING.md",
+                                        "SECURITY.md",
+                                        "zab-benchmarks/README.md")
                                 .map(ROOT::resolve),
                         files(ROOT.resolve("docs"), ".md"))
                 .toList();
