@@ -333,6 +333,7 @@
               <!-- Internal packages; compatibility/ApiStubs.java has the same list. -->
               <excludes>
                 <exclude>io.zab.protocol</exclude>
+                <exclude>io.zab.recipes.internal</exclude>
                 <exclude>io.zab.runtime</exclude>
                 <exclude>io.zab.storage</exclude>
                 <exclude>io.zab.transport.netty.wire</exclude>

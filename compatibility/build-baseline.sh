@@ -2,18 +2,25 @@
 # Builds the baseline release from git history and prints the directory that holds its jars. The jars are cached
 # under target/baseline, so only the first call builds.
 #
-#   compatibility/build-baseline.sh [MAVEN_OPTION ...]
+#   compatibility/build-baseline.sh [--first] [MAVEN_OPTION ...]
 #
-# Exit status: 0 on success, 3 if the baseline commit is not available (shallow clone or source archive).
+# With --first, it builds the project's first release instead.
+#
+# Exit status: 0 on success, 3 if the release's commit is not available (shallow clone or source archive).
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-commit=$(sed -n 's/^commit=//p' compatibility/baseline.properties)
+key=commit
+if [[ ${1-} == --first ]]; then
+  key=first-commit
+  shift
+fi
+commit=$(sed -n "s/^$key=//p" compatibility/baseline.properties)
 jars=$PWD/target/baseline/$commit
 
 if [[ ! -d $jars ]]; then
   if ! git cat-file -e "$commit^{commit}" 2>/dev/null; then
-    echo "The baseline commit $commit is not in this checkout. Use a full clone, or run: git fetch --unshallow" >&2
+    echo "The release commit $commit is not in this checkout. Use a full clone, or run: git fetch --unshallow" >&2
     exit 3
   fi
   mkdir -p target/baseline

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Makes a release the compatibility baseline: replaces the API stubs in compatibility/api and adds data directories
-# written by that release to compatibility/data. Existing data fixtures are never rewritten.
+# Makes a release the compatibility baseline: replaces the API stubs in compatibility/api and the lists in
+# compatibility/names, and adds data written by that release to compatibility/data and compatibility/recipes. Existing
+# data fixtures are never rewritten.
 #
 #   compatibility/update-baseline.sh VERSION COMMIT
 set -euo pipefail
@@ -14,11 +15,8 @@ version=$1
 commit=$(git rev-parse --verify "$2^{commit}")
 asm=9.9
 
-cat >compatibility/baseline.properties <<EOF
-# The release that the build checks compatibility against. update-baseline.sh rewrites this file.
-version=$version
-commit=$commit
-EOF
+properties=$(sed "s/^version=.*/version=$version/; s/^commit=.*/commit=$commit/" compatibility/baseline.properties)
+echo "$properties" >compatibility/baseline.properties
 jars=$(compatibility/build-baseline.sh)
 
 work=$(mktemp -d)
@@ -35,15 +33,39 @@ for jar in "$jars"/*.jar; do
   esac
 done
 
-data=compatibility/data/$version
-if [[ ! -d $data ]]; then
-  sources=zab-core/src/test/java/io/zab/compatibility
-  javac -cp "$jars/zab-examples.jar" -d "$work/classes" "$sources"/{DataFixtureWriter,FixtureCluster}.java
-  mkdir -p "$work/data" compatibility/data
-  for fixture in snapshot several-epochs unclean-stop; do
-    java -cp "$work/classes:$jars/zab-examples.jar" io.zab.compatibility.DataFixtureWriter "$fixture" "$work/$fixture"
+# run_on_release CLASS ARGUMENT ...: runs one of the test classes below with the release's libraries.
+run_on_release() {
+  java -cp "$work/classes:$jars/zab-examples.jar" "$@"
+}
+javac -cp "$jars/zab-examples.jar" -d "$work/classes" \
+  zab-core/src/test/java/io/zab/compatibility/{DataFixtureWriter,FixtureCluster}.java \
+  zab-recipes/src/test/java/io/zab/recipes/compatibility/{RecipeFixtureWriter,RecipeFixture}.java \
+  zab-examples/src/test/java/io/zab/examples/PublicNames.java
+
+# add_fixtures FOLDER WRITER FIXTURE ...
+add_fixtures() {
+  local target=compatibility/$1/$version draft=$work/$1 writer=$2 fixture
+  shift 2
+  if [[ -d $target ]]; then
+    return
+  fi
+  mkdir -p "$draft/archives" "${target%/*}"
+  for fixture; do
+    run_on_release "$writer" "$fixture" "$draft/$fixture" "$draft/$fixture-scratch"
     # An archive keeps empty folders and the exact bytes, which a git checkout does not.
-    jar --create --no-manifest --file "$work/data/$fixture.zip" -C "$work/$fixture" .
+    jar --create --no-manifest --file "$draft/archives/$fixture.zip" -C "$draft/$fixture" .
   done
-  mv "$work/data" "$data"
-fi
+  mv "$draft/archives" "$target"
+}
+add_fixtures data io.zab.compatibility.DataFixtureWriter snapshot several-epochs unclean-stop
+add_fixtures recipes io.zab.recipes.compatibility.RecipeFixtureWriter snapshot log-tail backup
+
+names=compatibility/names
+mkdir -p "$names"
+# A node cannot list its routes, so it is asked about each path that the release documents.
+git grep -ohE '`(GET|PUT|POST|DELETE) /[^` ?]*' "$commit" -- docs | cut -d ' ' -f 2 >"$work/paths"
+run_on_release io.zab.examples.PublicNames "$work/paths" "$work/node" "$names"
+
+metadata=META-INF/spring-configuration-metadata.json
+(cd "$work" && jar --extract --file "$jars/zab-spring-boot-starter.jar" "$metadata")
+sed -n '/^  "properties": \[/,/^  ]/s/^      "name": "\(.*\)",$/\1/p' "$work/$metadata" | LC_ALL=C sort >"$names/properties.txt"

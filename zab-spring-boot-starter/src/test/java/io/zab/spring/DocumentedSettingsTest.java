@@ -42,7 +42,8 @@ class DocumentedSettingsTest {
 
     /** Binds a YAML example, which must be complete with that many properties. */
     private static ZabProperties bindExample(int index, int size) throws IOException {
-        byte[] example = matches(YAML, page("develop/spring-boot.md")).get(index).getBytes(UTF_8);
+        byte[] example =
+                matches(YAML, page("develop/spring-boot.md")).get(index).getBytes(UTF_8);
         var source = new YamlPropertySourceLoader()
                 .load("page", new ByteArrayResource(example))
                 .get(0);

@@ -34,7 +34,7 @@ class RollingUpgradeTest {
 
     @BeforeAll
     static void buildBaseline() throws Exception {
-        baseline = BaselineRelease.exampleJar().toString();
+        baseline = BaselineRelease.firstExampleJar().toString();
     }
 
     @Test

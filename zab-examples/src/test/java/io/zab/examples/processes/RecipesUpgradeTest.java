@@ -56,7 +56,7 @@ class RecipesUpgradeTest {
     static void buildBaseline() throws Exception {
         URL testClasses =
                 BaselineLauncher.class.getProtectionDomain().getCodeSource().getLocation();
-        baseline = BaselineRelease.exampleJar() + File.pathSeparator + Path.of(testClasses.toURI());
+        baseline = BaselineRelease.firstExampleJar() + File.pathSeparator + Path.of(testClasses.toURI());
     }
 
     @BeforeEach

@@ -1,4 +1,4 @@
-package io.zab.examples.compatibility;
+package io.zab.spring.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,12 +17,14 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.test.context.FilteredClassLoader;
 
 /**
  * Checks what japicmp does not: the components of public records.
  *
  * <p>japicmp accepts a new component if the old constructor is kept, and it accepts swapping two components of the same
- * type. Both break record patterns in application code.
+ * type. Both break record patterns in application code. The test is in this module because it has every library on its
+ * class path.
  */
 class RecordCompatibilityTest {
     private static final Path STUBS = Path.of("../compatibility/api");
@@ -39,10 +41,11 @@ class RecordCompatibilityTest {
         }
         Map<String, List<String>> baseline = new TreeMap<>();
         Map<String, List<String>> current = new TreeMap<>();
-        try (URLClassLoader stubs =
-                new URLClassLoader(jars.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
+        try (FilteredClassLoader dependencies = new FilteredClassLoader("io.zab");
+                URLClassLoader stubs = new URLClassLoader(jars.toArray(URL[]::new), dependencies)) {
             for (String name : names) {
                 Class<?> old = Class.forName(name, false, stubs);
+                assertThat(old.getClassLoader()).as("loader of %s", name).isSameAs(stubs);
                 if (old.isRecord() && Modifier.isPublic(old.getModifiers())) {
                     baseline.put(name, components(old));
                     current.put(

@@ -1,0 +1,61 @@
+package io.zab.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that the commands, HTTP routes and meters of the baseline release still exist. */
+@Timeout(120)
+class NameCompatibilityTest {
+    private static PublicNames current;
+
+    @BeforeAll
+    @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    static void startNode(@TempDir Path data) throws IOException {
+        current = new PublicNames(data);
+    }
+
+    @AfterAll
+    static void stopNode() throws Exception {
+        current.close();
+    }
+
+    @Test
+    void programKeepsEveryReleasedCommandAndOption() throws IOException {
+        assertNoneMissing(released("commands.txt"), PublicNames.commands());
+    }
+
+    @Test
+    void nodeKeepsEveryReleasedRoute() throws IOException {
+        List<String> routes = released("routes.txt");
+
+        assertNoneMissing(
+                routes,
+                current.routes(routes.stream().map(route -> route.split(" ")[1]).toList()));
+    }
+
+    @Test
+    void nodeKeepsEveryReleasedMeterWithItsTags() throws IOException {
+        assertNoneMissing(released("meters.txt"), current.meters());
+    }
+
+    private static List<String> released(String list) throws IOException {
+        return Files.readAllLines(Path.of("../compatibility/names", list));
+    }
+
+    private static void assertNoneMissing(List<String> released, Set<String> found) {
+        assertThat(released).isNotEmpty();
+        assertThat(released.stream().filter(name -> !found.contains(name)))
+                .as("released names that no longer exist")
+                .isEmpty();
+    }
+}

@@ -1,0 +1,144 @@
+package io.zab.examples;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.zab.examples.machine.FreePorts;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.net.HttpURLConnection;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Lists the commands, HTTP routes and meters of the program on the class path.
+ *
+ * <p>{@code compatibility/update-baseline.sh} also runs it on a released version, so it uses no test library.
+ */
+public final class PublicNames implements AutoCloseable {
+    private static final int TIMEOUT_MILLIS = 60_000;
+    private static final Pattern COMMAND = Pattern.compile("(?m)^ {2}([a-z]+) {2,}\\S");
+    private static final Pattern OPTION = Pattern.compile("(?m)^(?: {2}(-\\w), | {6})(--[\\w-]+)");
+    private static final Pattern LISTENING = Pattern.compile("is listening at (http://\\S+)");
+    /** The values of these labels depend on the cluster or the application. */
+    private static final Pattern OPEN_LABEL = Pattern.compile("\\b(zab_cluster|zab_node|peer|name|le)=\"[^\"]*\"");
+
+    /** Stands for a second voter, without which the node has no meters for peers. */
+    private final ServerSocket peer = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
+
+    private final Process node;
+    private final URI http;
+
+    /** Starts a node in its own process. */
+    PublicNames(Path data) throws IOException {
+        List<Integer> ports = FreePorts.find(2);
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        List<String> command = new ArrayList<>(List.of(java, "-XX:TieredStopAtLevel=1"));
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
+        command.addAll(List.of("node", "--id", "1", "--data", data.toString(), "--http", "" + ports.get(0)));
+        command.addAll(List.of("--cluster", "1=127.0.0.1:" + ports.get(1) + ",2=127.0.0.1:" + peer.getLocalPort()));
+        command.addAll(List.of("--until-stdin-closes", "--log", "error"));
+        node = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        http = node.inputReader(UTF_8)
+                .lines()
+                .map(LISTENING::matcher)
+                .filter(Matcher::find)
+                .map(line -> URI.create(line.group(1)))
+                .findFirst()
+                .orElseThrow(() -> new IOException("The node exited before it listened. See its error output"));
+    }
+
+    /** Takes a file with candidate paths, a data directory for the node, and the directory to write the lists to. */
+    public static void main(String[] args) throws Exception {
+        Path out = Path.of(args[2]);
+        Files.write(out.resolve("commands.txt"), commands());
+        try (PublicNames names = new PublicNames(Path.of(args[1]))) {
+            Files.write(out.resolve("routes.txt"), names.routes(Files.readAllLines(Path.of(args[0]))));
+            Files.write(out.resolve("meters.txt"), names.meters());
+        }
+    }
+
+    /** Returns each option that the help shows, after its command: {@code queue take --wait}. */
+    static SortedSet<String> commands() {
+        SortedSet<String> found = new TreeSet<>();
+        addOptions("", found);
+        return found;
+    }
+
+    private static void addOptions(String command, SortedSet<String> found) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Main.run(new Terminal(new PrintStream(out, true, UTF_8), System.err), ("help " + command).split(" "));
+        String help = out.toString(UTF_8);
+        for (MatchResult option : OPTION.matcher(help).results().toList()) {
+            found.add(command + option.group(2));
+            if (option.group(1) != null) {
+                found.add(command + option.group(1));
+            }
+        }
+        COMMAND.matcher(help).results().forEach(each -> addOptions(command + each.group(1) + " ", found));
+    }
+
+    /** Returns the methods that the node serves at each path, as in {@code GET /kv/{key}}. The root is always asked. */
+    SortedSet<String> routes(Collection<String> paths) throws IOException {
+        SortedSet<String> candidates = new TreeSet<>(paths);
+        candidates.add("/");
+        SortedSet<String> found = new TreeSet<>();
+        for (String path : candidates) {
+            // No route supports this method, so the node executes nothing and lists the methods that it allows.
+            HttpURLConnection response = request("OPTIONS", path.replaceAll("\\{\\w+}", "1"));
+            if (response.getResponseCode() == HttpURLConnection.HTTP_BAD_METHOD) {
+                for (String method : response.getHeaderField("Allow").split(", ")) {
+                    found.add(method + " " + path);
+                }
+            }
+            response.disconnect();
+        }
+        return found;
+    }
+
+    /** Returns each series of {@code /metrics} with its labels. */
+    SortedSet<String> meters() throws IOException {
+        SortedSet<String> found = new TreeSet<>();
+        String scrape;
+        try (InputStream in = request("GET", "/metrics").getInputStream()) {
+            scrape = new String(in.readAllBytes(), UTF_8);
+        }
+        for (String line : scrape.lines().toList()) {
+            if (!line.startsWith("#")) {
+                found.add(OPEN_LABEL
+                        .matcher(line.substring(0, line.lastIndexOf(' ')))
+                        .replaceAll("$1"));
+            }
+        }
+        return found;
+    }
+
+    private HttpURLConnection request(String method, String path) throws IOException {
+        HttpURLConnection connection =
+                (HttpURLConnection) http.resolve(path).toURL().openConnection();
+        connection.setRequestMethod(method);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
+        return connection;
+    }
+
+    @Override
+    public void close() throws IOException, InterruptedException {
+        try (peer) {
+            node.destroyForcibly().waitFor();
+        }
+    }
+}

@@ -1,0 +1,122 @@
+package io.zab.recipes.compatibility;
+
+import static io.zab.recipes.compatibility.RecipeFixture.EXPIRING;
+import static io.zab.recipes.compatibility.RecipeFixture.LONG;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.Backups;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.NameConflictException;
+import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.WorkQueue;
+import io.zab.testkit.cluster.TestCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Opens the data directories and backups that released versions wrote with {@link RecipeFixtureWriter}. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class RecipeDataCompatibilityTest {
+    private static final Path FIXTURES = Path.of("../compatibility/recipes");
+    private static final Duration DEADLINE = Duration.ofSeconds(60);
+    /** Ahead of the clock, so that the restore does not wait. */
+    private static final long EPOCH_ABOVE = 1L << 27;
+
+    @TempDir
+    private Path root;
+
+    static List<Path> fixtures() throws IOException {
+        try (Stream<Path> files = Files.walk(FIXTURES)) {
+            return files.filter(file -> file.toString().endsWith(".zip"))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("fixtures")
+    void everyRecipeKeepsItsStateAndPendingTimersFire(Path fixture) throws IOException {
+        unzip(fixture);
+        List<String> written = Files.readAllLines(root.resolve(RecipeFixture.STATE));
+
+        try (TestCluster<Coordination> cluster = open()) {
+            for (int id : cluster.ids()) {
+                assertThat(cluster.node(id).status().quarantine())
+                        .as("quarantine of node %d", id)
+                        .isNull();
+                assertThat(RecipeFixture.describe(cluster.get(id)))
+                        .as("state of node %d", id)
+                        .containsExactlyElementsOf(written);
+            }
+            Coordination zab = cluster.get(1);
+            assertStoredValuesAreUsed(zab);
+            assertShortTimersFire(zab);
+
+            // The long timers have not fired with the short ones.
+            assertThat(RecipeFixture.jobs(zab).stats().join().delayed()).isOne();
+            assertThat(zab.lock("lock").tryAcquire(Duration.ZERO).join()).isEmpty();
+        }
+    }
+
+    private TestCluster<Coordination> open() {
+        Path backup = root.resolve(RecipeFixture.BACKUP);
+        boolean restored = Files.exists(backup);
+        if (restored) {
+            Backups.restore(backup, RecipeFixture.dataDir(root, 1), "fixture", 1, Backups.verify(backup), EPOCH_ABOVE);
+        }
+        return TestCluster.start(
+                restored ? 1 : 3, (id, builder) -> RecipeFixture.mount(builder, RecipeFixture.dataDir(root, id), LONG));
+    }
+
+    /** Checks the state that no read shows. */
+    private static void assertStoredValuesAreUsed(Coordination zab) {
+        assertThat(take(RecipeFixture.jobs(zab))).isEqualTo("urgent, attempt 1");
+        assertThat(take(RecipeFixture.jobs(zab))).isEqualTo("ordinary, attempt 1");
+
+        zab.latch("ready", 3).countDown("first").join();
+        assertThat(zab.latch("ready", 3).remaining().join()).isEqualTo(2);
+
+        assertThatThrownBy(() -> zab.barrier("round", 5).arrive(Duration.ZERO).join())
+                .hasCauseInstanceOf(NameConflictException.class);
+        assertThatThrownBy(() ->
+                        zab.semaphore("permits", 5).tryAcquire(1, Duration.ZERO).join())
+                .hasCauseInstanceOf(NameConflictException.class);
+    }
+
+    private static void assertShortTimersFire(Coordination zab) {
+        WorkQueue<String> jobs = RecipeFixture.expiringJobs(zab);
+        assertThat(List.of(take(jobs), take(jobs)))
+                .containsExactlyInAnyOrder("leased, attempt 2", "delayed, attempt 1");
+        assertThat(zab.lock(EXPIRING + "suspected").tryAcquire(DEADLINE).join()).isPresent();
+        assertThat(zab.lock(EXPIRING + "live").tryAcquire(DEADLINE).join()).isPresent();
+        assertThat(zab.config().get(EXPIRING + "key").join()).isEmpty();
+    }
+
+    private static String take(WorkQueue<String> queue) {
+        Delivery<String> delivery = queue.take(LONG, DEADLINE).join().orElseThrow();
+        return delivery.value() + ", attempt " + delivery.attempt();
+    }
+
+    private void unzip(Path fixture) throws IOException {
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(fixture))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path target = root.resolve(entry.getName());
+                if (entry.isDirectory()) {
+                    Files.createDirectories(target);
+                } else {
+                    Files.copy(zip, target);
+                }
+            }
+        }
+    }
+}
