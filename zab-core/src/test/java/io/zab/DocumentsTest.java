@@ -25,6 +25,7 @@ class DocumentsTest {
     private static final Path ROOT = Path.of("..");
     private static final Path PROTOCOL = ROOT.resolve("docs/internals/protocol.md");
     private static final Path RULES = ROOT.resolve("docs/internals/rules.md");
+    private static final Path TROUBLESHOOTING = ROOT.resolve("docs/operate/troubleshoot.md");
     private static final Path DECISIONS = ROOT.resolve("docs/internals/decisions");
 
     /** Pages that are kept beside the files they describe. */
@@ -36,6 +37,7 @@ class DocumentsTest {
 
     private static final Pattern CODE_BLOCK = Pattern.compile("```.*?```", Pattern.DOTALL);
     private static final Pattern CODE = Pattern.compile("`([^`\n]+)`");
+    private static final Pattern QUOTED = Pattern.compile("\"([^\"\n]+)\"");
     private static final Pattern MEMBER = Pattern.compile("(?<![.\\w])([A-Z]\\w+)\\.([a-z]\\w+)\\b(?!\\.)");
     private static final Pattern JAVA_FILE = Pattern.compile("[\\w/]+/\\w+\\.java");
     private static final Pattern TYPE =
@@ -157,6 +159,18 @@ class DocumentsTest {
                 .isNotEmpty()
                 .allSatisfy(message -> assertThat(read(PROTOCOL)).contains("\n| `" + message + "` |"));
         assertThat(reasons).allSatisfy(reason -> assertThat(read(PROTOCOL)).contains("`" + reason + "`"));
+    }
+
+    @Test
+    void everyMessageThatTheTroubleshootingPageQuotesIsInTheCode() {
+        // A long message is a concatenation of literals.
+        String code = String.join("\n", sources("src/main").values()).replaceAll("\"\\s+\\+ \"", "");
+        List<String> quotes = QUOTED.matcher(read(TROUBLESHOOTING))
+                .results()
+                .map(quote -> quote.group(1))
+                .toList();
+
+        assertThat(quotes).isNotEmpty().allMatch(code::contains);
     }
 
     private static Set<String> definedRules() {

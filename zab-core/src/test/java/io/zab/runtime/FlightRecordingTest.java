@@ -39,7 +39,7 @@ class FlightRecordingTest {
 
     @Test
     void recordingThatBeginsAfterTheNodesGetsEveryDocumentedEvent() throws Exception {
-        String page = Files.readString(Path.of("..", "docs", "operate", "monitor.md"));
+        String page = Files.readString(Path.of("..", "docs", "reference", "metrics.md"));
         List<String> names =
                 DOCUMENTED.matcher(page).results().map(row -> row.group(1)).toList();
         Blockable machine = new Blockable();

@@ -186,8 +186,8 @@ class DocumentedSettingsTest {
     /** Returns the objects of the manifest by kind. */
     private static Map<Object, Object> manifest() {
         Map<Object, Object> objects = new HashMap<>();
-        for (String example : matches(YAML, page("operate/kubernetes.md"))) {
-            new Yaml().loadAll(example).forEach(each -> objects.put(at(each, "kind"), each));
+        for (String file : List.of("operate/kubernetes/voters.yaml", "operate/kubernetes/observers.yaml")) {
+            new Yaml().loadAll(page(file)).forEach(each -> objects.put(at(each, "kind"), each));
         }
         return objects;
     }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the examples of the monitoring page, and compares its tables and alert rules with the registered meters. */
+/** Runs the examples of the monitoring page, and compares the documented meters and alerts with the real meters. */
 @Timeout(120)
 class MonitorPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `(zab\\.[\\w.]+)` \\| (\\w+) \\|([^|]*)\\|");
@@ -45,10 +45,12 @@ class MonitorPageTest {
     private static TestCluster<Coordination> cluster;
     private static NettyTransport transport;
     private static String page;
+    private static String alerts;
 
     @BeforeAll
     static void start() throws IOException {
-        page = Files.readString(Path.of("..", "docs", "operate", "monitor.md"));
+        page = Files.readString(Path.of("../docs/reference/metrics.md"));
+        alerts = Files.readString(Path.of("../docs/operate/alerts.yaml"));
         transport = NettyTransport.plaintext();
         cluster = TestCluster.start(3, builder -> {
             Coordination zab = Coordination.create();
@@ -95,10 +97,10 @@ class MonitorPageTest {
     }
 
     @Test
-    void everyPrometheusNameAndLabelOnThePageIsScraped() {
+    void everyPrometheusNameAndLabelInTheDocsIsScraped() {
         List<String> samples = REGISTRY.scrape().lines().toList();
 
-        assertThat(SELECTOR.matcher(page).results().filter(name -> !name.group().equals("zab_cluster")))
+        assertThat(SELECTOR.matcher(page + alerts).results().filter(name -> !name.group().equals("zab_cluster")))
                 .hasSizeGreaterThan(10)
                 .allSatisfy(selector -> {
                     String label = selector.group(2) == null ? "" : selector.group(2) + "=" + selector.group(3);

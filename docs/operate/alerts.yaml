@@ -1,0 +1,47 @@
+# Prometheus rules for a zab cluster. monitor.md explains them.
+groups:
+  - name: zab
+    rules:
+      - alert: ZabNodeNotReady
+        expr: zab_health{check="ready"} == 0
+        for: 1m
+      - alert: ZabNoFailureTolerated
+        expr: zab_health{check="safe_to_restart"} == 0 and ignoring(check) zab_health{check="ready"} == 1
+        for: 5m
+      - alert: ZabLeadershipUnstable
+        expr: increase(zab_elections_total{cause="failure"}[15m]) > 5 and ignoring(cause) zab_observer == 0
+      - alert: ZabVoterChangeStuck
+        expr: zab_voters_changing == 1
+        for: 2m
+      - alert: ZabEvenNumberOfVoters
+        expr: max by(zab_cluster) (zab_voters and zab_observer == 0) % 2 == 0
+        for: 1h
+      - alert: ZabObserverLagging
+        expr: zab_observers_lag > 10000
+        for: 5m
+      - alert: ZabProposalsFailing
+        expr: sum without(outcome) (rate(zab_proposals_total{outcome!="applied"}[1m])) > 0
+        for: 5m
+      - alert: ZabSlowFsync
+        expr: histogram_quantile(0.99, rate(zab_fsync_latency_seconds_bucket[5m])) > 0.1
+        for: 10m
+      - alert: ZabStateMachineLagging
+        expr: zab_apply_lag > 10000
+        for: 5m
+      - alert: ZabDiskFillingUp
+        expr: zab_disk_low == 1 or predict_linear(zab_disk_usable_bytes[6h], 86400) < 0
+        for: 15m
+      - alert: ZabSnapshotsFailing
+        expr: increase(zab_snapshots_seconds_count{outcome="failed"}[30m]) > 0
+      - alert: ZabBackupsFailing
+        expr: increase(zab_backups_seconds_count{outcome="failed"}[30m]) > 0
+      - alert: ZabBackupMissing
+        expr: >
+          count by(zab_cluster) (zab_voters)
+          unless on(zab_cluster) max_over_time(zab_backup_last_success_seconds[26h]) > time() - 26 * 3600
+        for: 1h
+      - alert: ZabCertificateExpiring
+        expr: zab_tls_certificate_expiry_seconds - time() < 7 * 86400 or zab_tls_reload_failed == 1
+        for: 10m
+      - alert: ZabDeadLetters
+        expr: max by(zab_cluster, name) (zab_queue_depth{state="dead"}) > 0
