@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples in the tutorial. */
+/** Runs the examples in docs/develop/build-a-service.md. */
 @Timeout(60)
 class CounterTest {
     @Test
