@@ -9,7 +9,7 @@
  * a member of the cluster. Each type documents its own threading rules.
  *
  * <p>Every other package may use the value types here, such as {@link io.zab.Zxid} and {@link io.zab.PeerId}. Only
- * {@link io.zab.ZabNodeBuilder#start()} depends on the internal runtime.
+ * {@link io.zab.ZabNodeBuilder#start()} and {@link io.zab.Backups} depend on the internal runtime.
  */
 @NullMarked
 package io.zab;

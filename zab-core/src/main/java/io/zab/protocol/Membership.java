@@ -20,10 +20,10 @@ import org.jspecify.annotations.Nullable;
  * none is computed from the size of a list. A log is in one of three states:
  *
  * <ul>
- *   <li><em>Virgin</em>: it holds no configuration.
+ *   <li><em>Unconfigured</em>: it holds no configuration.
  *   <li><em>Bootstrapping</em>: it holds a configuration but no seal. A quorum is all voters.
- *   <li><em>Formed</em>: it holds a seal. A quorum is a majority of every active configuration. The active ones are the
- *       newest that is sealed or known to be committed, and all later ones.
+ *   <li><em>Bootstrapped</em>: it holds a seal. A quorum is a majority of every active configuration. The active ones
+ *       are the newest that is sealed or known to be committed, and all later ones.
  * </ul>
  */
 final class Membership {

@@ -11,7 +11,8 @@
  * <p>Start with {@link io.zab.runtime.NodeStarter}, which assembles a node. Then read
  * {@link io.zab.runtime.ProtocolThread}, {@link io.zab.runtime.NodeEffects}, {@link io.zab.runtime.LogThread} and
  * {@link io.zab.runtime.ApplyThread}. {@link io.zab.runtime.StopSignal} stops a node. This package uses the protocol,
- * storage and transport packages, and makes no protocol decisions. Only the builder's {@code start()} uses it.
+ * storage and transport packages, and makes no protocol decisions. Only the builder's {@code start()} and
+ * {@link io.zab.Backups} use it.
  *
  * <p>A node's threads are daemons named {@code zab-<cluster>-<id>-<role>}. The {@code protocol} thread owns the peer,
  * {@code log} the data directory, and {@code apply} the state machine. A {@code callback} thread exists unless the
