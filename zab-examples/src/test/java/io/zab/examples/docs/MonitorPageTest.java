@@ -100,7 +100,9 @@ class MonitorPageTest {
     void everyPrometheusNameAndLabelInTheDocsIsScraped() {
         List<String> samples = REGISTRY.scrape().lines().toList();
 
-        assertThat(SELECTOR.matcher(page + alerts).results().filter(name -> !name.group().equals("zab_cluster")))
+        assertThat(SELECTOR.matcher(page + alerts)
+                        .results()
+                        .filter(name -> !name.group().equals("zab_cluster")))
                 .hasSizeGreaterThan(10)
                 .allSatisfy(selector -> {
                     String label = selector.group(2) == null ? "" : selector.group(2) + "=" + selector.group(3);
