@@ -8,8 +8,6 @@ import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.examples.counter.Counter;
 import io.zab.message.Message;
-import io.zab.testkit.transport.DynamicTransportConformance;
-import io.zab.testkit.transport.TransportConformance;
 import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;
 import io.zab.transport.InMemoryNetwork;
@@ -20,8 +18,6 @@ import java.util.SortedMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Nested;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -93,27 +89,5 @@ class TransportPageTest {
                 .transport(transport)
                 .stateMachine(new Counter())
                 .start();
-    }
-
-    @Nested
-    @Tag("long")
-    class CountingTransportTest extends TransportConformance {
-        private final InMemoryNetwork network = new InMemoryNetwork();
-
-        @Override
-        protected Transport transport(int id) {
-            return new CountingTransport(network.transport(id), new LongAdder());
-        }
-    }
-
-    @Nested
-    @Tag("long")
-    class DynamicCountingTransportTest extends DynamicTransportConformance {
-        private final InMemoryNetwork network = new InMemoryNetwork();
-
-        @Override
-        protected Transport transport(int id) {
-            return new CountingTransport(network.transport(id), new LongAdder());
-        }
     }
 }

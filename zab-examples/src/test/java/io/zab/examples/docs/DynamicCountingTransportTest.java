@@ -1,0 +1,19 @@
+package io.zab.examples.docs;
+
+import io.zab.examples.docs.TransportPageTest.CountingTransport;
+import io.zab.testkit.transport.DynamicTransportConformance;
+import io.zab.transport.InMemoryNetwork;
+import io.zab.transport.Transport;
+import java.util.concurrent.atomic.LongAdder;
+import org.junit.jupiter.api.Tag;
+
+/** Runs the level 2 conformance suite against the transport in docs/develop/transport.md. */
+@Tag("long")
+class DynamicCountingTransportTest extends DynamicTransportConformance {
+    private final InMemoryNetwork network = new InMemoryNetwork();
+
+    @Override
+    protected Transport transport(int id) {
+        return new CountingTransport(network.transport(id), new LongAdder());
+    }
+}
