@@ -3,9 +3,9 @@
  *
  * <p>Applications use {@link io.zab}. Transport implementations also use {@link io.zab.transport} and
  * {@link io.zab.message}. The protocol and storage packages are internal, and are exported only to the testkit's
- * single-threaded simulator.
+ * single-threaded simulator. The futures' implementation is internal too, and is shared with zab's other modules.
  */
-@SuppressWarnings("module") // the testkit is a separate jar with an automatic module name
+@SuppressWarnings("module") // the recipes and the testkit are built after this module
 module io.zab {
     requires org.slf4j;
     requires static jdk.jfr;
@@ -14,6 +14,9 @@ module io.zab {
     exports io.zab;
     exports io.zab.message;
     exports io.zab.transport;
+    exports io.zab.concurrent to
+            io.zab.recipes,
+            io.zab.testkit;
     exports io.zab.protocol to
             io.zab.testkit;
     exports io.zab.storage to

@@ -1,5 +1,6 @@
 package io.zab;
 
+import io.zab.concurrent.ZabFuture;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -143,11 +144,11 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
             NotAppliedException failure = new NotAppliedException(
                     "Not applied: the codec of " + this + " cannot encode the command: " + e.getMessage());
             failure.initCause(e);
-            return CompletableFuture.failedFuture(failure);
+            return ZabFuture.failed(failure);
         }
         if (since > version) {
-            return CompletableFuture.failedFuture(new NotAppliedException("Not applied: the command needs version "
-                    + since + " of " + this + ", which has version " + version + ". Raise the version in Mount.of"));
+            return ZabFuture.failed(new NotAppliedException("Not applied: the command needs version " + since + " of "
+                    + this + ", which has version " + version + ". Raise the version in Mount.of"));
         }
         return (CompletableFuture<R>) started.propose(encoded, since, deadline, MountHost.Lane.DEFAULT);
     }

@@ -22,7 +22,9 @@ public interface MountHost {
          * For small commands that must get through under load. It has {@value MountHost#CONTROL_PERMITS} permits of its
          * own, shared by all mounts, and is accepted while the disk is low. It completes like {@link #DIRECT}.
          */
-        CONTROL
+        CONTROL,
+        /** Waits for capacity like {@link #DEFAULT}, and completes like {@link #DIRECT}. */
+        DIRECT_WAITING
     }
 
     /** The number of operations that may be in flight on {@link Lane#CONTROL}. */
@@ -39,6 +41,19 @@ public interface MountHost {
 
     /** Returns the size limit of an encoded command. */
     int payloadBytesMax();
+
+    /** Returns whether {@link ZabNodeBuilder#waitForRoom} is set. */
+    default boolean waitsForRoom() {
+        return false;
+    }
+
+    /**
+     * Returns whether the node has capacity for a command of this size outside the control lane. It reserves nothing,
+     * so the command may still be rejected.
+     */
+    default boolean hasRoom(int bytes) {
+        return true;
+    }
 
     /** Returns the version of this mount that is active on the cluster, as far as this node knows; 0 if none is. */
     int activeVersion();

@@ -21,13 +21,16 @@ import org.jspecify.annotations.Nullable;
  * has already failed. If it is longer than 100 years, it never expires.
  *
  * <p><b>Callbacks.</b> The node completes futures and calls the {@link NodeListener} on its
- * {@linkplain ZabNodeBuilder#callbackExecutor callback executor}, one task at a time, so dependent stages normally run
- * there. A stage that blocks on another future of this node, for example with {@code join()}, therefore deadlocks all
- * callbacks. Use {@code thenCompose} instead, or block on another executor with {@code thenApplyAsync}.
+ * {@linkplain ZabNodeBuilder#callbackExecutor callback executor}, in order and one task at a time, so dependent stages
+ * normally run there. A callback that blocks delays the later ones, so keep callbacks short.
  *
- * <p>Do not rely on the callback executor for mutual exclusion between stages. As with any {@link CompletableFuture}, a
- * stage may also run on the thread that adds it to a completed future, or on a thread that waits for the same future in
- * {@code get()} or {@code join()}.
+ * <p><b>Waiting.</b> {@code get} and {@code join} never run other tasks on the waiting thread, and a fork-join pool
+ * replaces a worker while it waits. A blocked callback does not block them: after a quarter of a second, the awaited
+ * future completes out of turn and its stages run on a spare thread. A callback may therefore wait for a request that
+ * it has made.
+ *
+ * <p>Do not rely on the callback executor for mutual exclusion between stages. A stage may also run on a spare thread,
+ * or on the thread that adds it to a completed future.
  */
 public interface ZabNode extends AutoCloseable {
     /**

@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +37,7 @@ class ArchitectureTest {
     private static final JavaClasses PRODUCTION = new ClassFileImporter().importPath(CLASSES);
 
     private static final String API = "io.zab";
+    private static final String CONCURRENT = "io.zab.concurrent";
     private static final String MESSAGE = "io.zab.message";
     private static final String PROTOCOL = "io.zab.protocol";
     private static final String STORAGE = "io.zab.storage";
@@ -175,10 +177,50 @@ class ArchitectureTest {
                                 isIn(dependency.getTargetClass(), STORAGE, DISK) && !isFromStorageToDisk(dependency)));
     }
 
+    // Futures.
+
+    @Test
+    void concurrentPackageDependsOnlyOnTheJdk() {
+        check(
+                CONCURRENT,
+                haveNoDependency(
+                        "on another package of zab",
+                        dependency -> isIn(
+                                dependency.getTargetClass(),
+                                API,
+                                MESSAGE,
+                                PROTOCOL,
+                                STORAGE,
+                                DISK,
+                                RUNTIME,
+                                TRANSPORT)));
+    }
+
+    /** The JDK's own futures run a fork-join pool's other tasks on a thread that waits for them. */
+    @Test
+    void onlyZabFuturesAreCreated() {
+        for (String packageName : List.of(API, RUNTIME)) {
+            check(
+                    packageName,
+                    makeNoCallThat(
+                            "creates a plain CompletableFuture",
+                            access -> access.getTargetOwner().isEquivalentTo(CompletableFuture.class)
+                                    && Set.of(
+                                                    "<init>",
+                                                    "failedFuture",
+                                                    "completedFuture",
+                                                    "supplyAsync",
+                                                    "runAsync",
+                                                    "allOf",
+                                                    "anyOf")
+                                            .contains(access.getName())));
+        }
+    }
+
     // Module exports.
 
     @Test
-    void moduleExportsPublicPackagesToAllAndInternalOnesOnlyToTestkit() throws IOException {
+    void moduleExportsPublicPackagesToAllAndInternalOnesOnlyToOwnModules() throws IOException {
         ModuleDescriptor module;
         try (InputStream in = Files.newInputStream(CLASSES.resolve("module-info.class"))) {
             module = ModuleDescriptor.read(in);
@@ -191,6 +233,7 @@ class ArchitectureTest {
                         API, Set.of(),
                         MESSAGE, Set.of(),
                         TRANSPORT, Set.of(),
+                        CONCURRENT, Set.of("io.zab.recipes", "io.zab.testkit"),
                         PROTOCOL, Set.of("io.zab.testkit"),
                         STORAGE, Set.of("io.zab.testkit")));
         assertThat(module.isOpen()).isFalse();
@@ -199,7 +242,7 @@ class ArchitectureTest {
     @Test
     void everyPackageIsCoveredByTheseRules() {
         assertThat(PRODUCTION.stream().map(JavaClass::getPackageName).collect(Collectors.toSet()))
-                .containsExactlyInAnyOrder(API, MESSAGE, PROTOCOL, STORAGE, DISK, RUNTIME, TRANSPORT);
+                .containsExactlyInAnyOrder(API, CONCURRENT, MESSAGE, PROTOCOL, STORAGE, DISK, RUNTIME, TRANSPORT);
     }
 
     // Guarantees to applications that embed the library.

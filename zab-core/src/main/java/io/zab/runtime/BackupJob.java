@@ -3,6 +3,7 @@ package io.zab.runtime;
 import io.zab.DeadlinePassedException;
 import io.zab.ZabException;
 import io.zab.Zxid;
+import io.zab.concurrent.ZabFuture;
 import io.zab.runtime.OnlineBackups.View;
 import io.zab.storage.BackupFile;
 import io.zab.storage.disk.NewFile;
@@ -42,7 +43,7 @@ final class BackupJob {
     private final Thread writer;
     private final Thread timer;
 
-    private final CompletableFuture<Zxid> future = new CompletableFuture<>();
+    private final ZabFuture<Zxid> future;
     private final AtomicBoolean decided = new AtomicBoolean();
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean reading;
@@ -62,6 +63,7 @@ final class BackupJob {
         this.reserveBytes = reserveBytes;
         this.read = read;
         this.callbacks = callbacks;
+        this.future = new ZabFuture<>(callbacks.stages());
         this.log = log;
         this.span = log.events().beginBackup();
         this.writer = NodeThreads.create(log.threadName("backup"), this::run);
@@ -93,7 +95,7 @@ final class BackupJob {
 
     /** Fails the future, unless it has an outcome. The writer then stops at its next write. Any thread. */
     void fail(Throwable cause) {
-        decide(cause, () -> future.completeExceptionally(cause));
+        decide(cause, () -> callbacks.fail(future, cause));
     }
 
     private boolean decide(@Nullable Throwable failure, Runnable completion) {
@@ -102,7 +104,7 @@ final class BackupJob {
         }
         ended.countDown();
         span.end(failure);
-        callbacks.post(completion);
+        completion.run();
         return true;
     }
 
@@ -125,7 +127,7 @@ final class BackupJob {
             } finally {
                 writing = false;
             }
-            if (!decide(null, () -> future.complete(zxid))) {
+            if (!decide(null, () -> callbacks.complete(future, zxid))) {
                 Files.deleteIfExists(file);
             }
         } catch (ExecutionException e) {
@@ -170,7 +172,7 @@ final class BackupJob {
         return view;
     }
 
-    /** Polls, because the view arrives through the callback executor, which may be stuck while the node closes. */
+    /** Polls, so that it notices when the backup is abandoned. */
     private @Nullable View await(CompletableFuture<@Nullable View> view)
             throws IOException, ExecutionException, InterruptedException {
         while (true) {

@@ -3,6 +3,7 @@ package io.zab.runtime;
 import io.zab.MountHost.Lane;
 import io.zab.NodeListener;
 import io.zab.ZabException;
+import io.zab.concurrent.ZabFuture;
 import io.zab.transport.Waiting;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Completes futures and calls the listener, in order and one at a time, on the application's executor or a thread of
- * the node. This keeps callbacks off the protocol, log and transport threads, so they cannot delay heartbeats.
+ * the node. This keeps callbacks off the protocol, log and transport threads, so they cannot delay heartbeats. While a
+ * callback blocks, a thread that waits for a future may complete it out of turn; see {@link ZabFuture}.
  */
 final class Callbacks {
     /** The most tasks to run per executor submission, to be fair to the executor's other users. */
@@ -31,6 +33,7 @@ final class Callbacks {
     private final NodeListener listener;
     private final Permits permits;
     private final NodeLog log;
+    private final CallbackStages stages;
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private volatile @Nullable Thread runner;
@@ -75,6 +78,11 @@ final class Callbacks {
         this.listener = listener;
         this.permits = permits;
         this.log = log;
+        this.stages = new CallbackStages(this, log);
+    }
+
+    CallbackStages stages() {
+        return stages;
     }
 
     /** Delivers outcomes in order. The caller must not modify the list afterwards. Any thread. */
@@ -83,11 +91,27 @@ final class Callbacks {
         if (decided.isEmpty()) {
             return;
         }
+        for (PendingOperation<?> each : decided) {
+            each.future().decide(() -> deliverAlone(each));
+            if (runner != null && each.isFromLatestCallback(stages)) {
+                attempt(() -> stages.watch(each.future()));
+            }
+        }
         post(() -> {
             // Release the permits first, so that a dependent stage can propose again.
             releasePermits(decided, true);
-            decided.forEach(each -> attempt(each::deliver));
+            for (PendingOperation<?> each : decided) {
+                stages.recordProgress();
+                each.future().discardCompletion();
+                attempt(each::deliver);
+            }
         });
+    }
+
+    /** Delivers an outcome to a waiting thread while a callback blocks the executor. */
+    private void deliverAlone(PendingOperation<?> outcome) {
+        releasePermits(List.of(outcome), true);
+        attempt(outcome::deliver);
     }
 
     /** Delivers on this thread the outcomes whose lane bypasses the executor, and returns the others. */
@@ -137,13 +161,23 @@ final class Callbacks {
 
     /** Completes a transfer request, successfully if {@code failure} is null. Any thread. */
     void deliver(PendingTransfer transfer, @Nullable ZabException failure) {
-        post(() -> {
-            if (failure == null) {
-                transfer.future().complete(null);
-            } else {
-                transfer.future().completeExceptionally(failure);
-            }
-        });
+        if (failure == null) {
+            complete(transfer.future(), null);
+        } else {
+            fail(transfer.future(), failure);
+        }
+    }
+
+    /** Completes a future after all earlier tasks. Any thread. */
+    <T extends @Nullable Object> void complete(ZabFuture<T> future, @Nullable T result) {
+        future.decide(() -> future.complete(result));
+        post(future::runCompletion);
+    }
+
+    /** Fails a future after all earlier tasks. Any thread. */
+    void fail(ZabFuture<?> future, Throwable failure) {
+        future.decide(() -> future.completeExceptionally(failure));
+        post(future::runCompletion);
     }
 
     /** Notifies the listener. Any thread. */
@@ -268,6 +302,7 @@ final class Callbacks {
                 return;
             }
             Runnable task = tasks.remove();
+            stages.recordProgress();
             runner = Thread.currentThread();
             attempt(task);
             runner = null;

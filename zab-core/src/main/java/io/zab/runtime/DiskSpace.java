@@ -122,7 +122,7 @@ final class DiskSpace {
                 && board.peer().ready()) {
             RuntimeMark.TRANSFER_FOR_LOW_DISK.hit();
             transferRequested = true;
-            PendingTransfer transfer = new PendingTransfer(null, () -> {});
+            PendingTransfer transfer = new PendingTransfer(null, () -> {}, null);
             var unused = transfer.future().whenComplete((done, cause) -> {
                 if (cause != null) {
                     log.info("this node keeps leading although its disk is low: " + cause.getMessage());

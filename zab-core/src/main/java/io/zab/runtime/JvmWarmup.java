@@ -87,7 +87,7 @@ final class JvmWarmup {
         actors.values()
                 .forEach(actor ->
                         actor.peer.submit(new PendingProposal(new byte[1], Duration.ofDays(1), Long.MAX_VALUE)));
-        first.peer.transfer(new PendingTransfer(null, () -> {}));
+        first.peer.transfer(new PendingTransfer(null, () -> {}, null));
         return awaitLeader(first) != null;
     }
 

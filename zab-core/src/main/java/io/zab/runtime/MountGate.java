@@ -3,6 +3,7 @@ package io.zab.runtime;
 import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.PeerId;
+import io.zab.concurrent.Blocking;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerMembers;
@@ -238,10 +239,8 @@ final class MountGate implements ApplyThread.Announcements {
     void awaitAllActive(Duration timeout) throws TimeoutException, InterruptedException {
         long until = System.nanoTime() + Nanos.of(timeout);
         board.awaitReady(timeout);
+        Blocking.await(() -> awaitActiveOrStopped(until));
         synchronized (this) {
-            while (missing != null && !stopped && until - System.nanoTime() > 0) {
-                TimeUnit.NANOSECONDS.timedWait(this, until - System.nanoTime());
-            }
             if (missing != null && !stopped) {
                 throw new TimeoutException(
                         board.nodeLabel() + " waited " + Nanos.millis(timeout) + " ms, but " + missing);
@@ -251,5 +250,12 @@ final class MountGate implements ApplyThread.Announcements {
             }
         }
         board.awaitReady(Duration.ZERO); // Throws the reason why the node stopped.
+    }
+
+    private synchronized boolean awaitActiveOrStopped(long until) throws InterruptedException {
+        while (missing != null && !stopped && until - System.nanoTime() > 0) {
+            TimeUnit.NANOSECONDS.timedWait(this, until - System.nanoTime());
+        }
+        return missing == null || stopped;
     }
 }

@@ -11,6 +11,7 @@ import io.zab.NotAppliedException;
 import io.zab.PeerId;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.DriverControl;
 import io.zab.protocol.Peer;
 import io.zab.storage.Store;
@@ -42,6 +43,7 @@ final class Node implements ZabNode, DriverControl {
     private final Mailbox<Input> mailbox;
     private final RoundRunner rounds;
     private final RequestAdmission admission;
+    private final CallbackStages stages;
     private final Permits permits;
     private final StatusBoard board;
     private final DiskSpace space;
@@ -77,6 +79,7 @@ final class Node implements ZabNode, DriverControl {
             NodeEvents events,
             ClusterAdmin admin) {
         this.admin = admin;
+        this.stages = threads.stages();
         this.events = events;
         this.health = new HealthChecks(config.timeouts(), config.addresses().containsKey(config.self()));
         this.mounts = mounts;
@@ -106,12 +109,16 @@ final class Node implements ZabNode, DriverControl {
     @Override
     public CompletableFuture<Applied> propose(byte[] payload, Duration deadline) {
         Objects.requireNonNull(payload, "payload");
-        PendingProposal proposal = new PendingProposal(payload, deadline, until(deadline));
+        PendingProposal proposal = newProposal(payload, deadline);
         if (!hasStateMachine) {
-            return CompletableFuture.failedFuture(new NotAppliedException(RequestExceptions.NOT_APPLIED
-                    + board.nodeLabel() + " has no stateMachine(...). Propose through one of its mounts instead"));
+            return ZabFuture.failed(new NotAppliedException(RequestExceptions.NOT_APPLIED + board.nodeLabel()
+                    + " has no stateMachine(...). Propose through one of its mounts instead"));
         }
         return submit(proposal);
+    }
+
+    PendingProposal newProposal(byte[] payload, Duration deadline) {
+        return new PendingProposal(payload, deadline, until(deadline), stages);
     }
 
     CompletableFuture<Applied> submit(PendingProposal proposal) {
@@ -129,14 +136,18 @@ final class Node implements ZabNode, DriverControl {
 
     private CompletableFuture<Applied> admit(PendingProposal proposal) {
         if (proposal.size() > payloadBytesMax) {
-            return CompletableFuture.failedFuture(exceptions.tooLarge(proposal.size()));
+            return ZabFuture.failed(exceptions.tooLarge(proposal.size()));
         }
         DiskSpace.Measurement free = space.latest();
         if (free.low() && proposal.lane() != Lane.CONTROL) {
-            return CompletableFuture.failedFuture(
+            return ZabFuture.failed(
                     exceptions.storageLow(free.usableBytes(), space.reserveBytes(), space.resumeBytes()));
         }
         return admission.admit(proposal, RequestExceptions.NOT_APPLIED);
+    }
+
+    boolean hasRoom(int bytes) {
+        return permits.isAvailable(bytes);
     }
 
     // ---- Reads
@@ -152,7 +163,7 @@ final class Node implements ZabNode, DriverControl {
     }
 
     CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane) {
-        PendingRead<Zxid> barrier = new PendingRead<>(null, point -> point, deadline, until(deadline));
+        PendingRead<Zxid> barrier = new PendingRead<>(null, point -> point, deadline, until(deadline), stages);
         barrier.useLane(lane);
         return admission.admit(barrier, RequestExceptions.NOT_READ);
     }
@@ -193,7 +204,7 @@ final class Node implements ZabNode, DriverControl {
             @Nullable Zxid point, Supplier<? extends T> function, Duration deadline) {
         Objects.requireNonNull(function, "function");
         return admission.admit(
-                new PendingRead<T>(point, reached -> function.get(), deadline, until(deadline)),
+                new PendingRead<T>(point, reached -> function.get(), deadline, until(deadline), stages),
                 RequestExceptions.NOT_READ);
     }
 
@@ -253,13 +264,13 @@ final class Node implements ZabNode, DriverControl {
         // A transfer takes no permit: it has no payload, and must work on an overloaded node.
         if (pendingTransfers.incrementAndGet() > PENDING_TRANSFERS_MAX) {
             pendingTransfers.decrementAndGet();
-            return CompletableFuture.failedFuture(exceptions.transferFailed(
+            return ZabFuture.failed(exceptions.transferFailed(
                     target, PENDING_TRANSFERS_MAX + " transfer requests are already pending"));
         }
-        PendingTransfer transfer = new PendingTransfer(target, pendingTransfers::decrementAndGet);
+        PendingTransfer transfer = new PendingTransfer(target, pendingTransfers::decrementAndGet, stages);
         if (!mailbox.put(transfer)) {
             pendingTransfers.decrementAndGet();
-            return CompletableFuture.failedFuture(
+            return ZabFuture.failed(
                     exceptions.transferFailed(target, RequestExceptions.describeEnd(stop.describeFailure())));
         }
         return transfer.future();

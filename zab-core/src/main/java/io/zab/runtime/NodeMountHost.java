@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import io.zab.Applied;
 import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.Timeouts;
@@ -47,6 +48,16 @@ final class NodeMountHost implements MountHost {
     }
 
     @Override
+    public boolean waitsForRoom() {
+        return config.waitForRoom();
+    }
+
+    @Override
+    public boolean hasRoom(int bytes) {
+        return node.hasRoom(bytes);
+    }
+
+    @Override
     public int activeVersion() {
         return gate.activeVersion(id);
     }
@@ -58,12 +69,13 @@ final class NodeMountHost implements MountHost {
 
     @Override
     public CompletableFuture<@Nullable Object> propose(byte[] command, int since, Duration deadline, Lane lane) {
-        PendingProposal proposal = new PendingProposal(command, deadline, Node.until(deadline));
+        PendingProposal proposal = node.newProposal(command, deadline);
         proposal.target(id, Math.max(1, since));
         proposal.useLane(Objects.requireNonNull(lane, "lane"));
         // Not thenApply, which would wrap failures in a CompletionException.
-        CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
-        var unused = node.submit(proposal).whenComplete((applied, failure) -> {
+        CompletableFuture<Applied> submitted = node.submit(proposal);
+        CompletableFuture<@Nullable Object> result = submitted.newIncompleteFuture();
+        var unused = submitted.whenComplete((applied, failure) -> {
             if (failure == null) {
                 result.complete(proposal.mountResult);
             } else {

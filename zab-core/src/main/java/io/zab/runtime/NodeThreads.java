@@ -70,6 +70,10 @@ final class NodeThreads {
         protocol.start();
     }
 
+    CallbackStages stages() {
+        return callbacks.stages();
+    }
+
     /** Whether the current thread is running the state machine or a callback. */
     boolean isApplicationThread() {
         return Thread.currentThread() == apply || callbacks.isCurrent();

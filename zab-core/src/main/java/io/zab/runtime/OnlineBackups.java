@@ -7,6 +7,7 @@ import io.zab.Reason;
 import io.zab.Snapshot;
 import io.zab.ZabException;
 import io.zab.Zxid;
+import io.zab.concurrent.ZabFuture;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ final class OnlineBackups {
         ZabException refusal = refusal(deadline);
         if (refusal != null) {
             log.events().beginBackup().end(refusal);
-            return CompletableFuture.failedFuture(refusal);
+            return ZabFuture.failed(refusal);
         }
         long until = Node.until(deadline);
         BackupJob job = new BackupJob(
@@ -67,7 +68,9 @@ final class OnlineBackups {
                 until,
                 reserveBytes,
                 () -> admission.admit(
-                        new PendingRead<@Nullable View>(null, reached -> capture(), deadline, until), NOT_WRITTEN),
+                        new PendingRead<@Nullable View>(
+                                null, reached -> capture(), deadline, until, callbacks.stages()),
+                        NOT_WRITTEN),
                 callbacks,
                 log);
         jobs.add(job);

@@ -3,10 +3,10 @@ package io.zab.runtime;
 import io.zab.Members;
 import io.zab.PeerId;
 import io.zab.VoterChange;
+import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Peer;
 import java.util.SortedSet;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Combines the protocol's {@link ChangeRequest} with the application's future. */
@@ -15,13 +15,19 @@ final class PendingChange implements ChangeRequest, Input {
     private final long deadlineNanos;
     private final VoterCandidates candidates;
     private final Runnable onAnswered;
-    private final CompletableFuture<Members> future = new CompletableFuture<>();
+    private final ZabFuture<Members> future;
 
     /** Whether the peer has seen this request, so that it may be in the log. Protocol thread. */
     private boolean delivered;
 
     /** Creates a request. The protocol thread runs {@code onAnswered} once, when the request has been answered. */
-    PendingChange(VoterChange change, long deadlineNanos, VoterCandidates candidates, Runnable onAnswered) {
+    PendingChange(
+            VoterChange change,
+            long deadlineNanos,
+            VoterCandidates candidates,
+            Runnable onAnswered,
+            CallbackStages stages) {
+        this.future = new ZabFuture<>(stages);
         this.candidates = candidates;
         this.change = change;
         this.deadlineNanos = deadlineNanos;
@@ -67,7 +73,7 @@ final class PendingChange implements ChangeRequest, Input {
         onAnswered.run();
     }
 
-    CompletableFuture<Members> future() {
+    ZabFuture<Members> future() {
         return future;
     }
 }

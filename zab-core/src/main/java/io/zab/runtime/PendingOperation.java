@@ -1,8 +1,8 @@
 package io.zab.runtime;
 
 import io.zab.MountHost.Lane;
+import io.zab.concurrent.ZabFuture;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,12 +22,14 @@ abstract class PendingOperation<T extends @Nullable Object> {
     private static final int DONE = 4;
     private static final int REPORTED = 8;
 
-    private final CompletableFuture<T> future = new CompletableFuture<>();
+    private final ZabFuture<T> future;
     private final int size;
     private final Duration deadline;
     private final long deadlineNanos;
     private final AtomicInteger marks = new AtomicInteger();
     private Lane lane = Lane.DEFAULT;
+    /** The progress of the callback executor if one of its callbacks made this request, else -1. */
+    private long callback = -1;
 
     // Written by the apply thread before it sets DECIDED, so any thread that sees DECIDED may deliver them.
     private @Nullable T result;
@@ -40,15 +42,25 @@ abstract class PendingOperation<T extends @Nullable Object> {
      *
      * @param size the number of bytes that its permit covers
      * @param deadlineNanos the deadline as a {@link System#nanoTime} value
+     * @param stages null for a request of the node itself
      */
-    PendingOperation(int size, Duration deadline, long deadlineNanos) {
+    PendingOperation(int size, Duration deadline, long deadlineNanos, @Nullable CallbackStages stages) {
+        this.future = new ZabFuture<>(stages);
+        if (stages != null && stages.isOccupiedByCaller()) {
+            this.callback = stages.progress();
+        }
         this.size = size;
         this.deadline = deadline;
         this.deadlineNanos = deadlineNanos;
     }
 
-    CompletableFuture<T> future() {
+    ZabFuture<T> future() {
         return future;
+    }
+
+    /** Returns whether the callback that made this request is the latest that the executor has started. */
+    boolean isFromLatestCallback(CallbackStages stages) {
+        return callback >= 0 && callback == stages.progress();
     }
 
     int size() {

@@ -35,8 +35,13 @@ final class PendingProposal extends PendingOperation<Applied> implements Request
     @Nullable
     Object mountResult;
 
+    /** Creates a proposal of the node itself. */
     PendingProposal(byte[] payload, Duration deadline, long deadlineNanos) {
-        super(payload.length, deadline, deadlineNanos);
+        this(payload, deadline, deadlineNanos, null);
+    }
+
+    PendingProposal(byte[] payload, Duration deadline, long deadlineNanos, @Nullable CallbackStages stages) {
+        super(payload.length, deadline, deadlineNanos, stages);
         this.payload = ByteBuffer.wrap(payload);
     }
 

@@ -21,8 +21,13 @@ final class PendingRead<T extends @Nullable Object> extends PendingOperation<T> 
      * @param point the zxid that must be applied first, or null for a linearizable read
      * @param function receives the zxid that was waited for
      */
-    PendingRead(@Nullable Zxid point, Function<Zxid, ? extends T> function, Duration deadline, long deadlineNanos) {
-        super(0, deadline, deadlineNanos);
+    PendingRead(
+            @Nullable Zxid point,
+            Function<Zxid, ? extends T> function,
+            Duration deadline,
+            long deadlineNanos,
+            @Nullable CallbackStages stages) {
+        super(0, deadline, deadlineNanos, stages);
         this.point = point;
         this.function = function;
     }

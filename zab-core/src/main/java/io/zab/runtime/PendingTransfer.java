@@ -1,19 +1,20 @@
 package io.zab.runtime;
 
 import io.zab.PeerId;
+import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.Peer;
 import io.zab.protocol.Transfer;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Combines the protocol's {@link Transfer} request with the application's future. */
 final class PendingTransfer implements Transfer, Input {
     private final @Nullable PeerId target;
     private final Runnable onAnswered;
-    private final CompletableFuture<@Nullable Void> future = new CompletableFuture<>();
+    private final ZabFuture<@Nullable Void> future;
 
     /** Creates a request. The protocol thread runs {@code onAnswered} once, when the request has been answered. */
-    PendingTransfer(@Nullable PeerId target, Runnable onAnswered) {
+    PendingTransfer(@Nullable PeerId target, Runnable onAnswered, @Nullable CallbackStages stages) {
+        this.future = new ZabFuture<>(stages);
         this.target = target;
         this.onAnswered = onAnswered;
     }
@@ -32,7 +33,7 @@ final class PendingTransfer implements Transfer, Input {
         onAnswered.run();
     }
 
-    CompletableFuture<@Nullable Void> future() {
+    ZabFuture<@Nullable Void> future() {
         return future;
     }
 }

@@ -43,6 +43,11 @@ final class Permits {
         return false;
     }
 
+    /** Returns whether a proposal of this size would get a permit now. */
+    boolean isAvailable(int size) {
+        return requests.get() < requestsMax && bytes.get() + Math.min(size, bytesMax) <= bytesMax;
+    }
+
     /**
      * Takes a permit of the control lane, which no other request can use up.
      *

@@ -4,6 +4,8 @@ import io.zab.MountHost;
 import io.zab.MountHost.Lane;
 import io.zab.OverloadedException;
 import io.zab.ZabException;
+import io.zab.concurrent.Blocking;
+import io.zab.concurrent.ZabFuture;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -98,13 +100,13 @@ final class RequestAdmission {
     /** Returns null once a permit is taken, or the exception to fail with. */
     private @Nullable ZabException awaitCapacity(PendingOperation<?> operation, String prefix) {
         // The apply thread and callbacks release the permits, so they must not wait for one.
-        if (!waitForRoom || operation.lane() != Lane.DEFAULT || threads.isApplicationThread()) {
+        if (!waitForRoom || operation.lane() == Lane.DIRECT || threads.isApplicationThread()) {
             RuntimeMark.REJECTED_AS_OVERLOADED.hit();
             return exceptions.overloaded(prefix, operation.isLocal(), "");
         }
         RuntimeMark.WAITED_FOR_CAPACITY.hit();
         try {
-            if (permits.take(operation.size(), operation.isLocal(), operation.deadlineNanos())) {
+            if (Blocking.await(() -> permits.take(operation.size(), operation.isLocal(), operation.deadlineNanos()))) {
                 return null;
             }
         } catch (InterruptedException e) {
@@ -122,6 +124,6 @@ final class RequestAdmission {
     }
 
     private static <T extends @Nullable Object> CompletableFuture<T> failed(ZabException cause) {
-        return CompletableFuture.failedFuture(cause);
+        return ZabFuture.failed(cause);
     }
 }

@@ -8,6 +8,7 @@ import io.zab.Role;
 import io.zab.RoleChange;
 import io.zab.ZabException;
 import io.zab.Zxid;
+import io.zab.concurrent.Blocking;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -215,8 +217,9 @@ final class StatusBoard {
     void awaitReady(Duration timeout) throws TimeoutException, InterruptedException {
         lock.lockInterruptibly();
         try {
-            long left = Nanos.of(timeout);
+            long until = System.nanoTime() + Nanos.of(timeout);
             while (true) {
+                long left = until - System.nanoTime();
                 Throwable cause = failure;
                 PeerStatus peer = published.peer;
                 if (cause != null) {
@@ -232,7 +235,7 @@ final class StatusBoard {
                     throw new TimeoutException(
                             nodeLabel() + " is not ready after " + Nanos.millis(timeout) + " ms: " + missing(peer));
                 }
-                left = changed.awaitNanos(left);
+                Blocking.await(() -> changed.await(left, TimeUnit.NANOSECONDS));
             }
         } finally {
             lock.unlock();

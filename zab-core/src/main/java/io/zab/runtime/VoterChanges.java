@@ -8,6 +8,7 @@ import io.zab.OutcomeUnknownException;
 import io.zab.OverloadedException;
 import io.zab.VoterChange;
 import io.zab.ZabException;
+import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.ChangeOutcome;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,18 +51,19 @@ final class VoterChanges {
     /** Queues a request. It takes no permit, because it has no payload and must work on an overloaded node. */
     CompletableFuture<Members> submit(VoterChange change, Duration deadline) {
         if (deadline.isNegative() || deadline.isZero()) {
-            return CompletableFuture.failedFuture(new DeadlinePassedException(
+            return ZabFuture.failed(new DeadlinePassedException(
                     unchanged("the deadline of " + Nanos.millis(deadline) + " ms had already passed")));
         }
         if (count.incrementAndGet() > PENDING_MAX) {
             count.decrementAndGet();
-            return CompletableFuture.failedFuture(new OverloadedException(
+            return ZabFuture.failed(new OverloadedException(
                     unchanged(PENDING_MAX + " requests are already pending. Retry when they have completed")));
         }
-        PendingChange request = new PendingChange(change, Node.until(deadline), candidates, count::decrementAndGet);
+        PendingChange request =
+                new PendingChange(change, Node.until(deadline), candidates, count::decrementAndGet, callbacks.stages());
         if (!mailbox.put(request)) {
             count.decrementAndGet();
-            return CompletableFuture.failedFuture(new NodeClosedException(unchanged(describeEnd())));
+            return ZabFuture.failed(new NodeClosedException(unchanged(describeEnd())));
         }
         return request.future();
     }
@@ -79,10 +81,10 @@ final class VoterChanges {
         request.markAnswered();
         if (outcome instanceof ChangeOutcome.Applied applied) {
             Members members = StatusBoard.membersOf(applied.members());
-            completions.add(() -> request.future().complete(members));
+            completions.add(() -> callbacks.complete(request.future(), members));
         } else {
             ZabException failure = exception(outcome);
-            completions.add(() -> request.future().completeExceptionally(failure));
+            completions.add(() -> callbacks.fail(request.future(), failure));
         }
     }
 
@@ -103,7 +105,7 @@ final class VoterChanges {
 
     /** Completes the futures. Call this after publishing the status, so that {@code members()} shows the change. */
     void deliver() {
-        completions.forEach(callbacks::post);
+        completions.forEach(Runnable::run);
         completions.clear();
     }
 

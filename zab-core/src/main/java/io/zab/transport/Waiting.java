@@ -1,5 +1,6 @@
 package io.zab.transport;
 
+import io.zab.concurrent.Blocking;
 import java.util.List;
 
 /**
@@ -36,7 +37,7 @@ public final class Waiting {
         try {
             while (true) {
                 try {
-                    return wait.await(Math.max(0, untilNanos - Timeline.now()));
+                    return Blocking.await(() -> wait.await(Math.max(0, untilNanos - Timeline.now())));
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }

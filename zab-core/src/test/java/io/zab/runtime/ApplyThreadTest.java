@@ -317,7 +317,7 @@ class ApplyThreadTest {
     }
 
     private PendingRead<Integer> read(Function<Zxid, Integer> what) {
-        PendingRead<Integer> read = new PendingRead<>(null, what, Duration.ofSeconds(1), 0);
+        PendingRead<Integer> read = new PendingRead<>(null, what, Duration.ofSeconds(1), 0, null);
         assertThat(permits.tryTake(0, false)).isTrue();
         reads.add(read);
         return read;

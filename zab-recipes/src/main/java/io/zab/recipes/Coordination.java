@@ -45,6 +45,11 @@ import java.util.Set;
  * as offer, put and add fail like {@link ZabNode#propose}. Waits such as acquire and take never have an unknown
  * outcome. Futures complete on the {@linkplain CoordinationOptions#executor(Executor) callback executor}, in no
  * guaranteed order.
+ *
+ * <p>A future's {@code get} and {@code join} never run other tasks and do not depend on that executor, so any thread
+ * and any callback may wait. An interrupt in {@code get} withdraws an acquire, take or arrival. A {@code get(timeout)}
+ * that expires leaves it pending; if the future is not used again within five seconds of the grant, the hold or
+ * message is given back and the future is cancelled.
  */
 public final class Coordination {
     private final Engine engine;

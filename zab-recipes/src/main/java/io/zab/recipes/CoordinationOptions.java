@@ -64,7 +64,7 @@ public final class CoordinationOptions {
     }
 
     /**
-     * Sets where futures complete and where watchers and work handlers run. The caller shuts it down, after the node. A
+     * Sets where the stages of futures, watchers and work handlers run. The caller shuts it down, after the node. A
      * task that it rejects, or has not begun half a second after the node has closed, runs on a thread of the recipes.
      *
      * <p>The default is one thread, and more while callbacks block, so a blocked callback does not hold up the others.

@@ -23,12 +23,15 @@ public interface Hold extends AutoCloseable {
     /** Returns whether the hold is still valid. It reads the clock, so it is correct after a pause. False is final. */
     boolean isValid();
 
-    /** Returns a future that completes when the hold is lost. It does not complete if the hold is released first. */
+    /**
+     * Returns a future that completes when the hold is lost. It does not complete if the hold is released first. Each
+     * call returns a new future, so cancelling it does not affect other callers.
+     */
     CompletableFuture<Void> lost();
 
     /**
      * Invalidates this hold and frees the resource. The node retries until the release is committed. Further calls
-     * return the same future and change nothing.
+     * change nothing. Each returns a future of its own, with the same outcome.
      *
      * @return completes when the resource is free, or at once if the hold was already lost. Fails with {@link
      *     SessionLostException} or {@link NodeClosedException} if the session ends first, which frees the resource too

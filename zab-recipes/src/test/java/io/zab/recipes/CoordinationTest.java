@@ -57,7 +57,7 @@ class CoordinationTest {
             Coordination closing = cluster.get(2);
             Hold hold = closing.lock("a").acquireBlocking();
             Lock view = closing.lock("b").asLock();
-            assertThat(view.tryLock()).isTrue();
+            view.lock();
             CompletableFuture<Hold> ownWait = closing.lock("a").acquire();
             CompletableFuture<Hold> next = cluster.get(1).lock("a").acquire();
             cluster.stop(2);

@@ -1,6 +1,5 @@
 package io.zab.spring;
 
-import static io.zab.spring.Contexts.DEADLINE;
 import static io.zab.spring.Contexts.await;
 import static io.zab.spring.Contexts.singleNode;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -30,6 +29,7 @@ class LockRegistryTest {
             FencedLock same = context.getBean(Coordination.class).lock(key.toString());
 
             Lock lock = registry.obtain(key);
+            assertThat(registry.obtain(key.toString())).isEqualTo(lock);
             lock.lock();
             try {
                 assertThat(registry.obtain(key.toString()).tryLock()).isTrue();
@@ -39,7 +39,7 @@ class LockRegistryTest {
                 lock.unlock();
             }
 
-            assertThat(same.tryAcquire(DEADLINE).get()).isPresent();
+            assertThat(same.tryAcquire(Duration.ZERO).get()).isPresent();
         });
     }
 

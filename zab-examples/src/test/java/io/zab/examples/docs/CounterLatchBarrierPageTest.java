@@ -49,7 +49,7 @@ class CounterLatchBarrierPageTest {
 
         Latch warm = zab.latch("caches-warm", 3);
         warm.countDown("node-" + nodeId).get();
-        if (warm.await(Duration.ofMinutes(5)).get()) {
+        if (warm.awaitBlocking(Duration.ofMinutes(5))) {
             acceptTraffic();
         }
         assertThat(acceptsTraffic).isTrue();
@@ -66,7 +66,7 @@ class CounterLatchBarrierPageTest {
         CompletableFuture<OptionalLong> third = zab.barrier("rounds", 3).arrive(Duration.ofMinutes(1));
 
         Barrier barrier = zab.barrier("rounds", 3);
-        OptionalLong generation = barrier.arrive(Duration.ofMinutes(1)).get();
+        OptionalLong generation = barrier.arriveBlocking(Duration.ofMinutes(1));
         if (generation.isPresent()) {
             startRound(generation.getAsLong());
         }

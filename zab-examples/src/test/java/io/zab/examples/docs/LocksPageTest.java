@@ -50,8 +50,7 @@ class LocksPageTest {
     }
 
     private void tryLock(Coordination zab) throws Exception {
-        Optional<Hold> granted =
-                zab.lock("billing").tryAcquire(Duration.ofSeconds(30)).get();
+        Optional<Hold> granted = zab.lock("billing").tryAcquireBlocking(Duration.ofSeconds(30));
         if (granted.isPresent()) {
             try (Hold hold = granted.get()) {
                 writeReport(hold);

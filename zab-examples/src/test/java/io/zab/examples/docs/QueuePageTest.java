@@ -33,8 +33,7 @@ class QueuePageTest {
         WorkQueue<String> mails = zab.queue("mails", Codec.strings());
         mails.offer("welcome ada").get();
 
-        Optional<Delivery<String>> next =
-                mails.take(Duration.ofMinutes(1), Duration.ofSeconds(30)).get();
+        Optional<Delivery<String>> next = mails.takeBlocking(Duration.ofMinutes(1), Duration.ofSeconds(30));
         if (next.isPresent()) {
             send(next.get().value());
             next.get().ack().get();

@@ -80,7 +80,7 @@ class ReadmeTest {
     private void queue(Coordination zab, Duration lease, Duration wait) throws Exception {
         WorkQueue<String> mails = zab.queue("mails", Codec.strings());
         mails.offer("ada@example.com").get();
-        Optional<Delivery<String>> mail = mails.take(lease, wait).get();
+        Optional<Delivery<String>> mail = mails.takeBlocking(lease, wait);
         if (mail.isPresent()) {
             send(mail.get().value());
             mail.get().ack().get(); // without this, the mail is delivered again

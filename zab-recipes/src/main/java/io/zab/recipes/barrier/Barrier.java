@@ -1,5 +1,6 @@
 package io.zab.recipes.barrier;
 
+import io.zab.recipes.internal.client.BlockingCalls;
 import io.zab.recipes.lock.FencedLock;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -8,11 +9,22 @@ import java.util.concurrent.CompletableFuture;
 /** Lets callers pass in groups of a fixed size. It can be used again at once, and occupies no memory between uses. */
 public interface Barrier {
     /**
-     * Arrives, and waits for the other parties. A timeout, a cancellation or the end of the session withdraws the
-     * arrival, unless the barrier trips first. After a timeout, the future completes once the withdrawal is committed.
+     * Arrives, and waits for the other parties. A timeout, a cancellation, an interrupt in {@code get} or the end of the
+     * session withdraws the arrival, unless the barrier trips first. After a timeout, the future completes once the
+     * withdrawal is committed.
      *
      * @return completes with the generation, or empty after a timeout. The generation is the same for all parties of
      *     one trip and higher for each later trip; it is not consecutive. Fails like {@link FencedLock#acquire}
      */
     CompletableFuture<OptionalLong> arrive(Duration wait);
+
+    /**
+     * Like {@link #arrive}, but blocks and throws failures directly.
+     *
+     * @return the generation, or empty after a timeout
+     * @throws InterruptedException if the thread is interrupted; the arrival is withdrawn
+     */
+    default OptionalLong arriveBlocking(Duration wait) throws InterruptedException {
+        return BlockingCalls.call(() -> arrive(wait));
+    }
 }

@@ -1,6 +1,7 @@
 package io.zab.recipes.config;
 
 import io.zab.Codec;
+import io.zab.concurrent.ZabFuture;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -68,7 +69,7 @@ public final class TypedConfig<T> {
         try {
             return write.apply(encode(value));
         } catch (UncheckedIOException e) {
-            return CompletableFuture.failedFuture(e);
+            return ZabFuture.failed(e);
         }
     }
 

@@ -1,7 +1,9 @@
 package io.zab.recipes.internal;
 
+import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.Coordination;
 import io.zab.transport.Waiting;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,8 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the application's callbacks. One thread is enough while they return promptly. While they block, more are added,
- * so a blocked callback delays the others, such as the report of a lost hold, only briefly.
+ * Runs the application's callbacks: its listeners and the stages of its futures. One thread is enough while they return
+ * promptly. While they block, more are added, so a blocked callback delays the others only briefly.
+ *
+ * <p>If callbacks block all threads, they may be waiting for futures whose completions are queued behind them. The
+ * completions then move to reserve threads. There are two reserves, and the future of a request that a stage makes
+ * uses the other one, so blocked stages cannot occupy the threads that they wait for.
  *
  * <p>An application's own executor is called from these threads, so it may block, reject or run a task directly. The
  * queue is bounded by the limits on operations, claims and work items.
@@ -24,6 +30,7 @@ final class CallbackPool {
     static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final int THREADS_MAX = 256;
+    private static final int RESERVE_THREADS_MAX = 64;
     private static final long IDLE_SECONDS = 10;
     private static final long CLOSE_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long CLOSE_POLL_MILLIS = 1;
@@ -33,15 +40,51 @@ final class CallbackPool {
     /** The tasks that the application's executor has received and not begun. */
     private final Set<Task> handedOver = ConcurrentHashMap.newKeySet();
 
-    private final ThreadPoolExecutor pool;
+    private final ThreadLocal<@Nullable Task> current = new ThreadLocal<>();
+    private final ThreadPoolExecutor pool = newPool(THREADS_MAX);
+    private final ThreadPoolExecutor internal = newPool(1);
+    private final Stages outer = new Stages();
+    private final Stages nested = new Stages();
     private volatile String name = "zab-recipes-callback";
+    private volatile boolean saturated;
+    /** Confined to the timer thread. */
+    private long checkedAt = System.nanoTime();
+
+    private final class Stages extends StageExecutor {
+        final ThreadPoolExecutor reserve = newPool(RESERVE_THREADS_MAX);
+
+        @Override
+        public void execute(Runnable completion) {
+            (saturated ? reserve : pool).execute(new Task(completion, this));
+        }
+
+        @Override
+        protected boolean isOrdered() {
+            return false;
+        }
+
+        @Override
+        protected boolean isOccupiedByCaller() {
+            // The application's executor may have only one thread. This pool adds threads by itself.
+            return executor != null && current.get() != null;
+        }
+
+        @Override
+        protected String spareThreadName() {
+            return name + "-spare";
+        }
+    }
 
     private final class Task implements Runnable {
         final long queuedAt = System.nanoTime();
+        /** Null for a listener. */
+        final @Nullable Stages stages;
+
         private final Runnable callback;
 
-        Task(Runnable callback) {
+        Task(Runnable callback, @Nullable Stages stages) {
             this.callback = callback;
+            this.stages = stages;
         }
 
         @Override
@@ -65,18 +108,31 @@ final class CallbackPool {
         }
 
         private void call() {
+            if (stages != null) {
+                stages.recordProgress();
+            }
+            current.set(this);
             try {
                 callback.run();
             } catch (Throwable t) {
                 LOG.warn("A recipe callback threw an exception", t);
+            } finally {
+                current.set(null);
             }
         }
     }
 
     CallbackPool(@Nullable Executor executor) {
         this.executor = executor;
-        this.pool = new ThreadPoolExecutor(
-                1, THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this::newThread);
+    }
+
+    private ThreadPoolExecutor newPool(int threadsMax) {
+        return new ThreadPoolExecutor(
+                1, threadsMax, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), this::newThread);
+    }
+
+    private List<ThreadPoolExecutor> pools() {
+        return List.of(pool, internal, outer.reserve, nested.reserve);
     }
 
     void name(String threadName) {
@@ -91,19 +147,60 @@ final class CallbackPool {
         return thread;
     }
 
+    /** Runs a listener. */
     void execute(Runnable callback) {
-        pool.execute(new Task(callback));
+        pool.execute(new Task(callback, null));
     }
 
-    /** Doubles the threads if the oldest callback has waited too long. The timer thread calls this regularly. */
+    /** Runs a short task of the recipes on a thread that callbacks cannot occupy. */
+    void executeInternal(Runnable task) {
+        internal.execute(task);
+    }
+
+    /** Returns the executor for the future of a request that the calling thread makes. */
+    StageExecutor stageExecutor() {
+        Task running = current.get();
+        return running != null && outer.equals(running.stages) ? nested : outer;
+    }
+
+    /** Returns the number of callbacks that have not begun. */
+    int backlog() {
+        return pool.getQueue().size()
+                + outer.reserve.getQueue().size()
+                + nested.reserve.getQueue().size()
+                + handedOver.size();
+    }
+
+    /** Adds threads where the oldest callback has waited too long. The timer thread calls this regularly. */
     void growIfStalled() {
+        long now = System.nanoTime();
+        if (now - checkedAt < STALL_NANOS / 2) {
+            return;
+        }
+        checkedAt = now;
+        pools().forEach(each -> growIfStalled(each, now));
+        saturated = pool.getActiveCount() >= THREADS_MAX;
+        if (saturated) {
+            moveCompletionsToReserves();
+        }
+    }
+
+    private static void growIfStalled(ThreadPoolExecutor pool, long now) {
         int size = pool.getPoolSize();
-        if (pool.getQueue().peek() instanceof Task oldest && System.nanoTime() - oldest.queuedAt >= STALL_NANOS) {
+        if (pool.getQueue().peek() instanceof Task oldest && now - oldest.queuedAt >= STALL_NANOS) {
             if (pool.getActiveCount() >= size) {
-                pool.setCorePoolSize(Math.min(THREADS_MAX, Math.max(1, 2 * size)));
+                pool.setCorePoolSize(Math.min(pool.getMaximumPoolSize(), Math.max(1, 2 * size)));
             }
         } else if (pool.getCorePoolSize() > 1) {
             pool.setCorePoolSize(1);
+        }
+    }
+
+    private void moveCompletionsToReserves() {
+        List<Runnable> queued = new ArrayList<>();
+        pool.getQueue().drainTo(queued);
+        for (Runnable each : queued) {
+            (each instanceof Task task && task.stages != null ? task.stages.reserve : pool).execute(each);
         }
     }
 
@@ -113,14 +210,18 @@ final class CallbackPool {
      * down next. Callbacks submitted after this call still run.
      */
     void close() {
-        pool.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
-        pool.allowCoreThreadTimeOut(true);
-        // The timer thread has ended, so from now on no callback may have to wait for a blocked one.
-        pool.setCorePoolSize(THREADS_MAX);
+        for (ThreadPoolExecutor each : pools()) {
+            each.setKeepAliveTime(1, TimeUnit.NANOSECONDS);
+            each.allowCoreThreadTimeOut(true);
+            // The timer thread has ended, so from now on no callback may have to wait for a blocked one.
+            each.setCorePoolSize(each.getMaximumPoolSize());
+        }
+        saturated = true;
+        moveCompletionsToReserves();
         long until = System.nanoTime() + CLOSE_STEP_NANOS;
         awaitThreads(until);
         Waiting.uninterruptibly(until, this::awaitExecutor);
-        handedOver.forEach(task -> pool.execute(task::callUnlessBegun));
+        handedOver.forEach(task -> (task.stages == null ? pool : task.stages.reserve).execute(task::callUnlessBegun));
         awaitThreads(until + CLOSE_STEP_NANOS);
     }
 

@@ -6,11 +6,13 @@ import io.zab.Mount;
 import io.zab.MountHost;
 import io.zab.MountListener;
 import io.zab.NodeStatus;
+import io.zab.OverloadedException;
 import io.zab.PeerId;
 import io.zab.Snapshot;
 import io.zab.StartException;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
+import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.client.Client;
@@ -132,6 +134,28 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
     }
 
     @Override
+    public boolean tryPropose(byte[] record, Duration deadline, Completion completion) {
+        boolean waits = waitsForRoom();
+        if (waits && !host().hasRoom(record.length)) {
+            return false;
+        }
+        CompletableFuture<?> future = host().propose(record, 1, deadline, MountHost.Lane.DIRECT);
+        // Another thread may have taken the last permit. Such a rejection is reported before propose returns.
+        if (waits
+                && future.handle((result, failure) -> failure instanceof OverloadedException)
+                        .getNow(false)) {
+            return false;
+        }
+        forward(future, completion);
+        return true;
+    }
+
+    @Override
+    public boolean waitsForRoom() {
+        return host().waitsForRoom();
+    }
+
+    @Override
     public void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion) {
         forward(host().readBarrier(deadline, lane), completion);
     }
@@ -149,6 +173,16 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
     @Override
     public void dispatch(Runnable task) {
         callbacks.execute(task);
+    }
+
+    @Override
+    public StageExecutor stageExecutor() {
+        return callbacks.stageExecutor();
+    }
+
+    @Override
+    public int callbackBacklog() {
+        return callbacks.backlog();
     }
 
     @Override
@@ -171,7 +205,7 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
     private void post(Runnable event) {
         inbox.add(event);
         if (stopped) {
-            callbacks.execute(this::drainInbox);
+            callbacks.executeInternal(this::drainInbox);
         } else {
             wakeUp();
         }

@@ -1,6 +1,7 @@
 package io.zab.recipes.latch;
 
 import io.zab.ZabNode;
+import io.zab.recipes.internal.client.BlockingCalls;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,6 +19,16 @@ public interface Latch {
      * like one.
      */
     CompletableFuture<Boolean> await(Duration wait);
+
+    /**
+     * Like {@link #await}, but blocks and throws failures directly.
+     *
+     * @return whether the latch is open
+     * @throws InterruptedException if the thread is interrupted
+     */
+    default boolean awaitBlocking(Duration wait) throws InterruptedException {
+        return BlockingCalls.call(() -> await(wait));
+    }
 
     /** Reads how many participants are still missing. */
     CompletableFuture<Integer> remaining();

@@ -4,6 +4,7 @@ import io.zab.NodeClosedException;
 import io.zab.NotAppliedException;
 import io.zab.recipes.Hold;
 import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.client.BlockingCalls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,10 +18,10 @@ import java.util.concurrent.locks.Lock;
  *
  * <p>A request fails with {@link SessionLostException} if the node loses its session, with {@link NodeClosedException}
  * if the node closes, and with another {@link NotAppliedException} if it is rejected or the node has no session within
- * its propose timeout. A failed, cancelled or timed-out request never leaves the lock held.
+ * its propose timeout. A failed, cancelled, interrupted or timed-out request never leaves the lock held.
  */
 public interface FencedLock {
-    /** Requests the lock. Cancelling the future withdraws the request. */
+    /** Requests the lock. Cancelling the future, or an interrupt in its {@code get}, withdraws the request. */
     CompletableFuture<Hold> acquire();
 
     /**
@@ -40,10 +41,27 @@ public interface FencedLock {
     Hold acquireBlocking() throws InterruptedException;
 
     /**
-     * Returns a reentrant view in which a thread owns the lock. All views of one name on one node share that ownership.
+     * Blocks until the lock is granted or {@code wait} has passed, as in {@link #tryAcquire}. It throws the failures
+     * described above directly.
      *
-     * <p>The view has no conditions and exposes no token. If the hold was lost, {@code unlock()} gives up ownership and
-     * then throws {@link SessionLostException}.
+     * @return the hold, or empty if the lock was not granted in time
+     * @throws InterruptedException if the thread is interrupted; the request is withdrawn
+     */
+    default Optional<Hold> tryAcquireBlocking(Duration wait) throws InterruptedException {
+        return BlockingCalls.call(() -> tryAcquire(wait));
+    }
+
+    /**
+     * Returns a reentrant view in which a thread owns the lock. All views of one name on one node share that ownership,
+     * and are equal.
+     *
+     * <p>Without a quorum the lock is not available: {@code lock()} keeps waiting, a timed {@code tryLock} returns false
+     * after its time, and {@code tryLock()} returns false after a second. Waits end with {@link NodeClosedException} if
+     * the node closes.
+     *
+     * <p>{@code unlock()} returns when the release is committed, or after the node's propose timeout. If the hold was
+     * lost, it gives up ownership and then throws {@link SessionLostException}. The view has no conditions and exposes
+     * no token.
      */
     Lock asLock();
 }

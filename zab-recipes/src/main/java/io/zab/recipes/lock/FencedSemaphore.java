@@ -1,6 +1,7 @@
 package io.zab.recipes.lock;
 
 import io.zab.recipes.Hold;
+import io.zab.recipes.internal.client.BlockingCalls;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,4 +24,13 @@ public interface FencedSemaphore {
      * @throws InterruptedException if the thread is interrupted; the request is withdrawn
      */
     Hold acquireBlocking(int permits) throws InterruptedException;
+
+    /**
+     * Blocks until the permits are granted or {@code wait} has passed, like {@link FencedLock#tryAcquireBlocking}.
+     *
+     * @throws InterruptedException if the thread is interrupted; the request is withdrawn
+     */
+    default Optional<Hold> tryAcquireBlocking(int permits, Duration wait) throws InterruptedException {
+        return BlockingCalls.call(() -> tryAcquire(permits, wait));
+    }
 }

@@ -3,6 +3,7 @@ package io.zab.recipes.queue;
 import io.zab.ZabNode;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
+import io.zab.recipes.internal.client.BlockingCalls;
 import io.zab.recipes.lock.FencedLock;
 import java.time.Duration;
 import java.util.List;
@@ -35,9 +36,9 @@ public interface WorkQueue<T> {
     CompletableFuture<Long> offer(T value, int priority, Duration delay);
 
     /**
-     * Takes the next message. Cancelling the future withdraws the request and costs the message no attempt. A message
-     * that the codec cannot decode is logged and returned to the queue with a delay of a second, and the wait
-     * continues.
+     * Takes the next message. Cancelling the future, or an interrupt in its {@code get}, withdraws the request and costs
+     * the message no attempt. A message that the codec cannot decode is logged and returned to the queue with a delay
+     * of a second, and the wait continues.
      *
      * @param lease how long the consumer has to acknowledge the message; positive
      * @param wait how long to wait for a message, as in {@link FencedLock#tryAcquire}
@@ -45,6 +46,16 @@ public interface WorkQueue<T> {
      *     {@link FencedLock#acquire}
      */
     CompletableFuture<Optional<Delivery<T>>> take(Duration lease, Duration wait);
+
+    /**
+     * Like {@link #take}, but blocks and throws failures directly.
+     *
+     * @return the delivery, or empty if no message arrived in time
+     * @throws InterruptedException if the thread is interrupted; the request is withdrawn
+     */
+    default Optional<Delivery<T>> takeBlocking(Duration lease, Duration wait) throws InterruptedException {
+        return BlockingCalls.call(() -> take(lease, wait));
+    }
 
     /**
      * Lists dead letters by ascending id.

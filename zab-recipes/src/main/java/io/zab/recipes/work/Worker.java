@@ -22,7 +22,7 @@ public interface Worker extends AutoCloseable {
 
     /**
      * Stops all items, hands them to the other workers, and leaves the group. Call it before closing the node. Further
-     * calls return the same future.
+     * calls change nothing. Each returns a future of its own, with the same outcome.
      *
      * @return completes when every item is stopped and released, or stopped after the session was lost. Fails with
      *     {@link NodeClosedException} if the node closes first

@@ -10,6 +10,7 @@ import io.zab.ResultLostException;
 import io.zab.Timeouts;
 import io.zab.Transaction;
 import io.zab.Zxid;
+import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.internal.client.Port;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -99,6 +100,11 @@ public final class ScriptedCluster {
         @Override
         public void dispatch(Runnable task) {
             callbacks.add(task);
+        }
+
+        @Override
+        public StageExecutor stageExecutor() {
+            return new DispatchingStages(this);
         }
 
         @Override

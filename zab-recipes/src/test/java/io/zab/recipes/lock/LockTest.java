@@ -93,7 +93,7 @@ class LockTest {
         CompletableFuture<Void> released = first.release();
         assertThat(first.isValid()).isFalse();
         Hold second = lock.acquireBlocking();
-        assertThat(first.release()).isSameAs(released);
+        CompletableFuture.allOf(released, first.release()).get();
         assertThat(lock.tryAcquire(Duration.ZERO).get()).isEmpty();
         assertThat(second.isValid()).isTrue();
         assertThat(first.lost()).isNotDone();
@@ -156,7 +156,7 @@ class LockTest {
     void lockViewIsReentrantAndOwnedByAThread() throws Exception {
         Lock lock = cluster.get(1).lock("view").asLock();
         Lock sameName = cluster.get(1).lock("view").asLock();
-        assertThat(lock.tryLock()).isTrue();
+        lock.lock();
         assertThat(sameName.tryLock()).isTrue();
         assertThatThrownBy(() -> CompletableFuture.runAsync(lock::unlock, task -> new Thread(task).start())
                         .get())

@@ -2,6 +2,8 @@ package io.zab.recipes.sim;
 
 import io.zab.MountHost;
 import io.zab.Transaction;
+import io.zab.concurrent.StageExecutor;
+import io.zab.recipes.internal.DispatchingStages;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.client.Port;
 import io.zab.recipes.internal.state.ReplicatedState;
@@ -50,6 +52,11 @@ final class Reference implements Port {
     @Override
     public void dispatch(Runnable task) {
         throw new IllegalStateException("an engine that only applies records has a callback");
+    }
+
+    @Override
+    public StageExecutor stageExecutor() {
+        return new DispatchingStages(this);
     }
 
     @Override

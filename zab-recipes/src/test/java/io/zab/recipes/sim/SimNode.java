@@ -9,7 +9,9 @@ import io.zab.Snapshot;
 import io.zab.Transaction;
 import io.zab.ZabException;
 import io.zab.Zxid;
+import io.zab.concurrent.StageExecutor;
 import io.zab.protocol.Outcome;
+import io.zab.recipes.internal.DispatchingStages;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.client.Client;
 import io.zab.recipes.internal.client.Port;
@@ -223,6 +225,11 @@ final class SimNode implements ProcessClient, Port {
     @Override
     public void dispatch(Runnable task) {
         after(run.isLoaded() && run.oneIn(40) ? run.upToLeases(1.5) : run.random.nextLong(HOP_NANOS), task);
+    }
+
+    @Override
+    public StageExecutor stageExecutor() {
+        return new DispatchingStages(this);
     }
 
     @Override

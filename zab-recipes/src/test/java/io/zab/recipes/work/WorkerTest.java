@@ -24,7 +24,7 @@ class WorkerTest extends ScriptedGroup {
         CompletableFuture<Void> drained = worker.drain();
         put("new", 1);
         put("newer", 1);
-        assertThat(worker.drain()).isSameAs(drained).isNotDone();
+        assertThat(worker.drain()).isNotDone();
         assertThat(holds).hasSize(2).allMatch(Hold::isValid);
         assertThat(sizes()).containsExactly(3, 0, 3);
 

@@ -1,5 +1,6 @@
 package io.zab.testkit.cluster;
 
+import io.zab.concurrent.Blocking;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
@@ -31,7 +32,10 @@ final class Polling {
                     throw new AssertionError("Timed out after " + timeout.toMillis() + " ms waiting for " + description
                             + "\n" + diagnosis.get());
                 }
-                Thread.sleep(INTERVAL_MILLIS);
+                Blocking.await(() -> {
+                    Thread.sleep(INTERVAL_MILLIS);
+                    return true;
+                });
             }
         } catch (InterruptedException e) {
             throw interrupted(description, e);

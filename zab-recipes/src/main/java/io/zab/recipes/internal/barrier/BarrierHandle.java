@@ -50,7 +50,7 @@ public final class BarrierHandle implements Barrier {
             long generation = barriers.generationOf(claimId());
             if (generation != 0 && decide()) {
                 client.claims().withdraw(this, Outbox.Waiter.NONE);
-                deliver(() -> future.complete(OptionalLong.of(generation)));
+                future.decide(() -> future.complete(OptionalLong.of(generation)));
             }
         }
 

@@ -20,6 +20,8 @@ public abstract class Claim {
     boolean applied;
 
     long queuedAt;
+    /** The number of the last release or other outbox command that this node issued before the claim. */
+    long follows;
 
     protected Claim(Client client) {
         this.client = client;

@@ -1,9 +1,10 @@
 package io.zab.recipes.internal.client;
 
 import io.zab.DeadlinePassedException;
-import io.zab.MountHost;
 import io.zab.NodeClosedException;
+import io.zab.NotAppliedException;
 import io.zab.OutcomeUnknownException;
+import io.zab.OverloadedException;
 import io.zab.ResultLostException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Checks;
@@ -17,19 +18,24 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * This process's claims. A claim waits here until the session is usable, and is then proposed without a deadline, so
- * its outcome is never unknown. To cancel a claim, the client proposes a withdrawal after it.
+ * its outcome is never unknown. If the node waits for room, the claim also waits here for that. To cancel a claim, the client proposes a withdrawal after it.
  */
 public final class Claims {
+    private static final long ROOM_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
     private final Client client;
     private final Set<Claim> unsent = new LinkedHashSet<>();
     private final Map<ClaimId, Claim> sent = new LinkedHashMap<>();
     private long requests;
     private int withdrawing;
     private boolean sweepScheduled;
+    private boolean retryScheduled;
+    private long lastSentAt;
 
     Claims(Client client) {
         this.client = client;
@@ -41,8 +47,14 @@ public final class Claims {
         } else if (unsent.size() + sent.size() + withdrawing >= Limits.CLAIMS_PER_SESSION) {
             claim.fail(ReplicatedState.tooManyClaims().toException());
         } else {
+            claim.follows = client.outbox().issued();
             resubmit(claim);
         }
+    }
+
+    /** Returns whether a claim or task is waiting for a session or for room. */
+    public boolean hasUnsent() {
+        return !unsent.isEmpty();
     }
 
     /** Returns this process's claim with that id; null if it has none. */
@@ -91,21 +103,39 @@ public final class Claims {
         Lease lease = unsent.isEmpty() ? null : client.session().usableLease();
         while (lease != null && !unsent.isEmpty()) {
             Claim claim = unsent.iterator().next();
-            unsent.remove(claim);
-            if (claim instanceof SessionTask task) {
-                task.runIn(lease.session());
-                continue;
+            if (!send(claim, lease)) {
+                flushWhenThereMayBeRoom();
+                return;
             }
-            ClaimId id = new ClaimId(lease.session(), ++requests);
-            claim.id = id;
-            claim.lease = lease;
-            sent.put(id, claim);
-            client.port()
-                    .propose(
-                            claim.command(id),
-                            MountHost.Lane.DIRECT,
-                            Port.NEVER,
-                            (result, failure) -> onResult(id, result, failure));
+            unsent.remove(claim);
+            lastSentAt = client.scheduler().now();
+        }
+    }
+
+    /** Returns false if the node has no room. */
+    private boolean send(Claim claim, Lease lease) {
+        if (claim instanceof SessionTask task) {
+            return task.runIn(lease.session());
+        }
+        ClaimId id = new ClaimId(lease.session(), requests + 1);
+        if (!client.port()
+                .tryPropose(claim.command(id), Port.NEVER, (result, failure) -> onResult(id, result, failure))) {
+            return false;
+        }
+        requests++;
+        claim.id = id;
+        claim.lease = lease;
+        sent.put(id, claim);
+        return true;
+    }
+
+    private void flushWhenThereMayBeRoom() {
+        if (!retryScheduled) {
+            retryScheduled = true;
+            client.scheduler().after(ROOM_RETRY_NANOS, () -> {
+                retryScheduled = false;
+                flush();
+            });
         }
     }
 
@@ -123,6 +153,12 @@ public final class Claims {
                             : failure);
         } else if (Refusal.SESSION_SUSPECTED.equals(result)) {
             resubmit(claim);
+        } else if (Boolean.FALSE.equals(result) && mayHaveOvertakenRelease(claim)) {
+            client.scheduler().after(Outbox.RETRY_NANOS, () -> {
+                if (sent.containsKey(id)) {
+                    resubmit(claim);
+                }
+            });
         } else if (result instanceof Refusal refusal) {
             fail(claim, refusal.toException());
         } else if (Boolean.FALSE.equals(result)) {
@@ -132,6 +168,11 @@ public final class Claims {
             claim.applied = true;
             refresh(claim);
         }
+    }
+
+    /** Releases can queue in the outbox or be retried, so the claim may have found the resource held by this node. */
+    boolean mayHaveOvertakenRelease(Claim claim) {
+        return client.outbox().hasPendingThrough(claim.follows);
     }
 
     void refreshChanged() {
@@ -156,7 +197,7 @@ public final class Claims {
         }
     }
 
-    /** Fails the claims that have waited for a session longer than the propose timeout. */
+    /** Fails the claims that have waited longer than the propose timeout, while none could be sent. */
     private void scheduleSweep() {
         if (sweepScheduled || unsent.isEmpty()) {
             return;
@@ -165,20 +206,28 @@ public final class Claims {
         // Wait a little longer than the command that opens the session, so that its failure can be reported as the
         // cause.
         long timeout = Checks.nanos(client.settings().proposeTimeout()) + 4 * Outbox.RETRY_NANOS;
-        client.scheduler().at(unsent.iterator().next().queuedAt + timeout, () -> {
+        client.scheduler().at(waitingSince(unsent.iterator().next()) + timeout, () -> {
             long now = client.scheduler().now();
             List<Claim> late = unsent.stream()
-                    .takeWhile(claim -> now - claim.queuedAt >= timeout)
+                    .takeWhile(claim -> now - waitingSince(claim) >= timeout)
                     .toList();
-            late.forEach(claim -> fail(
-                    claim,
-                    new DeadlinePassedException(
-                            "Not applied: peer " + client.settings().self() + " had no session within "
-                                    + timeout / 1_000_000 + " ms. Cause: "
-                                    + client.session().describeMissing())));
+            late.forEach(claim -> fail(claim, notSent(timeout / 1_000_000)));
             sweepScheduled = false;
             scheduleSweep();
         });
+    }
+
+    private long waitingSince(Claim claim) {
+        return Math.max(claim.queuedAt, lastSentAt);
+    }
+
+    private NotAppliedException notSent(long millis) {
+        String peer = "Not applied: peer " + client.settings().self();
+        return client.session().usableLease() != null
+                ? new OverloadedException(
+                        peer + " stayed at its outstandingMax limit for " + millis + " ms. Back off and retry")
+                : new DeadlinePassedException(peer + " had no session within " + millis + " ms. Cause: "
+                        + client.session().describeMissing());
     }
 
     void failAll(RuntimeException failure) {

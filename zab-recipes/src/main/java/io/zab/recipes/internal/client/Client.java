@@ -5,6 +5,7 @@ import io.zab.NodeClosedException;
 import io.zab.OverloadedException;
 import io.zab.Snapshot;
 import io.zab.Transaction;
+import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Part;
@@ -36,6 +37,8 @@ public final class Client {
      */
     private static final int OPERATIONS_MAX = 2 * Limits.CLAIMS_PER_SESSION;
 
+    private static final int BACKLOG_MAX = 8 * OPERATIONS_MAX;
+
     private final ReplicatedState state;
     private final Port port;
     private final Scheduler scheduler;
@@ -45,8 +48,8 @@ public final class Client {
     private final LeaderDuties leader = new LeaderDuties(this);
     private final List<Observer> observers = new ArrayList<>();
     private final AtomicInteger operations = new AtomicInteger();
-    private Port.@Nullable Settings settings;
-    private @Nullable String closedBecause;
+    private volatile Port.@Nullable Settings settings;
+    private volatile @Nullable String closedBecause;
     private int managedTasks;
 
     public Client(ReplicatedState state, Port port) {
@@ -144,23 +147,23 @@ public final class Client {
         session.end();
     }
 
-    // ---- Operations; the caller need not hold the monitor
+    // ---- Operations; the caller must not hold the monitor, because they may wait for room
 
     /** Proposes a command, unless the caller's own checks refused it. Completes with the mapped result. */
     public <C, T> CompletableFuture<T> submit(
             @Nullable Refusal refusal, Part<C> part, C command, Function<Object, T> mapping) {
         if (refusal != null) {
-            return CompletableFuture.failedFuture(refusal.toException());
+            return ZabFuture.failed(refusal.toException());
         }
         byte[] record = part.encode(command);
-        return operation(completion -> propose(record, completion), mapping);
+        return operation(completion -> proposeOrWait(record, completion), mapping);
     }
 
     /** Reads linearizably. The reader runs under the monitor, and returns the result or a {@link Refusal}. */
     public <T> CompletableFuture<T> read(Supplier<Object> reader, Function<Object, T> mapping) {
         return operation(
                 completion -> port.readBarrier(
-                        MountHost.Lane.DIRECT,
+                        MountHost.Lane.DIRECT_WAITING,
                         settings().proposeTimeout(),
                         (reached, failure) -> completion.complete(failure == null ? reader.get() : null, failure)),
                 mapping);
@@ -177,18 +180,19 @@ public final class Client {
                 value -> (T) value);
     }
 
-    /** Starts an operation under the monitor. The mapping runs on the callback executor. */
-    public synchronized <T> CompletableFuture<T> operation(
-            Consumer<Port.Completion> begin, Function<Object, T> mapping) {
-        if (isClosed()) {
-            return CompletableFuture.failedFuture(closedException());
+    /** Starts an operation. {@code begin} runs without the monitor, and so does the mapping, when the future completes. */
+    public <T> ZabFuture<T> operation(Consumer<Port.Completion> begin, Function<Object, T> mapping) {
+        return operation(new ZabFuture<>(port.stageExecutor()), begin, mapping);
+    }
+
+    /** Like {@link #operation(Consumer, Function)}, with the future to complete. */
+    public <T> ZabFuture<T> operation(
+            ZabFuture<T> future, Consumer<Port.Completion> begin, Function<Object, T> mapping) {
+        RuntimeException rejection = isClosed() ? closedException() : countOperation();
+        if (rejection != null) {
+            return ZabFuture.failed(rejection);
         }
-        OverloadedException overloaded = countOperation();
-        if (overloaded != null) {
-            return CompletableFuture.failedFuture(overloaded);
-        }
-        CompletableFuture<T> future = new CompletableFuture<>();
-        begin.accept((result, failure) -> port.dispatch(() -> {
+        begin.accept((result, failure) -> future.decide(() -> {
             uncountOperation();
             if (failure != null) {
                 future.completeExceptionally(failure);
@@ -201,10 +205,16 @@ public final class Client {
         return future;
     }
 
+    /** Proposes a write of the application. At the node's request limit, it waits or fails as the node is configured. */
+    public void proposeOrWait(byte[] record, Port.Completion completion) {
+        port.propose(record, MountHost.Lane.DIRECT_WAITING, settings().proposeTimeout(), completion);
+    }
+
     /** Counts an operation whose future has not completed; returns the failure instead if there are too many. */
     @Nullable
     OverloadedException countOperation() {
-        if (operations.incrementAndGet() <= OPERATIONS_MAX) {
+        // A waiting thread may complete a future whose callback then stays queued.
+        if (operations.incrementAndGet() <= OPERATIONS_MAX && port.callbackBacklog() <= BACKLOG_MAX) {
             return null;
         }
         uncountOperation();
@@ -225,9 +235,9 @@ public final class Client {
 
     // ---- For the recipes' clients
 
-    /** Proposes a record like any write of the application. */
-    public void propose(byte[] record, Port.Completion completion) {
-        port.propose(record, MountHost.Lane.DIRECT, settings().proposeTimeout(), completion);
+    /** Proposes a record like any write of the application; see {@link Port#tryPropose}. */
+    public boolean tryPropose(byte[] record, Port.Completion completion) {
+        return port.tryPropose(record, settings().proposeTimeout(), completion);
     }
 
     public void observe(Observer observer) {
@@ -252,11 +262,12 @@ public final class Client {
     }
 
     public Port.Settings settings() {
-        if (settings == null) {
+        Port.Settings started = settings;
+        if (started == null) {
             throw new IllegalStateException("No node has been started with this Coordination."
                     + " Pass its mount() to ZabNodeBuilder.mount, then call start()");
         }
-        return settings;
+        return started;
     }
 
     public void beginManagedTask() {

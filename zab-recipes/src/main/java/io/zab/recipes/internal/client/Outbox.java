@@ -31,8 +31,10 @@ public final class Outbox {
     private static final class Item {
         final byte[] record;
         final Waiter waiter;
+        final long number;
 
-        Item(byte[] record, Waiter waiter) {
+        Item(byte[] record, Waiter waiter, long number) {
+            this.number = number;
             this.record = record;
             this.waiter = waiter;
         }
@@ -42,6 +44,7 @@ public final class Outbox {
     private final ArrayDeque<Item> queued = new ArrayDeque<>();
     private final Set<Item> awaited = new LinkedHashSet<>();
     private int inFlight;
+    private long issued;
 
     Outbox(Client client) {
         this.client = client;
@@ -52,10 +55,20 @@ public final class Outbox {
             waiter.done(client.closedException());
             return;
         }
-        Item item = new Item(record, waiter);
+        Item item = new Item(record, waiter, ++issued);
         awaited.add(item);
         queued.add(item);
         pump();
+    }
+
+    /** Returns the number of the last command. */
+    long issued() {
+        return issued;
+    }
+
+    /** Returns whether a command with this number or a lower one has not been applied yet. */
+    boolean hasPendingThrough(long number) {
+        return !awaited.isEmpty() && awaited.iterator().next().number <= number;
     }
 
     private void pump() {

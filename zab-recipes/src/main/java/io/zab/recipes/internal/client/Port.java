@@ -3,13 +3,15 @@ package io.zab.recipes.internal.client;
 import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.Timeouts;
+import io.zab.concurrent.StageExecutor;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What the {@link Client} needs from its node. A real node and the simulator implement it.
  *
- * <p>No method may block or call back. A completion runs later, while the caller holds the client's monitor.
+ * <p>No method may call back. Only a request on the waiting lane may block, and its caller must not hold the client's
+ * monitor. A completion runs later, while the caller holds that monitor.
  */
 public interface Port {
     /** The deadline of a request that is never given up. */
@@ -40,11 +42,33 @@ public interface Port {
     /** Proposes a record. Records are applied in the order of these calls. */
     void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion);
 
+    /**
+     * Like {@link #propose} on the direct lane, but proposes nothing and returns false if the node {@linkplain
+     * #waitsForRoom waits for room} and has none.
+     */
+    default boolean tryPropose(byte[] record, Duration deadline, Completion completion) {
+        propose(record, MountHost.Lane.DIRECT, deadline, completion);
+        return true;
+    }
+
+    /** Returns whether requests wait instead of failing while the node is at its request limit. */
+    default boolean waitsForRoom() {
+        return false;
+    }
+
     /** Completes once this node has applied everything that was committed before the call. */
     void readBarrier(MountHost.Lane lane, Duration deadline, Completion completion);
 
     /** Runs the application's code later, without the client's monitor. Tasks may run concurrently. */
     void dispatch(Runnable task);
+
+    /** Returns the executor for the future of a request that the calling thread makes. Any thread. */
+    StageExecutor stageExecutor();
+
+    /** Returns the number of callbacks that have not begun. Any thread. */
+    default int callbackBacklog() {
+        return 0;
+    }
 
     /** Asks for an earlier {@link Client#poll()}, because a nearer deadline was scheduled. */
     void wakeUp();

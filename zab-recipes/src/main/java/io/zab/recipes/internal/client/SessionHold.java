@@ -14,11 +14,11 @@ public final class SessionHold implements Hold {
     private final long item;
     private final long token;
     private final Consumer<Outbox.Waiter> releaser;
-    private final CompletableFuture<Void> lost = new CompletableFuture<>();
+    private final SharedResult<Void> lost;
     private volatile boolean ended;
 
     // Guarded by the client's monitor.
-    private @Nullable CompletableFuture<Void> released;
+    private @Nullable SharedResult<Void> released;
     private @Nullable Runnable onLoss;
 
     /**
@@ -33,6 +33,7 @@ public final class SessionHold implements Hold {
         this.item = item;
         this.token = token;
         this.releaser = releaser;
+        this.lost = new SharedResult<>(client);
     }
 
     @Override
@@ -47,39 +48,45 @@ public final class SessionHold implements Hold {
 
     @Override
     public CompletableFuture<Void> lost() {
-        return lost;
+        return lost.subscribe();
     }
 
     @Override
     public CompletableFuture<Void> release() {
         synchronized (client) {
-            if (released != null) {
-                return released;
-            }
-            CompletableFuture<Void> done = new CompletableFuture<>();
-            released = done;
-            if (isValid()) {
-                ended = true;
-                releaser.accept(failure -> client.port().dispatch(() -> {
-                    if (failure == null) {
-                        done.complete(null);
-                    } else {
-                        done.completeExceptionally(failure);
-                    }
-                }));
-            } else {
-                lose();
-                // Release it anyway, so that the next holder need not wait for the old session to expire.
-                releaser.accept(Outbox.Waiter.NONE);
-                done.complete(null);
-            }
-            return done;
+            return releaseOnce().subscribe();
         }
     }
 
     @Override
     public void close() {
-        var unused = release();
+        synchronized (client) {
+            releaseOnce();
+        }
+    }
+
+    private SharedResult<Void> releaseOnce() {
+        if (released != null) {
+            return released;
+        }
+        SharedResult<Void> done = new SharedResult<>(client);
+        released = done;
+        if (isValid()) {
+            ended = true;
+            releaser.accept(failure -> {
+                if (failure == null) {
+                    done.complete(null);
+                } else {
+                    done.fail(failure);
+                }
+            });
+        } else {
+            lose();
+            // Release it anyway, so that the next holder need not wait for the old session to expire.
+            releaser.accept(Outbox.Waiter.NONE);
+            done.complete(null);
+        }
+        return done;
     }
 
     // ---- The caller holds the client's monitor
@@ -91,7 +98,7 @@ public final class SessionHold implements Hold {
             if (onLoss != null) {
                 onLoss.run();
             }
-            client.port().dispatch(() -> lost.complete(null));
+            lost.complete(null);
         }
     }
 

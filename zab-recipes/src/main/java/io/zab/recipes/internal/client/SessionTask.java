@@ -2,26 +2,30 @@ package io.zab.recipes.internal.client;
 
 import io.zab.recipes.internal.state.ClaimId;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /** An operation that needs a usable session but creates no claim. It waits for the session like a claim does. */
 public final class SessionTask extends Claim {
-    private final LongConsumer task;
+    private final LongPredicate task;
     private final Consumer<Throwable> onFailure;
 
-    private SessionTask(Client client, LongConsumer task, Consumer<Throwable> onFailure) {
+    private SessionTask(Client client, LongPredicate task, Consumer<Throwable> onFailure) {
         super(client);
         this.task = task;
         this.onFailure = onFailure;
     }
 
-    /** Runs the task with the session's id, or reports why there is no session. The caller holds the monitor. */
-    public static void run(Client client, LongConsumer task, Consumer<Throwable> onFailure) {
+    /**
+     * Runs the task with the session's id, or reports why there is no session. The caller holds the monitor.
+     *
+     * @param task returns false if the node has no room, and is then called again later
+     */
+    public static void run(Client client, LongPredicate task, Consumer<Throwable> onFailure) {
         client.claims().add(new SessionTask(client, task, onFailure));
     }
 
-    void runIn(long session) {
-        task.accept(session);
+    boolean runIn(long session) {
+        return task.test(session);
     }
 
     @Override

@@ -1,14 +1,16 @@
 package io.zab.recipes.internal.client;
 
 import io.zab.OverloadedException;
+import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.SessionLostException;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A claim that a caller waits for through a future, with an optional timeout. If the caller completes or cancels the
- * future, the claim is withdrawn.
+ * future, or is interrupted while it waits for it, the claim is withdrawn.
  *
  * @param <T> what the future completes with
  */
@@ -21,8 +23,12 @@ public abstract class Wait<T> extends Claim {
      */
     public static final long FIRST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    protected final CompletableFuture<T> future = new CompletableFuture<>();
+    /** How long a grant is kept for a caller whose {@code get(timeout)} expired before the grant. */
+    private static final long UNCOLLECTED_SECONDS = 5;
+
+    protected final ZabFuture<T> future;
     private final long waitNanos;
+    private final boolean prompt;
     private long startedAt;
     private Scheduler.@Nullable Alarm alarm;
     private boolean overdue;
@@ -30,21 +36,31 @@ public abstract class Wait<T> extends Claim {
 
     /** @param waitNanos zero or less for a single attempt, or {@link #FOREVER} */
     protected Wait(Client client, long waitNanos) {
+        this(client, waitNanos, false);
+    }
+
+    /** @param prompt whether a single attempt gives up after {@link #FIRST_ANSWER_NANOS} too */
+    protected Wait(Client client, long waitNanos, boolean prompt) {
         super(client);
+        this.future = ZabFuture.withdrawable(client.port().stageExecutor());
         this.waitNanos = waitNanos;
+        this.prompt = prompt;
     }
 
     /** Submits the claim. The caller need not hold the monitor. */
     public final CompletableFuture<T> start() {
+        client.settings(); // Throws if the node has not been started.
         OverloadedException overloaded = client.countOperation();
         if (overloaded != null) {
-            return CompletableFuture.failedFuture(overloaded);
+            return ZabFuture.failed(overloaded);
         }
-        var unused = future.whenComplete((value, failure) -> {
+        future.onCompletion(() -> {
             client.uncountOperation();
             if (!decided) {
                 abandon();
             }
+            // If the caller has ended the wait, a grant is given back before the caller's next request.
+            future.runCompletion();
         });
         synchronized (client) {
             startedAt = client.scheduler().now();
@@ -69,6 +85,8 @@ public abstract class Wait<T> extends Claim {
         client.claims().add(this);
         if (!decided && waitNanos != FOREVER && waitNanos > 0) {
             alarm = client.scheduler().at(startedAt + waitNanos, this::onAlarm);
+        } else if (!decided && waitNanos <= 0 && prompt) {
+            alarm = client.scheduler().at(startedAt + FIRST_ANSWER_NANOS, this::onTimeout);
         }
     }
 
@@ -85,7 +103,7 @@ public abstract class Wait<T> extends Claim {
     }
 
     private void onAlarm() {
-        if (applied || overdue || waitNanos >= FIRST_ANSWER_NANOS) {
+        if (isAnswered() || overdue || waitNanos >= FIRST_ANSWER_NANOS) {
             alarm = null;
             onTimeout();
         } else {
@@ -94,12 +112,16 @@ public abstract class Wait<T> extends Claim {
         }
     }
 
+    private boolean isAnswered() {
+        return applied && !client.claims().mayHaveOvertakenRelease(this);
+    }
+
     @Override
     protected final void refresh() {
         if (!decided) {
             check();
         }
-        if (!decided && overdue && alarm != null) {
+        if (!decided && overdue && alarm != null && isAnswered()) {
             alarm.cancel();
             onAlarm();
         }
@@ -119,14 +141,14 @@ public abstract class Wait<T> extends Claim {
     @Override
     protected final void onUnavailable() {
         if (decide()) {
-            deliver(() -> future.complete(timedOut()));
+            future.decide(() -> future.complete(timedOut()));
         }
     }
 
     @Override
     protected void fail(Throwable failure) {
         if (decide()) {
-            deliver(() -> future.completeExceptionally(failure));
+            future.decide(() -> future.completeExceptionally(failure));
         }
     }
 
@@ -141,9 +163,16 @@ public abstract class Wait<T> extends Claim {
         return first;
     }
 
-    /** Runs the action that completes the future. */
-    protected void deliver(Runnable completion) {
-        client.port().dispatch(completion);
+    /** Has the caller receive a grant. The action must give the grant back if the future is complete already. */
+    protected final void deliverGrant(Runnable completion) {
+        if (!future.decideIfWanted(completion)) {
+            client.scheduler()
+                    .after(
+                            TimeUnit.SECONDS.toNanos(UNCOLLECTED_SECONDS),
+                            () -> future.expireUnlessWanted(new CancellationException(
+                                    "The request was withdrawn: get(timeout) had expired, and the future was not used within "
+                                            + UNCOLLECTED_SECONDS + " s of the grant. Make a new request")));
+        }
     }
 
     /** Returns the exception for a grant whose session was lost before the caller received the grant. */

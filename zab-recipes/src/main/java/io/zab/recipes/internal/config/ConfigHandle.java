@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.config;
 
+import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Hold;
 import io.zab.recipes.Limits;
 import io.zab.recipes.config.ConfigStore;
@@ -10,6 +11,8 @@ import io.zab.recipes.config.TxnResult;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.Lease;
+import io.zab.recipes.internal.client.Port;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.client.SessionTask;
 import io.zab.recipes.internal.config.ConfigCommand.Operation;
@@ -22,6 +25,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The configuration store of one node. Any thread. */
@@ -48,10 +52,9 @@ public final class ConfigHandle implements ConfigStore {
         Refusal refusal = Checks.name("key", key);
         synchronized (client) {
             if (refusal != null || client.isClosed()) {
-                return CompletableFuture.failedFuture(
-                        refusal != null ? refusal.toException() : client.closedException());
+                return ZabFuture.failed(refusal != null ? refusal.toException() : client.closedException());
             }
-            return CompletableFuture.completedFuture(store.view().get(key));
+            return ZabFuture.completed(store.view().get(key));
         }
     }
 
@@ -69,7 +72,7 @@ public final class ConfigHandle implements ConfigStore {
 
     private <T> CompletableFuture<T> read(@Nullable Refusal refusal, Function<ConfigView, T> reader) {
         return refusal != null
-                ? CompletableFuture.failedFuture(refusal.toException())
+                ? ZabFuture.failed(refusal.toException())
                 : client.read(store::view, view -> reader.apply((ConfigView) view));
     }
 
@@ -105,13 +108,23 @@ public final class ConfigHandle implements ConfigStore {
                 || operations.stream().noneMatch(each -> each instanceof Operation.Put put && put.ephemeral())) {
             return client.submit(refusal, store, new ConfigCommand.Commit(0, operations), mapping);
         }
-        return client.operation(
-                completion -> SessionTask.run(
+        return client.operation(completion -> commitInSession(operations, completion), mapping);
+    }
+
+    private void commitInSession(List<Operation> operations, Port.Completion completion) {
+        LongFunction<byte[]> record = session -> store.encode(new ConfigCommand.Commit(session, operations));
+        Lease lease;
+        synchronized (client) {
+            lease = client.claims().hasUnsent() ? null : client.session().usableLease();
+            if (lease == null) {
+                SessionTask.run(
                         client,
-                        session ->
-                                client.propose(store.encode(new ConfigCommand.Commit(session, operations)), completion),
-                        failure -> completion.complete(null, failure)),
-                mapping);
+                        session -> client.tryPropose(record.apply(session), completion),
+                        failure -> completion.complete(null, failure));
+                return;
+            }
+        }
+        client.proposeOrWait(record.apply(lease.session()), completion);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.zab.recipes.internal.client.Client;
 import io.zab.recipes.internal.client.Observer;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.SessionTask;
+import io.zab.recipes.internal.client.SharedResult;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Refusal;
 import java.util.LinkedHashSet;
@@ -62,7 +63,7 @@ final class Registrations implements Observer {
         private final long id;
         private final String key;
         private final byte[] value;
-        private final CompletableFuture<Long> registered = new CompletableFuture<>();
+        private final SharedResult<Long> registered = new SharedResult<>(client);
         /** The session of the last successful write; 0 before the first one. */
         private long writtenIn;
 
@@ -91,13 +92,14 @@ final class Registrations implements Observer {
             return writtenIn != 0;
         }
 
-        private void propose(long session) {
+        /** Returns false if the node has no room. */
+        private boolean propose(long session) {
             if (!keys.contains(this)) {
-                return;
+                return true;
             }
             proposed = true;
             ConfigCommand command = new ConfigCommand.Register(session, id, key, value);
-            client.propose(store.encode(command), (result, failure) -> {
+            return client.tryPropose(store.encode(command), (result, failure) -> {
                 if (result instanceof Long revision) {
                     onWritten(session, revision);
                 } else {
@@ -110,7 +112,7 @@ final class Registrations implements Observer {
             writing = false;
             writtenIn = session;
             warned = false;
-            client.port().dispatch(() -> registered.complete(revision));
+            registered.complete(revision);
             write(); // The session may have changed meanwhile.
         }
 
@@ -133,9 +135,7 @@ final class Registrations implements Observer {
             if (!keys.remove(this)) {
                 return;
             }
-            if (!isWritten()) {
-                client.port().dispatch(() -> registered.completeExceptionally(why));
-            }
+            registered.fail(why);
             // A write whose outcome is unknown may have created the key too.
             if (proposed) {
                 client.outbox().send(store.encode(new ConfigCommand.Unregister(key, id)), Outbox.Waiter.NONE);
@@ -144,7 +144,7 @@ final class Registrations implements Observer {
 
         @Override
         public CompletableFuture<Long> registered() {
-            return registered;
+            return registered.subscribe();
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.zab.recipes.internal.latch;
 
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
+import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.client.Client;
 import io.zab.recipes.internal.client.Observer;
@@ -81,8 +82,9 @@ public final class Latches implements Observer {
         @Override
         public CompletableFuture<Boolean> await(Duration wait) {
             Waiter waiter = new Waiter(this, Checks.nanos(wait));
-            CompletableFuture<Boolean> future = client.operation(waiter::begin, Boolean.class::cast);
-            var unused = future.whenComplete((open, failure) -> {
+            ZabFuture<Boolean> future = client.operation(
+                    ZabFuture.withdrawable(client.port().stageExecutor()), waiter::begin, Boolean.class::cast);
+            future.onCompletion(() -> {
                 synchronized (client) {
                     waiter.finish(false, null); // Frees the waiter if the caller has cancelled it.
                 }
@@ -117,16 +119,23 @@ public final class Latches implements Observer {
         }
 
         void begin(Port.Completion begun) {
-            completion = begun;
-            waiters.computeIfAbsent(latch.name, name -> new LinkedHashSet<>()).add(this);
             long deadline = client.scheduler().now() + waitNanos;
-            if (waitNanos > 0) {
-                giveUpAt(deadline + Math.max(0, Wait.FIRST_ANSWER_NANOS - waitNanos));
+            synchronized (client) {
+                completion = begun;
+                waiters.computeIfAbsent(latch.name, name -> new LinkedHashSet<>())
+                        .add(this);
+                if (client.isClosed()) {
+                    finish(null, client.closedException());
+                    return;
+                }
+                if (waitNanos > 0) {
+                    giveUpAt(deadline + Math.max(0, Wait.FIRST_ANSWER_NANOS - waitNanos));
+                }
             }
             Duration timeout = waitNanos > 0
                     ? Duration.ofNanos(waitNanos + Wait.FIRST_ANSWER_NANOS)
                     : client.settings().proposeTimeout();
-            client.port().readBarrier(MountHost.Lane.DIRECT, timeout, (reached, failure) -> {
+            client.port().readBarrier(MountHost.Lane.DIRECT_WAITING, timeout, (reached, failure) -> {
                 if (failure != null) {
                     finish(null, failure);
                 } else if (completion != null) {

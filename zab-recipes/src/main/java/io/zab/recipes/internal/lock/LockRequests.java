@@ -1,7 +1,8 @@
 package io.zab.recipes.internal.lock;
 
-import io.zab.ZabException;
+import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Hold;
+import io.zab.recipes.internal.client.BlockingCalls;
 import io.zab.recipes.internal.client.Client;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.client.Wait;
@@ -14,8 +15,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -49,59 +48,35 @@ public final class LockRequests implements FencedSemaphore {
 
     @Override
     public Hold acquireBlocking(int permits) throws InterruptedException {
-        return awaitInterruptibly(permits, Wait.FOREVER).orElseThrow();
+        return BlockingCalls.call(() -> acquire(permits));
     }
 
-    Optional<Hold> awaitInterruptibly(int permits, long waitNanos) throws InterruptedException {
-        if (Thread.interrupted()) {
-            throw new InterruptedException();
-        }
-        CompletableFuture<Optional<Hold>> future = request(permits, waitNanos, true, Function.identity());
-        try {
-            return future.get();
-        } catch (InterruptedException e) {
-            if (!future.cancel(false) && !future.isCompletedExceptionally()) {
-                future.join().ifPresent(Hold::close); // The grant raced with the interrupt.
-            }
-            throw e;
-        } catch (ExecutionException e) {
-            throw unwrap(e);
-        }
+    /** Like {@link #tryAcquire}, but even a single attempt gives up if the cluster does not answer. */
+    CompletableFuture<Optional<Hold>> requestPromptly(int permits, long waitNanos) {
+        return request(permits, waitNanos, true, Function.identity());
     }
 
-    Optional<Hold> awaitUninterruptibly(int permits, long waitNanos) {
-        try {
-            return request(permits, waitNanos, true, Function.identity()).join();
-        } catch (CompletionException e) {
-            throw unwrap(e);
-        }
-    }
-
-    private static RuntimeException unwrap(Exception wrapper) {
-        return wrapper.getCause() instanceof RuntimeException cause
-                ? cause
-                : new ZabException("The request failed", wrapper.getCause());
+    Duration proposeTimeout() {
+        return client.settings().proposeTimeout();
     }
 
     private <T> CompletableFuture<T> request(
-            int permits, long waitNanos, boolean blocking, Function<Optional<Hold>, T> result) {
+            int permits, long waitNanos, boolean prompt, Function<Optional<Hold>, T> result) {
         Refusal refusal = Checks.range("the number of permits", permits, 1, capacity);
         return refusal != null
-                ? CompletableFuture.failedFuture(refusal.toException())
-                : new Request<>(permits, waitNanos, blocking, result).start();
+                ? ZabFuture.failed(refusal.toException())
+                : new Request<>(permits, waitNanos, prompt, result).start();
     }
 
     /** A wait that becomes a hold. It stays tracked while it is held, so that it learns of the session's end. */
     private final class Request<T> extends Wait<T> {
         private final int permits;
-        private final boolean blocking;
         private final Function<Optional<Hold>, T> result;
         private @Nullable SessionHold hold;
 
-        Request(int permits, long waitNanos, boolean blocking, Function<Optional<Hold>, T> result) {
-            super(LockRequests.this.client, waitNanos);
+        Request(int permits, long waitNanos, boolean prompt, Function<Optional<Hold>, T> result) {
+            super(LockRequests.this.client, waitNanos, prompt);
             this.permits = permits;
-            this.blocking = blocking;
             this.result = result;
         }
 
@@ -122,7 +97,7 @@ public final class LockRequests implements FencedSemaphore {
                 client.claims().withdraw(claim, waiter);
             });
             hold = granted;
-            deliver(() -> {
+            deliverGrant(() -> {
                 if (!granted.isValid()) {
                     future.completeExceptionally(lostBeforeDelivery());
                     granted.close();
@@ -130,17 +105,6 @@ public final class LockRequests implements FencedSemaphore {
                     granted.close();
                 }
             });
-        }
-
-        @Override
-        protected void deliver(Runnable completion) {
-            if (blocking) {
-                // Complete directly: the blocked caller may occupy the callback executor's only thread. No application
-                // code is attached to this future.
-                completion.run();
-            } else {
-                super.deliver(completion);
-            }
         }
 
         @Override

@@ -2,6 +2,7 @@ package io.zab.recipes.internal.queue;
 
 import io.zab.Codec;
 import io.zab.NotAppliedException;
+import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.client.Client;
@@ -65,7 +66,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         try {
             bytes = codec.encode(value);
         } catch (IOException | RuntimeException e) {
-            return CompletableFuture.failedFuture(new NotAppliedException(
+            return ZabFuture.failed(new NotAppliedException(
                             "Not applied: the codec of " + Kind.QUEUE.named(name) + " cannot encode the message: " + e)
                     .initCause(e));
         }
@@ -78,14 +79,14 @@ public final class QueueHandle<T> implements WorkQueue<T> {
     public CompletableFuture<Optional<Delivery<T>>> take(Duration lease, Duration wait) {
         Take take = new Take(Checks.nanos(lease), Checks.nanos(wait));
         Refusal refusal = Checks.lease(take.leaseNanos);
-        return refusal != null ? CompletableFuture.failedFuture(refusal.toException()) : take.start();
+        return refusal != null ? ZabFuture.failed(refusal.toException()) : take.start();
     }
 
     @Override
     public CompletableFuture<List<DeadLetter<T>>> deadLetters(long afterId, int max) {
         Refusal refusal = Checks.range("max", max, 1, Limits.PAGE_ENTRIES);
         if (refusal != null) {
-            return CompletableFuture.failedFuture(refusal.toException());
+            return ZabFuture.failed(refusal.toException());
         }
         return client.read(
                 Kind.QUEUE,
@@ -136,11 +137,15 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                 Lease lease = lease();
                 // From here on the message's token, not this process, tracks the delivery.
                 client.claims().forget(this);
-                deliver(() -> handOver(claim, lease, id, message));
+                deliverGrant(() -> handOver(claim, lease, id, message));
             }
         }
 
         private void handOver(ClaimId claim, Lease lease, long id, Message message) {
+            if (future.isDone()) {
+                giveBack(claim);
+                return;
+            }
             T value;
             try {
                 // A codec may keep the array, and the consumer may then change it.
@@ -164,6 +169,10 @@ public final class QueueHandle<T> implements WorkQueue<T> {
             } else if (future.complete(Optional.of(new Leased(id, message.attempts(), message.token(), value)))) {
                 return;
             }
+            giveBack(claim);
+        }
+
+        private void giveBack(ClaimId claim) {
             synchronized (client) {
                 client.claims().withdraw(claim, Outbox.Waiter.NONE);
             }

@@ -10,6 +10,7 @@ import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.client.Claim;
 import io.zab.recipes.internal.client.Client;
 import io.zab.recipes.internal.client.Outbox;
+import io.zab.recipes.internal.client.SharedResult;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Kind;
@@ -54,8 +55,8 @@ final class WorkerClient extends Claim implements Worker {
     private final long key;
     private final int capacity;
     private final Runnable onEnd;
-    private final CompletableFuture<Void> joined = new CompletableFuture<>();
-    private final CompletableFuture<Void> drained = new CompletableFuture<>();
+    private final SharedResult<Void> joined = new SharedResult<>(client);
+    private final SharedResult<Void> drained = new SharedResult<>(client);
     /** A run stays until its release is applied, so that the same grant is not started twice. */
     private final Map<String, ItemRun> runs = new LinkedHashMap<>();
     /**
@@ -70,7 +71,6 @@ final class WorkerClient extends Claim implements Worker {
     private boolean everJoined;
     private boolean draining;
     private boolean left;
-    private boolean drainEnded;
     private int load;
     private int reportedLoad;
     private boolean reportBlocked;
@@ -110,10 +110,8 @@ final class WorkerClient extends Claim implements Worker {
     @Override
     protected void refresh() {
         member = true;
-        if (!everJoined) {
-            everJoined = true;
-            client.port().dispatch(() -> joined.complete(null));
-        }
+        everJoined = true;
+        joined.complete(null);
         sendHeldReleases();
         Set<String> names = new LinkedHashSet<>(runs.keySet());
         for (long id : Objects.requireNonNull(work.indexes().get(group)).worker(claimId()).owned) {
@@ -215,7 +213,7 @@ final class WorkerClient extends Claim implements Worker {
 
     @Override
     public CompletableFuture<Void> joined() {
-        return joined;
+        return joined.subscribe();
     }
 
     @Override
@@ -254,14 +252,12 @@ final class WorkerClient extends Claim implements Worker {
                 leaveIfDrained();
             }
         }
-        return drained;
+        return drained.subscribe();
     }
 
     private void beginDrain(Throwable whyNotJoined) {
         draining = true;
-        if (!everJoined) {
-            client.port().dispatch(() -> joined.completeExceptionally(whyNotJoined));
-        }
+        joined.fail(whyNotJoined);
         if (claimId().isNone()) {
             client.claims().forget(this); // It may be waiting for a session in which to join.
         } else {
@@ -280,15 +276,10 @@ final class WorkerClient extends Claim implements Worker {
     }
 
     private void endDrain() {
-        if (drainEnded) {
-            return;
-        }
-        drainEnded = true;
         if (client.isClosed()) {
-            NodeClosedException closed = client.closedException();
-            client.port().dispatch(() -> drained.completeExceptionally(closed));
+            drained.fail(client.closedException());
         } else {
-            client.port().dispatch(() -> drained.complete(null));
+            drained.complete(null);
         }
     }
 

@@ -1,0 +1,146 @@
+package io.zab.concurrent;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * One thread's wait for a {@link ZabFuture}. The thread never runs the application's stages. It completes a future that
+ * has none by itself, and uses a spare thread for the others if their executor is stalled.
+ */
+final class FutureWait {
+    static final long FOREVER = Long.MAX_VALUE;
+
+    private static final long STALLED_PARK_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+    private static final long PARK_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ZabFuture<?> future;
+    private final Request request;
+    private final boolean interruptible;
+    private final long timeoutNanos;
+    private final long startNanos = System.nanoTime();
+    private boolean interrupted;
+
+    FutureWait(ZabFuture<?> future, boolean interruptible, long timeoutNanos) {
+        this.future = future;
+        this.request = future.request();
+        this.interruptible = interruptible;
+        this.timeoutNanos = Math.max(0, timeoutNanos);
+    }
+
+    /** Returns true when the future is complete, and false after the timeout. */
+    boolean await() throws InterruptedException {
+        future.addWaiter(Thread.currentThread());
+        try {
+            Blocking.await(this::park);
+            if (!interrupted && request.withdrawable && !future.isComplete()) {
+                // Set before the waiter leaves, so that a grant always finds the waiter or this flag.
+                request.timedOut = true;
+            }
+        } finally {
+            future.removeWaiter(Thread.currentThread());
+        }
+        // A completion that was stored while this thread was registered has been left to it, so each branch passes it
+        // on.
+        if (interrupted && interruptible) {
+            boolean withdrawn = withdraw();
+            request.submitCompletion();
+            if (withdrawn || !future.isComplete()) {
+                throw new InterruptedException();
+            }
+        } else if (future.isComplete()) {
+            request.submitCompletion();
+        } else {
+            advance();
+        }
+        if (interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return future.isComplete();
+    }
+
+    private boolean park() {
+        while (!future.isComplete()) {
+            interrupted |= Thread.interrupted();
+            if (interrupted && interruptible) {
+                return false;
+            }
+            boolean queued = advance();
+            long waited = System.nanoTime() - startNanos;
+            if (future.isComplete() || waited >= timeoutNanos) {
+                break;
+            }
+            long nanos = Math.min(
+                    nanosUntilNextCheck(queued, waited), timeoutNanos == FOREVER ? FOREVER : timeoutNanos - waited);
+            if (nanos == FOREVER) {
+                LockSupport.park(future);
+            } else {
+                LockSupport.parkNanos(future, nanos);
+            }
+        }
+        return future.isComplete();
+    }
+
+    /** Completion wakes this thread. The checks only serve to notice a stalled executor. */
+    private long nanosUntilNextCheck(boolean queued, long waited) {
+        if (!future.isDerived() && request.wakesWaiters()) {
+            return FOREVER;
+        }
+        long shortest = request.executor != null && request.executor.isKnownStalled()
+                ? STALLED_PARK_NANOS
+                : StageExecutor.PROBE_NANOS;
+        return queued ? shortest : Math.min(Math.max(shortest, waited / 4), PARK_MAX_NANOS);
+    }
+
+    /** Runs the completions that their executors need not or cannot run; returns whether any is left queued. */
+    private boolean advance() {
+        boolean queued = false;
+        for (Request each : awaitedRequests()) {
+            StageExecutor executor = each.executor;
+            if (executor == null || !each.hasCompletion()) {
+                continue;
+            }
+            boolean hasStages = each.future.hasApplicationStages();
+            if (!hasStages && (!executor.isOrdered() || executor.probeStall())) {
+                each.runCompletion();
+                continue;
+            }
+            queued = true;
+            each.submitCompletion();
+            Runnable completion = hasStages && executor.probeStall() ? each.claimCompletion() : null;
+            if (completion != null) {
+                executor.executeOnSpareThread(completion);
+            }
+        }
+        return queued;
+    }
+
+    /** Cancels the withdrawable requests; returns whether there was one. */
+    private boolean withdraw() {
+        boolean withdrawn = false;
+        for (Request each : awaitedRequests()) {
+            withdrawn |= each.withdrawable && each.future.cancel(false);
+        }
+        return withdrawn;
+    }
+
+    /** Returns the future's own request and, for a derived future, the others that its stages wait for. */
+    private List<Request> awaitedRequests() {
+        if (!future.isDerived()) {
+            return List.of(request);
+        }
+        List<Request> found = new ArrayList<>(List.of(request));
+        Set<Request> seen = new HashSet<>(found);
+        for (int i = 0; i < found.size(); i++) {
+            for (ZabFuture<?> input : found.get(i).incompleteInputs()) {
+                if (seen.add(input.request())) {
+                    found.add(input.request());
+                }
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,312 @@
+package io.zab.concurrent;
+
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The class of every future that zab returns, and of the futures derived from them.
+ *
+ * <p>The JDK's {@code get} and {@code join} run queued tasks of a fork-join pool on the waiting thread, and such a task
+ * would inherit the thread's locks. Here they only wait; see {@link FutureWait}.
+ *
+ * <p>zab's own threads must not complete a future, because that runs the application's stages. They <em>decide</em> it:
+ * they store its completion, which the {@link StageExecutor} or a waiting thread then runs.
+ *
+ * @param <T> the result type
+ */
+public final class ZabFuture<T extends @Nullable Object> extends CompletableFuture<T> {
+    private final Request request;
+    private volatile @Nullable Queue<Thread> waiters;
+    private volatile @Nullable Runnable beforeStage;
+    /** The number of stages that zab has added. Written under the request's monitor. */
+    private volatile int ownStages;
+
+    /**
+     * Creates the future of a request that an interrupt does not affect.
+     *
+     * @param executor null if the application does not receive this future
+     */
+    public ZabFuture(@Nullable StageExecutor executor) {
+        this(executor, false);
+    }
+
+    private ZabFuture(@Nullable StageExecutor executor, boolean withdrawable) {
+        this.request = new Request(this, executor, withdrawable);
+    }
+
+    private ZabFuture(Request request) {
+        this.request = request;
+    }
+
+    /** Creates a future that is cancelled if a thread is interrupted while it waits for it or for a derived future. */
+    public static <T extends @Nullable Object> ZabFuture<T> withdrawable(StageExecutor executor) {
+        return new ZabFuture<>(executor, true);
+    }
+
+    /** Returns a completed future. */
+    public static <T extends @Nullable Object> ZabFuture<T> completed(T value) {
+        ZabFuture<T> future = new ZabFuture<>(null, false);
+        future.complete(value);
+        return future;
+    }
+
+    /** Returns a failed future. */
+    public static <T extends @Nullable Object> ZabFuture<T> failed(Throwable failure) {
+        ZabFuture<T> future = new ZabFuture<>(null, false);
+        future.completeExceptionally(failure);
+        return future;
+    }
+
+    // ---- For the owner of the request
+
+    /**
+     * Stores the action that completes this future, and has a waiting thread or the executor run it. The owner of an
+     * ordered executor queues the action itself, and calls {@link #discardCompletion} when it runs it.
+     */
+    public void decide(Runnable completion) {
+        request.setCompletion(completion);
+        if (request.isUnordered() && !wakeWaitersToComplete()) {
+            request.submitCompletion();
+        }
+    }
+
+    /**
+     * Like {@link #decide}, for a result that the caller must give back. If a timed wait has expired and nothing waits
+     * for the result now, the future stays incomplete until the caller uses it again.
+     *
+     * @return false if the future stays incomplete
+     */
+    public boolean decideIfWanted(Runnable completion) {
+        request.setCompletion(completion);
+        if (wakeWaitersToComplete()) {
+            return true;
+        }
+        if (isAbandoned()) {
+            return false;
+        }
+        request.submitCompletion();
+        return true;
+    }
+
+    /**
+     * Ends the time that {@link #decideIfWanted} has given the caller. Stages that were added meanwhile receive the
+     * result. Without any, the executor fails the future and then runs the stored completion.
+     */
+    public void expireUnlessWanted(Throwable failure) {
+        Runnable completion = isAbandoned() ? request.claimCompletion() : null;
+        if (completion == null) {
+            request.submitCompletion();
+        } else {
+            decide(() -> {
+                completeExceptionally(failure);
+                completion.run();
+            });
+        }
+    }
+
+    /** Runs the stored completion on this thread, unless another thread has claimed it. */
+    public void runCompletion() {
+        request.runCompletion();
+    }
+
+    /** Drops the stored completion. */
+    public void discardCompletion() {
+        var unused = request.claimCompletion();
+    }
+
+    /** Adds a stage of zab's own, which is short and may run on any thread. */
+    public void onCompletion(Runnable action) {
+        var unused = handle((value, failure) -> {
+            action.run();
+            return failure == null;
+        });
+        synchronized (request) {
+            ownStages = ownStages + 1;
+        }
+    }
+
+    /** Sets an action that runs before a stage is added, also by another future that composes with this one. */
+    public void beforeNextStage(Runnable action) {
+        beforeStage = action;
+    }
+
+    /** Wakes the waiting threads, and returns whether one of them will run the completion. */
+    private boolean wakeWaitersToComplete() {
+        Queue<Thread> waiting = waiters;
+        if (waiting == null || waiting.isEmpty()) {
+            return false;
+        }
+        waiting.forEach(LockSupport::unpark);
+        return !hasApplicationStages();
+    }
+
+    private boolean isAbandoned() {
+        return request.timedOut && !isComplete() && !hasApplicationStages();
+    }
+
+    // ---- Waiting
+
+    @Override
+    public T get() throws InterruptedException, ExecutionException {
+        if (!isComplete()) {
+            new FutureWait(this, true, FutureWait.FOREVER).await();
+        }
+        return super.get();
+    }
+
+    @Override
+    public T get(long timeout, TimeUnit unit) throws InterruptedException, ExecutionException, TimeoutException {
+        long nanos = unit.toNanos(timeout);
+        if (!isComplete() && !new FutureWait(this, true, nanos).await()) {
+            throw new TimeoutException();
+        }
+        return super.get();
+    }
+
+    @Override
+    public T join() {
+        try {
+            if (!isComplete()) {
+                new FutureWait(this, false, FutureWait.FOREVER).await();
+            }
+        } catch (InterruptedException e) {
+            throw new AssertionError("An uninterruptible wait was interrupted", e);
+        }
+        return super.join();
+    }
+
+    @Override
+    public boolean isDone() {
+        collectHeldResult();
+        return super.isDone();
+    }
+
+    @Override
+    public T getNow(T valueIfAbsent) {
+        collectHeldResult();
+        return super.getNow(valueIfAbsent);
+    }
+
+    private void collectHeldResult() {
+        if (request.hasCompletion() && !isDerived() && isAbandoned()) {
+            request.runCompletion();
+        }
+    }
+
+    /** Returns whether a stage of the application waits for this future. */
+    public boolean hasApplicationStages() {
+        // Read in this order, a race with onCompletion can only overstate the application's stages.
+        int own = ownStages;
+        return getNumberOfDependents() > own;
+    }
+
+    Request request() {
+        return request;
+    }
+
+    boolean isComplete() {
+        return super.isDone();
+    }
+
+    boolean isDerived() {
+        return !equals(request.future);
+    }
+
+    void addWaiter(Thread thread) {
+        Queue<Thread> waiting;
+        boolean first;
+        synchronized (request) {
+            waiting = waiters;
+            first = waiting == null;
+            if (waiting == null) {
+                waiting = new ConcurrentLinkedQueue<>();
+                waiters = waiting;
+            }
+        }
+        Queue<Thread> threads = waiting;
+        if (first) {
+            onCompletion(() -> threads.forEach(LockSupport::unpark));
+        }
+        threads.add(thread);
+    }
+
+    void removeWaiter(Thread thread) {
+        Objects.requireNonNull(waiters).remove(thread);
+    }
+
+    // ---- Derived futures
+
+    @Override
+    public <U> CompletableFuture<U> newIncompleteFuture() {
+        noteNewStage();
+        return new ZabFuture<>(request);
+    }
+
+    @Override
+    public CompletableFuture<T> toCompletableFuture() {
+        noteNewStage();
+        return this;
+    }
+
+    private void noteNewStage() {
+        Runnable action = beforeStage;
+        if (action != null) {
+            action.run();
+        }
+        if (request.timedOut) {
+            request.submitCompletion();
+        }
+    }
+
+    /** Records that a stage also waits for {@code stage}, so that a waiting thread can see its outcome too. */
+    private <S extends CompletionStage<?>> S awaiting(S stage) {
+        if (stage instanceof ZabFuture<?> input && !input.isComplete()) {
+            request.addInput(input);
+        }
+        return stage;
+    }
+
+    private <A, U> Function<A, CompletionStage<U>> awaitingResultOf(
+            Function<? super A, ? extends CompletionStage<U>> function) {
+        Objects.requireNonNull(function, "function");
+        return value -> awaiting(function.apply(value));
+    }
+
+    @Override
+    public <U> CompletableFuture<U> thenCompose(Function<? super T, ? extends CompletionStage<U>> function) {
+        return super.thenCompose(this.<T, U>awaitingResultOf(function));
+    }
+
+    @Override
+    public <U> CompletableFuture<U> thenComposeAsync(Function<? super T, ? extends CompletionStage<U>> function) {
+        return super.thenComposeAsync(this.<T, U>awaitingResultOf(function));
+    }
+
+    @Override
+    public <U> CompletableFuture<U> thenComposeAsync(
+            Function<? super T, ? extends CompletionStage<U>> function, Executor executor) {
+        return super.thenComposeAsync(this.<T, U>awaitingResultOf(function), executor);
+    }
+
+    @Override
+    public CompletableFuture<T> exceptionallyCompose(Function<Throwable, ? extends CompletionStage<T>> function) {
+        return super.exceptionallyCompose(this.<Throwable, T>awaitingResultOf(function));
+    }
+
+    @Override
+    public <U, V> CompletableFuture<V> thenCombine(
+            CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> function) {
+        return super.thenCombine(awaiting(other), function);
+    }
+}

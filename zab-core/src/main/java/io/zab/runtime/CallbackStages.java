@@ -1,0 +1,65 @@
+package io.zab.runtime;
+
+import io.zab.concurrent.StageExecutor;
+import io.zab.concurrent.ZabFuture;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The node's {@link Callbacks} as its futures see them. It keeps a callback from waiting for itself. Thread-safe. */
+final class CallbackStages extends StageExecutor {
+    private final Callbacks callbacks;
+    private final NodeLog log;
+    /** Bounded by the node's permits. */
+    private final Queue<ZabFuture<?>> watched = new ConcurrentLinkedQueue<>();
+
+    private final AtomicInteger watchedCount = new AtomicInteger();
+
+    CallbackStages(Callbacks callbacks, NodeLog log) {
+        this.callbacks = callbacks;
+        this.log = log;
+    }
+
+    @Override
+    public void execute(Runnable completion) {
+        callbacks.post(completion);
+    }
+
+    @Override
+    protected boolean isOrdered() {
+        return true;
+    }
+
+    @Override
+    protected boolean isOccupiedByCaller() {
+        return callbacks.isCurrent();
+    }
+
+    @Override
+    protected String spareThreadName() {
+        return log.threadName("callback-spare");
+    }
+
+    /**
+     * Waits on another thread for a future whose request was made by the callback that is still running. That callback
+     * may wait for it in a way that zab cannot see, such as {@code allOf} or a latch. Waiting detects the stall.
+     */
+    void watch(ZabFuture<?> future) {
+        watched.add(future);
+        if (watchedCount.getAndIncrement() == 0) {
+            NodeThreads.create(spareThreadName(), this::awaitWatched).start();
+        }
+    }
+
+    private void awaitWatched() {
+        do {
+            try {
+                watched.remove().join();
+            } catch (CompletionException | CancellationException e) {
+                // The failure is the application's to handle.
+            }
+        } while (watchedCount.decrementAndGet() > 0);
+    }
+}
