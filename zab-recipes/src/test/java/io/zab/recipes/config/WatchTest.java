@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /** Watches and the change log under scripted faults. Node 1 writes and node 2 watches. */
@@ -299,6 +300,127 @@ class WatchTest {
         put("a", "2");
 
         assertThat(watcher.calls).containsExactly("reset");
+    }
+
+    @Test
+    void watchClosedBeforeItsFirstResetHasNoRevision() {
+        put("a", "1");
+        cluster.node(2).callbacksBlocked = true;
+        Watch watch = watch("");
+
+        watch.close();
+        cluster.node(2).callbacksBlocked = false;
+        cluster.run();
+
+        assertThat(watcher.calls).isEmpty();
+        assertThat(watch.revision()).isZero();
+    }
+
+    @Test
+    void watchResumesWithTheResetThatClosingItsNodeHasDropped() {
+        long seen = put("a", "1");
+        put("a", "2");
+        writeLargeValues(33);
+        cluster.node(2).callbacksBlocked = true;
+        Watch watch = watched.watch("a", seen, watcher);
+
+        cluster.zab(2).client().close("the node is closed");
+        cluster.node(2).callbacksBlocked = false;
+        cluster.run();
+        cluster.zab(3).config().watch("a", watch.revision(), watcher);
+        cluster.run();
+
+        assertThat(watcher.calls).containsExactly("reset a=2");
+    }
+
+    @Test
+    void watchClosedByItsWatcherResumesAfterThatCall() {
+        AtomicReference<Watch> watch = new AtomicReference<>();
+        List<Long> revisionsInCall = new ArrayList<>();
+        RecordingWatcher closing = new RecordingWatcher() {
+            @Override
+            public void onChanges(List<Change> changes) {
+                super.onChanges(changes);
+                watch.get().close();
+                revisionsInCall.add(watch.get().revision());
+            }
+        };
+        long first = put("a", "1");
+        put("b", "1");
+
+        watch.set(watched.watch("a", 0, closing));
+        put("a", "2");
+
+        assertThat(closing.calls).containsExactly("a:->1");
+        assertThat(revisionsInCall).containsExactly(first);
+        assertThat(watch.get().revision()).isEqualTo(first);
+        assertThat(callsAfter(first, "a")).containsExactly("a:1>2");
+    }
+
+    @Test
+    void idleWatchFollowsOtherWritesUntilItIsClosed() {
+        Watch watch = watch("a");
+        writeLargeValues(33);
+        long last = put("b", "1");
+        assertThat(watch.revision()).isEqualTo(last);
+
+        watch.close();
+        put("a", "1");
+
+        assertThat(watch.revision()).isEqualTo(last);
+        assertThat(callsAfter(last, "a")).containsExactly("a:->1");
+    }
+
+    @Test
+    void revisionStaysBeforeAChangeThatWaitsForTheExecutor() {
+        Watch watch = watch("a");
+        long before = put("b", "1");
+        cluster.node(2).callbacksBlocked = true;
+
+        put("a", "1");
+        put("b", "2");
+
+        assertThat(watch.revision()).isEqualTo(before);
+    }
+
+    @Test
+    void slowWatcherIsNotResetBecauseOfOtherKeys() {
+        watch("a");
+        cluster.node(2).callbacksBlocked = true;
+        put("a", "1");
+        writeLargeValues(33);
+        put("a", "2");
+
+        cluster.node(2).callbacksBlocked = false;
+        cluster.run();
+
+        assertThat(watcher.calls).containsExactly("reset", "a:->1", "a:1>2");
+    }
+
+    @Test
+    void snapshotCatchUpAdvancesAnIdleWatchWithoutACallback() throws Exception {
+        Watch watch = watch("a");
+        cluster.node(2).stalled = true;
+        long last = put("b", "1");
+        cluster.node(2).callbacksBlocked = true;
+
+        cluster.node(2).catchUpBySnapshot();
+
+        assertThat(watch.revision()).isEqualTo(last);
+    }
+
+    @Test
+    void writeReachesTheWatchesOfAllItsPrefixesAndNoOthers() {
+        Map<String, RecordingWatcher> watchers = new TreeMap<>();
+        for (String prefix : List.of("", "a", "a/", "a/a", "a/b", "a/b/", "a/bc", "a/c", "b")) {
+            watchers.put(prefix, new RecordingWatcher());
+            watched.watch(prefix, 0, watchers.get(prefix));
+        }
+
+        put("a/b", "1");
+
+        watchers.values().removeIf(each -> each.calls.isEmpty());
+        assertThat(watchers).containsOnlyKeys("", "a", "a/", "a/b");
     }
 
     @Test

@@ -92,8 +92,20 @@ final class CheckedWatcher implements Watcher {
         return mirror != null && history.nextChange(revision, prefix) == 0;
     }
 
+    /** Closes the watch, and checks after any callback in flight that resuming it would miss nothing. */
     void close() {
         watch.close();
+        node.after(2 * run.leaseNanos(), () -> {
+            long next = history.nextChange(revision, prefix);
+            run.check(
+                    mirror == null
+                            ? watch.revision() == 0
+                            : watch.revision() >= revision && (next == 0 || watch.revision() < next),
+                    "WatchResumes",
+                    "%s was closed with revision %s",
+                    this,
+                    new Zxid(watch.revision()));
+        });
     }
 
     @Override

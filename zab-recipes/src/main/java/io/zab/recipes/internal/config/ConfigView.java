@@ -7,6 +7,8 @@ import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.Table;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +22,8 @@ record ConfigView(
         PersistentMap<String, KeyHistory> keys, PersistentMap<Long, Revision> log, long revision, long trimmedThrough) {
     /** A restore that relies on the clock skips at least this many epochs. */
     private static final long RESTORE_EPOCHS_MIN = 1_000;
+
+    private static final Comparator<KeyChange> BY_KEY = Comparator.comparing(KeyChange::key);
 
     /** @param versions newest first; never empty */
     record KeyHistory(List<Version> versions) {
@@ -45,13 +49,18 @@ record ConfigView(
      * @param charge includes the history of the keys that it deletes, which lives as long as this entry
      */
     record Revision(List<KeyChange> changes, long charge) {
-        boolean touches(String prefix) {
-            return changes.stream().anyMatch(change -> change.key().startsWith(prefix));
-        }
-
         List<Change> under(String prefix, long revision) {
-            return changes.stream()
-                    .filter(change -> change.key().startsWith(prefix))
+            int found =
+                    Collections.binarySearch(changes, new KeyChange(prefix, Version.ABSENT, Version.ABSENT), BY_KEY);
+            int from = found >= 0 ? found : -found - 1;
+            int to = from;
+            while (to < changes.size() && changes.get(to).key().startsWith(prefix)) {
+                to++;
+            }
+            if (from == to) {
+                return List.of();
+            }
+            return changes.subList(from, to).stream()
                     .map(change -> new Change(
                             change.key(),
                             revision,
@@ -67,15 +76,10 @@ record ConfigView(
      * for some revisions that were not lost, if no key changed between them and the next election.
      */
     boolean mayHaveLost(long seen) {
-        long before = trimmedThrough;
-        long after = revision;
-        for (PersistentMap.Node<Long, Revision> row : log) {
-            if (row.key() > seen) {
-                after = row.key();
-                break;
-            }
-            before = row.key();
-        }
+        PersistentMap.Node<Long, Revision> floor = log.floor(seen);
+        Iterator<PersistentMap.Node<Long, Revision>> later = log.from(seen + 1).iterator();
+        long before = floor == null ? trimmedThrough : floor.key();
+        long after = later.hasNext() ? later.next().key() : revision;
         return seen > before && epoch(seen) < epoch(after) && epoch(after) - epoch(before) >= RESTORE_EPOCHS_MIN;
     }
 

@@ -4,6 +4,7 @@ import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.config.Change;
+import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.client.Client;
@@ -22,6 +23,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The watches of one node. A watch is a cursor over the replicated change log, so it buffers nothing. A watcher that
  * falls behind the log's trim point gets a reset.
+ *
+ * <p>A record visits only the cursors whose prefix it changes. An idle cursor reads its revision from {@link #checked}.
  */
 final class Watches implements Observer {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
@@ -29,9 +32,13 @@ final class Watches implements Observer {
     /** The most revisions that a watcher receives before other callbacks have a turn. */
     private static final int REVISIONS_PER_TURN = 256;
 
+    private static final long UNCHANGED = -1;
+
     private final Client client;
     private final ConfigState store;
-    private final Set<Cursor> cursors = new LinkedHashSet<>();
+    private final PrefixIndex<Cursor> cursors = new PrefixIndex<>();
+    /** Every cursor has been notified of the changes under its prefix up to this zxid. */
+    private volatile long checked;
 
     Watches(Client client, ConfigState store) {
         this.client = client;
@@ -40,19 +47,15 @@ final class Watches implements Observer {
     }
 
     Watch add(String prefix, OptionalLong afterRevision, Watcher watcher) {
-        Cursor cursor =
-                new Cursor(Objects.requireNonNull(prefix, "prefix"), Objects.requireNonNull(watcher, "watcher"));
+        Cursor cursor = new Cursor(
+                Objects.requireNonNull(prefix, "prefix"), afterRevision, Objects.requireNonNull(watcher, "watcher"));
         synchronized (client) {
             client.requireOpen();
-            cursors.add(cursor);
-            cursor.revision = afterRevision.orElse(0);
-            cursor.needsReset = afterRevision.isEmpty();
-            if (cursor.needsReset || cursor.revision > client.state().zxid()) {
-                cursor.busy = true;
+            cursors.add(prefix, cursor);
+            if (afterRevision.isEmpty() || afterRevision.getAsLong() > checked) {
                 cursor.awaitCurrentState();
             } else {
-                cursor.needsReset = store.view().mayHaveLost(cursor.revision);
-                cursor.wake();
+                cursor.begin();
             }
         }
         return cursor;
@@ -61,125 +64,213 @@ final class Watches implements Observer {
     @Override
     public void afterRecord() {
         ConfigView.Revision changed = store.lastRevision();
-        if (changed == null) {
-            return;
+        if (changed != null) {
+            Set<String> prefixes = new LinkedHashSet<>();
+            collectPrefixes(changed, prefixes);
+            notifyCursors(prefixes);
         }
-        for (Cursor cursor : cursors) {
-            if (!cursor.busy && changed.touches(cursor.prefix)) {
-                cursor.wake();
-            } else if (!cursor.busy) {
-                // Advance even though no key under the prefix changed. Otherwise trimming the change log would force a
-                // reset.
-                cursor.revision = Math.max(cursor.revision, client.state().zxid());
-            }
-        }
+        checked = client.state().zxid();
     }
 
     @Override
     public void afterRestore() {
-        cursors.forEach(Cursor::wake);
+        ConfigView view = store.view();
+        if (checked < view.trimmedThrough()) {
+            cursors.all().forEach(Cursor::onChange);
+        } else {
+            Set<String> prefixes = new LinkedHashSet<>();
+            view.log().from(checked + 1).forEach(row -> collectPrefixes(row.value(), prefixes));
+            notifyCursors(prefixes);
+        }
+        checked = view.revision();
+    }
+
+    private void collectPrefixes(ConfigView.Revision changed, Set<String> into) {
+        for (ConfigView.KeyChange change : changed.changes()) {
+            cursors.collectPrefixesOf(change.key(), into);
+        }
+    }
+
+    private void notifyCursors(Set<String> prefixes) {
+        prefixes.forEach(prefix -> cursors.get(prefix).forEach(Cursor::onChange));
     }
 
     @Override
     public void onClose(NodeClosedException closed) {
-        List.copyOf(cursors).forEach(Cursor::close);
+        cursors.all().forEach(Cursor::close);
     }
 
+    /** An open cursor waits for its read barrier, has one turn dispatched, or is idle. */
     private final class Cursor implements Watch {
-        final String prefix;
+        private final String prefix;
         private final Watcher watcher;
-        /** Written under the monitor while the cursor is idle, and by its one task while it is busy. */
-        volatile long revision;
+        /**
+         * Guards the next three fields, so that {@link #close} either precedes a call and prevents it, or follows it
+         * and counts it. No other lock is taken under it.
+         */
+        private final Object position = new Object();
 
-        boolean needsReset;
-        boolean busy;
-        private volatile boolean closed;
+        private long revision;
+        private boolean idle;
+        private boolean closed;
 
-        Cursor(String prefix, Watcher watcher) {
+        /** Written under the monitor before the first turn, and then only by the turns. */
+        private boolean needsReset;
+        /**
+         * The prefix did not change between the view of the latest turn and this revision, and did change later; or
+         * {@link #UNCHANGED}. Guarded by the monitor.
+         */
+        private long changedAfter = UNCHANGED;
+
+        Cursor(String prefix, OptionalLong afterRevision, Watcher watcher) {
             this.prefix = prefix;
             this.watcher = watcher;
+            this.revision = afterRevision.orElse(0);
+            this.needsReset = afterRevision.isEmpty();
         }
 
+        // ---- Under the monitor
+
         void awaitCurrentState() {
-            if (closed) {
+            if (isClosed()) {
                 return;
             }
             client.port().readBarrier(MountHost.Lane.DIRECT, client.settings().proposeTimeout(), (reached, failure) -> {
                 if (failure == null) {
-                    // Waiting for a revision that the cluster has not reached would skip the changes before it.
-                    needsReset |=
-                            revision > client.state().zxid() || store.view().mayHaveLost(revision);
-                    busy = false;
-                    wake();
+                    begin();
                 } else {
                     client.scheduler().after(RETRY_NANOS, this::awaitCurrentState);
                 }
             });
         }
 
-        void wake() {
-            ConfigView view = store.view();
-            if (!busy && !closed && (needsReset || revision < view.revision())) {
-                busy = true;
-                client.port().dispatch(() -> {
-                    try {
-                        advance(view);
-                    } finally {
-                        synchronized (client) {
-                            busy = false;
-                            wake();
-                        }
-                    }
-                });
+        void begin() {
+            long seen = revision();
+            // Waiting for a revision that the cluster has not reached would skip the changes before it.
+            needsReset = needsReset || seen > checked || store.view().mayHaveLost(seen);
+            changedAfter = UNCHANGED;
+            proceed(!needsReset && seen == checked);
+        }
+
+        void onChange() {
+            if (changedAfter == UNCHANGED) {
+                changedAfter = checked;
+            }
+            if (stopIdling()) {
+                dispatchTurn();
             }
         }
 
-        private void advance(ConfigView view) {
-            if (needsReset || revision < view.trimmedThrough()) {
+        /** @param caughtUp whether the watcher has received everything in the view of the latest turn */
+        private void proceed(boolean caughtUp) {
+            if (caughtUp && changedAfter == UNCHANGED) {
+                synchronized (position) {
+                    idle = !closed;
+                }
+            } else if (caughtUp ? moveTo(changedAfter) : !isClosed()) {
+                dispatchTurn();
+            }
+        }
+
+        private void dispatchTurn() {
+            ConfigView view = store.view();
+            changedAfter = UNCHANGED;
+            client.port().dispatch(() -> {
+                boolean caughtUp = false;
+                try {
+                    caughtUp = deliver(view);
+                } finally {
+                    synchronized (client) {
+                        proceed(caughtUp);
+                    }
+                }
+            });
+        }
+
+        // ---- One turn, without the monitor
+
+        /** Returns whether the watcher has received everything in the view. */
+        private boolean deliver(ConfigView view) {
+            if (isClosed()) {
+                return false;
+            }
+            long seen = revision();
+            if (needsReset || seen < view.trimmedThrough()) {
+                List<Entry> entries = view.list(prefix, "", Integer.MAX_VALUE);
                 needsReset = false;
-                revision = view.revision();
-                call(() -> watcher.onReset(view.list(prefix, "", Integer.MAX_VALUE)));
-                return;
+                return call(view.revision(), () -> watcher.onReset(entries));
             }
             int delivered = 0;
-            for (PersistentMap.Node<Long, ConfigView.Revision> row : view.log().from(revision + 1)) {
-                if (closed || delivered == REVISIONS_PER_TURN) {
-                    return;
-                }
-                revision = row.key();
+            for (PersistentMap.Node<Long, ConfigView.Revision> row : view.log().from(seen + 1)) {
                 List<Change> changes = row.value().under(prefix, row.key());
-                if (!changes.isEmpty()) {
-                    delivered++;
-                    call(() -> watcher.onChanges(changes));
+                if (!changes.isEmpty()
+                        && (delivered++ == REVISIONS_PER_TURN || !call(row.key(), () -> watcher.onChanges(changes)))) {
+                    return false;
                 }
             }
-            revision = view.revision();
+            return moveTo(view.revision());
         }
 
-        private void call(Runnable callback) {
+        /** Counts the revision as delivered and calls the watcher; does neither, and returns false, after a close. */
+        private boolean call(long at, Runnable callback) {
+            if (!moveTo(at)) {
+                return false;
+            }
             try {
-                if (!closed) {
-                    callback.run();
-                }
+                callback.run();
             } catch (RuntimeException e) {
                 LOG.warn(
                         "The watcher of prefix {} threw an exception at revision {}; the watch continues",
                         Checks.quote(prefix),
-                        revision,
+                        at,
                         e);
+            }
+            return true;
+        }
+
+        // ---- Position; any thread
+
+        /** Returns false, and leaves the revision as it is, if the watch is closed. */
+        private boolean moveTo(long next) {
+            synchronized (position) {
+                if (!closed) {
+                    revision = next;
+                }
+                return !closed;
+            }
+        }
+
+        /** Stops following {@link #checked}, and returns whether the cursor was idle. */
+        private boolean stopIdling() {
+            synchronized (position) {
+                boolean wasIdle = idle;
+                revision = revision();
+                idle = false;
+                return wasIdle;
+            }
+        }
+
+        private boolean isClosed() {
+            synchronized (position) {
+                return closed;
             }
         }
 
         @Override
         public long revision() {
-            return revision;
+            synchronized (position) {
+                return idle ? checked : revision;
+            }
         }
 
         @Override
         public void close() {
-            closed = true;
+            synchronized (position) {
+                stopIdling();
+                closed = true;
+            }
             synchronized (client) {
-                cursors.remove(this);
+                cursors.remove(prefix, this);
             }
         }
     }

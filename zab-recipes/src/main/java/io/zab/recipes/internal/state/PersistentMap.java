@@ -71,6 +71,21 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
         return root == null ? null : leftmost(root);
     }
 
+    /** Returns the entry with the highest key that is at most {@code key}; null if there is none. */
+    public @Nullable Node<K, V> floor(K key) {
+        Node<K, V> found = null;
+        Node<K, V> node = root;
+        while (node != null) {
+            if (node.key.compareTo(key) <= 0) {
+                found = node;
+                node = node.right;
+            } else {
+                node = node.left;
+            }
+        }
+        return found;
+    }
+
     public PersistentMap<K, V> put(K key, V value) {
         return new PersistentMap<>(put(root, key, value));
     }
