@@ -3,9 +3,15 @@ package io.zab.recipes.internal.client;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /** The deadlines of one process, on its own monotonic clock. */
 public final class Scheduler {
+    /** One poll holds the client's monitor for about this long at most. */
+    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** The monitor is not fair, so without a pause the polling thread would take it again before the others. */
+    private static final long PAUSE_NANOS = TimeUnit.MICROSECONDS.toNanos(500);
+
     /** A scheduled action. */
     public final class Alarm {
         private final long at;
@@ -58,13 +64,17 @@ public final class Scheduler {
     }
 
     /**
-     * Runs the actions that are due, and returns the nanoseconds until the next one; {@link Long#MAX_VALUE} if none.
+     * Runs the actions that are due, as many as fit into one slice. Returns the nanoseconds until the next call is
+     * needed; {@link Long#MAX_VALUE} if no action is left.
      */
     long runDue() {
-        long now = now();
+        long began = now();
         nextPoll = Long.MIN_VALUE; // No wake-up is needed for what the actions schedule.
         try {
-            while (!alarms.isEmpty() && alarms.first().at <= now) {
+            for (long now = began; !alarms.isEmpty() && alarms.first().at <= now; now = now()) {
+                if (now - began >= SLICE_NANOS) {
+                    return PAUSE_NANOS;
+                }
                 Objects.requireNonNull(alarms.pollFirst()).action.run();
             }
         } finally {

@@ -10,16 +10,14 @@ import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
-import java.util.Collections;
+import io.zab.recipes.internal.state.WaitList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +38,7 @@ public final class LockState extends Part<LockState.Acquire> {
     private static final class Resource {
         final Kind kind;
         final int capacity;
-        final TreeMap<Long, ClaimId> waiters = new TreeMap<>();
+        final WaitList waiters = new WaitList();
         final TreeSet<ClaimId> holders = new TreeSet<>();
         long used;
 
@@ -54,7 +52,8 @@ public final class LockState extends Part<LockState.Acquire> {
             ClaimId.CODEC, Codec.records(Request.class), (claim, request) -> 2 * Table.charge(request.name()));
     private final List<Table<?, ?>> tables = List.of(requests);
     private final Map<String, Resource> resources = new HashMap<>();
-    private final Set<String> changed = new LinkedHashSet<>();
+    /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
+    private Set<String> changed = new LinkedHashSet<>();
 
     public LockState(ReplicatedState state) {
         super(state, 2, Codec.records(Acquire.class));
@@ -121,41 +120,28 @@ public final class LockState extends Part<LockState.Acquire> {
     private boolean isAvailable(Acquire acquire) {
         Resource resource = resources.get(acquire.name());
         return resource == null
-                || (resource.used + acquire.weight() <= resource.capacity && nextWaiter(resource) == null);
-    }
-
-    private @Nullable ClaimId nextWaiter(Resource resource) {
-        for (ClaimId waiter : resource.waiters.values()) {
-            if (state.sessions().isEligible(waiter)) {
-                return waiter;
-            }
-        }
-        return null;
+                || (resource.used + acquire.weight() <= resource.capacity && resource.waiters.next() == null);
     }
 
     @Override
     protected void finishRecord() {
         if (!changed.isEmpty()) {
             changed.forEach(this::grant);
-            changed.clear();
+            changed = new LinkedHashSet<>();
         }
     }
 
     private void grant(String name) {
         Resource resource = resources.get(name);
-        Iterator<ClaimId> waiters = resource == null
-                ? Collections.emptyIterator()
-                : resource.waiters.values().iterator();
-        while (resource != null && resource.used < resource.capacity && waiters.hasNext()) {
-            ClaimId claim = waiters.next();
-            if (!state.sessions().isEligible(claim)) {
-                continue;
-            }
+        if (resource == null) {
+            return;
+        }
+        for (ClaimId claim = resource.waiters.next(); claim != null; claim = resource.waiters.next()) {
             Request request = requests.require(claim);
             if (resource.used + request.weight() > resource.capacity) {
                 return;
             }
-            waiters.remove();
+            resource.waiters.remove(request.order());
             resource.holders.add(claim);
             resource.used += request.weight();
             requests.put(
@@ -170,7 +156,7 @@ public final class LockState extends Part<LockState.Acquire> {
         Resource resource =
                 resources.computeIfAbsent(request.name(), name -> new Resource(request.kind(), request.capacity()));
         if (request.token() == 0) {
-            resource.waiters.put(request.order(), claim);
+            resource.waiters.add(request.order(), claim, state.sessions().isEligible(claim));
         } else {
             resource.holders.add(claim);
             resource.used += request.weight();
@@ -182,9 +168,10 @@ public final class LockState extends Part<LockState.Acquire> {
     protected void endClaim(ClaimId claim, boolean sessionEnded) {
         Request request = Objects.requireNonNull(requests.remove(claim));
         Resource resource = Objects.requireNonNull(resources.get(request.name()));
-        resource.waiters.remove(request.order());
         if (resource.holders.remove(claim)) {
             resource.used -= request.weight();
+        } else {
+            resource.waiters.remove(request.order());
         }
         if (resource.waiters.isEmpty() && resource.holders.isEmpty()) {
             resources.remove(request.name());
@@ -205,7 +192,13 @@ public final class LockState extends Part<LockState.Acquire> {
 
     @Override
     protected void onSuspicionChanged(ClaimId claim) {
-        changed.add(requests.require(claim).name());
+        Request request = requests.require(claim);
+        if (request.token() == 0) {
+            Objects.requireNonNull(resources.get(request.name()))
+                    .waiters
+                    .setEligible(request.order(), claim, state.sessions().isEligible(claim));
+        }
+        changed.add(request.name());
     }
 
     @Override

@@ -1,11 +1,10 @@
 package io.zab.recipes.internal.queue;
 
-import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.WaitList;
 import io.zab.recipes.queue.QueueStats;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The index of one queue: what is delivered next, who is waiting, and how full it is. */
@@ -15,8 +14,7 @@ final class QueueIndex {
                 Comparator.comparingInt(Position::priority).reversed().thenComparingLong(Position::id);
     }
 
-    /** The waiting takes, by the zxid of their command. */
-    final TreeMap<Long, ClaimId> waiters = new TreeMap<>();
+    final WaitList waiters = new WaitList();
 
     /** The number of leased messages, by the id of the session that has them. */
     final Map<Long, Integer> leases = new HashMap<>();

@@ -44,7 +44,8 @@ public final class QueueState extends Part<QueueCommand> {
             new Table<>(ClaimId.CODEC, Codec.records(Taker.class), (claim, taker) -> Table.charge(taker.queue()));
     private final List<Table<?, ?>> tables = List.of(queues, messages, takers);
     private final Map<String, QueueIndex> indexes = new HashMap<>();
-    private final Set<String> changed = new LinkedHashSet<>();
+    /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
+    private Set<String> changed = new LinkedHashSet<>();
 
     public QueueState(ReplicatedState state) {
         super(state, 3, Codec.records(QueueCommand.class));
@@ -183,7 +184,9 @@ public final class QueueState extends Part<QueueCommand> {
         if (!take.queues() && !state.sessions().isEligible(take.claim())) {
             return Refusal.SESSION_SUSPECTED;
         }
-        create(take.queue(), take.bounds()).waiters.put(state.zxid(), take.claim());
+        create(take.queue(), take.bounds())
+                .waiters
+                .add(state.zxid(), take.claim(), state.sessions().isEligible(take.claim()));
         takers.put(take.claim(), new Taker(take.queue(), state.zxid(), take.leaseNanos(), 0));
         state.registerClaim(take.claim(), this);
         changed.add(take.queue());
@@ -281,24 +284,20 @@ public final class QueueState extends Part<QueueCommand> {
     protected void finishRecord() {
         if (!changed.isEmpty()) {
             List.copyOf(changed).forEach(this::deliver);
-            changed.clear();
+            changed = new LinkedHashSet<>();
         }
     }
 
     private void deliver(String queue) {
         QueueIndex index = index(queue);
-        Iterator<ClaimId> waiters = index.waiters.values().iterator();
-        while (index.hasReady() && waiters.hasNext()) {
-            ClaimId claim = waiters.next();
-            if (state.sessions().isEligible(claim)) {
-                waiters.remove();
-                long id = index.nextReady();
-                Taker taker = takers.require(claim);
-                replace(id, messages.require(id).leasedTo(claim, state.zxid()));
-                takers.put(claim, new Taker(queue, taker.order(), taker.leaseNanos(), id));
-                state.timers().start(this, id, taker.leaseNanos());
-                state.markChanged(claim);
-            }
+        for (ClaimId claim = index.waiters.next(); claim != null && index.hasReady(); claim = index.waiters.next()) {
+            long id = index.nextReady();
+            Taker taker = takers.require(claim);
+            index.waiters.remove(taker.order());
+            replace(id, messages.require(id).leasedTo(claim, state.zxid()));
+            takers.put(claim, new Taker(queue, taker.order(), taker.leaseNanos(), id));
+            state.timers().start(this, id, taker.leaseNanos());
+            state.markChanged(claim);
         }
         if (index.messages() == 0 && index.waiters.isEmpty()) {
             indexes.remove(queue);
@@ -313,7 +312,13 @@ public final class QueueState extends Part<QueueCommand> {
 
     @Override
     protected void onSuspicionChanged(ClaimId claim) {
-        changed.add(takers.require(claim).queue());
+        Taker taker = takers.require(claim);
+        if (taker.message() == 0) {
+            index(taker.queue())
+                    .waiters
+                    .setEligible(taker.order(), claim, state.sessions().isEligible(claim));
+        }
+        changed.add(taker.queue());
     }
 
     @Override
@@ -332,7 +337,9 @@ public final class QueueState extends Part<QueueCommand> {
         messages.rows().forEach(row -> index(row.value().queue()).add(row.key(), row.value()));
         for (PersistentMap.Node<ClaimId, Taker> row : takers.rows()) {
             if (row.value().message() == 0) {
-                index(row.value().queue()).waiters.put(row.value().order(), row.key());
+                index(row.value().queue())
+                        .waiters
+                        .add(row.value().order(), row.key(), state.sessions().isEligible(row.key()));
             }
             state.registerClaim(row.key(), this);
         }

@@ -25,6 +25,23 @@ public final class GroupIndex {
     final TreeMap<ClaimId, Share> workers = new TreeMap<>();
     final TreeSet<Planner.Piece> placeable = new TreeSet<>();
     int movesInFlight;
+    /** The claims of each worker, one per session in which it has joined. No set is empty. */
+    private final Map<Long, TreeSet<ClaimId>> claimsByKey = new HashMap<>();
+
+    void addWorker(ClaimId claim, long key) {
+        workers.put(claim, new Share());
+        claimsByKey.computeIfAbsent(key, any -> new TreeSet<>()).add(claim);
+    }
+
+    void removeWorker(ClaimId claim, long key) {
+        workers.remove(claim);
+        claimsByKey.computeIfPresent(key, (any, claims) -> claims.remove(claim) && claims.isEmpty() ? null : claims);
+    }
+
+    /** Returns the newest claim of an existing worker. */
+    ClaimId latestWorker(long key) {
+        return Objects.requireNonNull(claimsByKey.get(key)).last();
+    }
 
     Share worker(ClaimId claim) {
         return Objects.requireNonNull(workers.get(claim));

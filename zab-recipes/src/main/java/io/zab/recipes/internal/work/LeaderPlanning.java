@@ -67,24 +67,27 @@ final class LeaderPlanning implements Observer {
     }
 
     private void replan(String group) {
-        if (!client.isLeading()) {
-            return;
+        // A group with a plan in flight is planned again when that plan completes.
+        if (client.isLeading() && !inFlight.contains(group)) {
+            dirty.add(group);
         }
-        dirty.add(group);
-        if (!scheduled) {
+        schedulePlan();
+    }
+
+    /** Each group is planned in an action of its own, so the scheduler can release the monitor between them. */
+    private void schedulePlan() {
+        if (!scheduled && !dirty.isEmpty() && inFlight.size() < PLANS_IN_FLIGHT_MAX) {
             scheduled = true;
-            client.scheduler().after(0, this::planDirty);
+            client.scheduler().after(0, this::planNext);
         }
     }
 
-    private void planDirty() {
+    private void planNext() {
         scheduled = false;
-        for (String group : List.copyOf(dirty)) {
-            if (!inFlight.contains(group) && inFlight.size() < PLANS_IN_FLIGHT_MAX) {
-                dirty.remove(group);
-                plan(group);
-            }
-        }
+        String group = dirty.iterator().next();
+        dirty.remove(group);
+        plan(group);
+        schedulePlan();
     }
 
     private void plan(String group) {

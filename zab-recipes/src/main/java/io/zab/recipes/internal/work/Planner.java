@@ -101,22 +101,35 @@ final class Planner {
                 .filter(slot -> slot.ratio(0) > TOLERANCE * mean)
                 .sorted(Comparator.<Slot>comparingDouble(slot -> slot.ratio(0)).reversed())
                 .toList();
+        List<Slot> targets = overloaded.isEmpty() ? List.of() : targets();
         for (Slot source : overloaded) {
-            if (relieve(source)) {
+            if (relieve(source, targets)) {
                 return true;
             }
         }
         return false;
     }
 
+    /** Returns the least loaded worker of each capacity, lowest ratio first. No other one can be a better target. */
+    private List<Slot> targets() {
+        Set<Integer> capacities = new HashSet<>();
+        List<Slot> sorted = new ArrayList<>(balanced);
+        sorted.sort(Comparator.comparingDouble(slot -> slot.ratio(0)));
+        List<Slot> targets = new ArrayList<>();
+        for (Slot slot : sorted) {
+            if (capacities.add(slot.worker.capacity())) {
+                targets.add(slot);
+            }
+        }
+        return targets;
+    }
+
     /** Makes the move from this worker that leaves the higher of the two ratios lowest, if any move lowers it. */
-    private boolean relieve(Slot source) {
+    private boolean relieve(Slot source, List<Slot> targets) {
         double lowest = source.ratio(0);
         Piece chosen = null;
         Slot chosenTarget = null;
-        for (Slot target : balanced.stream()
-                .sorted(Comparator.comparingDouble(slot -> slot.ratio(0)))
-                .toList()) {
+        for (Slot target : targets) {
             for (Piece piece : nearestToEqualising(source, target)) {
                 double higher = Math.max(source.ratio(-piece.weight()), target.ratio(piece.weight()));
                 if (higher < lowest) {

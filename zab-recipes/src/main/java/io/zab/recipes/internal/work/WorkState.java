@@ -45,7 +45,9 @@ public final class WorkState extends Part<WorkCommand> {
             new Table<>(Codec.longs(), Codec.records(Item.class), (id, item) -> charge(item.group(), item.name()));
     private final List<Table<?, ?>> tables = List.of(groups, workers, items);
     private final Map<String, GroupIndex> indexes = new TreeMap<>();
-    private final Set<String> changedGroups = new LinkedHashSet<>();
+    /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
+    private Set<String> changedGroups = new LinkedHashSet<>();
+
     private final List<OwnerChange> ownerChanges = new ArrayList<>();
     private ClaimId failedTarget = ClaimId.NONE;
     /** The record that the three fields above describe. */
@@ -210,7 +212,7 @@ public final class WorkState extends Part<WorkCommand> {
         }
         create(join.group(), join.settings());
         workers.put(join.claim(), new Member(join.group(), join.key(), join.capacity(), join.load(), false));
-        indexWorker(join.claim(), join.group());
+        indexWorker(join.claim());
         markChanged(join.group());
         state.markChanged(join.claim());
         return true;
@@ -274,15 +276,16 @@ public final class WorkState extends Part<WorkCommand> {
         return indexes.computeIfAbsent(group, any -> new GroupIndex());
     }
 
-    private void indexWorker(ClaimId claim, String group) {
-        index(group).workers.put(claim, new GroupIndex.Share());
+    private void indexWorker(ClaimId claim) {
+        Member worker = workers.require(claim);
+        index(worker.group()).addWorker(claim, worker.key());
         state.registerClaim(claim, this);
     }
 
     private void markChanged(String group) {
         if (changedAt != state.zxid()) {
             changedAt = state.zxid();
-            changedGroups.clear();
+            changedGroups = new LinkedHashSet<>();
             ownerChanges.clear();
             failedTarget = ClaimId.NONE;
         }
@@ -350,13 +353,8 @@ public final class WorkState extends Part<WorkCommand> {
      */
     private ClaimId rejoined(ClaimId claim) {
         Member worker = workers.require(claim);
-        for (ClaimId later : index(worker.group()).workers.tailMap(claim, false).descendingKeySet()) {
-            Member other = workers.require(later);
-            if (other.key() == worker.key()) {
-                return other.draining() ? ClaimId.NONE : later;
-            }
-        }
-        return ClaimId.NONE;
+        ClaimId latest = index(worker.group()).latestWorker(worker.key());
+        return latest.equals(claim) || workers.require(latest).draining() ? ClaimId.NONE : latest;
     }
 
     @Override
@@ -365,7 +363,7 @@ public final class WorkState extends Part<WorkCommand> {
         GroupIndex.Share share = index(group).worker(claim);
         List.copyOf(share.incoming).forEach(id -> replace(id, items.require(id).revokedFor(ClaimId.NONE)));
         List.copyOf(share.owned).forEach(id -> free(id, false));
-        index(group).workers.remove(claim);
+        index(group).removeWorker(claim, workers.require(claim).key());
         workers.remove(claim);
         state.unregisterClaim(claim);
         markChanged(group);
@@ -411,7 +409,7 @@ public final class WorkState extends Part<WorkCommand> {
     protected void reindex() {
         indexes.clear();
         changedAt = -1;
-        workers.rows().forEach(row -> indexWorker(row.key(), row.value().group()));
+        workers.rows().forEach(row -> indexWorker(row.key()));
         items.rows().forEach(row -> index(row.value().group()).add(row.key(), row.value()));
     }
 }
