@@ -9,6 +9,8 @@ enum Activity {
     EXPIRIES,
     FAST_RELEASES,
     CHECKED_TIMERS,
+    /** Delays that ran across a rolling restart, and whose lateness was checked. */
+    ROLLING_RESTARTS,
     STALE_TICKS,
     /** Snapshots that a process restored at its start. */
     RESTORES,

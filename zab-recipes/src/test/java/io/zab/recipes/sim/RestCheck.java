@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Checks that the recipes come to rest after healing, and that the cluster then appends nothing for two leases while a
- * lock is held and awaited.
+ * lock is held and awaited. Some runs continue with a {@link RollingRestart}, and must come to rest again.
  */
 final class RestCheck {
     private static final int IDLE_LEASES = 2;
@@ -25,9 +25,10 @@ final class RestCheck {
     private final RunControl control;
     private final SessionChecks sessions;
     private final List<RecipeWorkload> workloads;
-    private final long deadline;
     private final Map<SimNode, CompletableFuture<Hold>> idleLock = new HashMap<>();
     private Zxid committed = Zxid.NONE;
+    private long deadline;
+    private boolean restarts;
     private long idleSince;
     private String lastReason;
     private boolean done;
@@ -37,7 +38,7 @@ final class RestCheck {
         this.control = control;
         this.sessions = sessions;
         this.workloads = workloads;
-        this.deadline = control.now() + LIMIT_LEASES * run.leaseNanos() + LIMIT_FIXED_NANOS;
+        this.restarts = run.clocksAreSound() && run.oneIn(3);
     }
 
     boolean isDone() {
@@ -45,6 +46,12 @@ final class RestCheck {
     }
 
     void start() {
+        deadline = control.now() + LIMIT_LEASES * run.leaseNanos() + LIMIT_FIXED_NANOS;
+        idleSince = control.now();
+        pollLater();
+    }
+
+    private void pollLater() {
         control.after(run.leaseNanos() / 8, this::poll);
     }
 
@@ -59,12 +66,15 @@ final class RestCheck {
             lastReason = reason;
             idleSince = control.now();
         }
-        done = control.now() - idleSince >= IDLE_LEASES * run.leaseNanos();
-        if (done) {
-            run.count(Activity.IDLE_PERIODS);
-        } else {
+        if (control.now() - idleSince < IDLE_LEASES * run.leaseNanos()) {
             run.check(control.now() < deadline, "ComesToRest", "%s", lastReason);
-            start();
+            pollLater();
+        } else if (restarts) {
+            restarts = false;
+            new RollingRestart(run, control, this::start).start();
+        } else {
+            done = true;
+            run.count(Activity.IDLE_PERIODS);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.zab.testkit.sim;
 
+import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.protocol.PeerSettings;
 
@@ -28,6 +29,30 @@ public final class RunControl {
     /** Injects no new faults for the given time. Existing ones, such as partitions, remain. */
     public void suspendFaults(long nanos) {
         faults.calm(nanos);
+    }
+
+    /** Closes or kills the peer's process, if it has one. A new process starts soon afterwards. */
+    public void restart(int peer, boolean gracefully) {
+        SimProcess process = simulation.process(peer);
+        if (process != null && gracefully) {
+            process.leave();
+        } else if (process != null) {
+            simulation.machines().killIfStill(process, false);
+        }
+    }
+
+    /** Asks the peer's process, if it has one, to transfer leadership to the target. */
+    public void transferLeadership(int peer, int target) {
+        SimProcess process = simulation.process(peer);
+        if (process != null) {
+            process.clients().transfer(PeerId.of(target));
+        }
+    }
+
+    /** Whether the peer has a process that is ready. */
+    public boolean isReady(int peer) {
+        SimProcess process = simulation.process(peer);
+        return process != null && process.status().ready();
     }
 
     /** Returns the cluster size. */

@@ -107,7 +107,7 @@ public final class Client {
 
     /** The leader has begun to synchronise a follower. */
     public synchronized void onFollowerSync(int peer) {
-        leader.suspect(peer);
+        leader.onFollowerSync(peer);
     }
 
     /** @param appliedZxid what this node had applied when the peer refused the connection */

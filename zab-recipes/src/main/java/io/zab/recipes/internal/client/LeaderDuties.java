@@ -16,8 +16,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderDuties {
     private static final long TICK_GAP_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** While timers are pending, a restart of all nodes loses at most this much cluster time. */
-    private static final long TICK_GAP_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** Keeps the apply thread from spending long on one tick. */
+    private static final int TIMERS_PER_TICK = 4096;
+
+    private static final long KEEP_TIME_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long KEEP_TIME_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final int KEEP_TIME_DIVISOR = 10;
     /** A refused connection counts for this many follower timeouts, which covers the election of a new leader. */
     private static final int GONE_TIMEOUTS = 3;
 
@@ -31,19 +35,22 @@ final class LeaderDuties {
      */
     private static final class Term {
         final long epoch;
-        /** Cluster time minus the local clock. It is fixed for the term: rebasing could fire a timer early. */
-        final long offset;
 
         final Set<Integer> toSuspect = new TreeSet<>();
         final Set<Integer> suspecting = new TreeSet<>();
         final Set<Integer> releasing = new TreeSet<>();
         boolean ticking;
+        /** When the last tick was proposed; or applied, if it left timers for the next one. */
         long tickedAt;
+        /** When this leader last began to synchronise a follower. It synchronises most of them before the term. */
+        long syncedAt;
+
+        boolean tickedSinceSync;
         Scheduler.@Nullable Alarm nextTick;
 
-        Term(long epoch, long offset, long now) {
+        Term(long epoch, long now) {
             this.epoch = epoch;
-            this.offset = offset;
+            this.syncedAt = now;
             this.tickedAt = now - TICK_GAP_NANOS;
         }
     }
@@ -52,7 +59,12 @@ final class LeaderDuties {
     private final Map<Integer, Gone> gone = new TreeMap<>();
     private @Nullable Term term;
     private long lastTick;
-    private long lastTickAppliedAt;
+    /** Cluster time minus the local clock, as far as the applied ticks prove it. */
+    private long knownOffset;
+
+    private long ledEpoch;
+    /** The offset that this node ticks with. It is fixed for {@link #ledEpoch}: rebasing could fire a timer early. */
+    private long offset;
 
     LeaderDuties(Client client) {
         this.client = client;
@@ -63,10 +75,11 @@ final class LeaderDuties {
     }
 
     void begin(long epoch) {
-        Term begun = new Term(
-                epoch,
-                client.state().timers().time() - lastTickAppliedAt,
-                client.scheduler().now());
+        if (epoch != ledEpoch) {
+            ledEpoch = epoch;
+            offset = knownOffset;
+        }
+        Term begun = new Term(epoch, client.scheduler().now());
         term = begun;
         // This leader does not know which failures its predecessor saw, so it suspects every session.
         if (client.port().isActive()) {
@@ -85,10 +98,12 @@ final class LeaderDuties {
     }
 
     void afterChange(boolean restored) {
-        long tick = client.state().timers().lastTick();
-        if (restored || tick != lastTick) {
-            lastTick = tick;
-            lastTickAppliedAt = client.scheduler().now();
+        Timers timers = client.state().timers();
+        if (restored || timers.lastTick() != lastTick) {
+            lastTick = timers.lastTick();
+            long shown = timers.time() - client.scheduler().now();
+            // A tick that was held back started no timer, so the offset from before it is still safe.
+            knownOffset = timers.wasHeldBack() ? Math.max(knownOffset, shown) : shown;
         }
         scheduleTick();
     }
@@ -98,11 +113,22 @@ final class LeaderDuties {
     /** Returns the local time of the next tick; {@link Long#MAX_VALUE} if no timer needs one. */
     private long tickDue(Term current) {
         long due = client.state().timers().nextDue();
-        return due == Long.MAX_VALUE
-                ? due
-                : Math.max(
-                        current.tickedAt + TICK_GAP_NANOS,
-                        Math.min(due - current.offset, current.tickedAt + TICK_GAP_MAX_NANOS));
+        if (due == Long.MAX_VALUE) {
+            return due;
+        }
+        long untilDue = due - offset - current.tickedAt;
+        long gap = current.tickedSinceSync ? Math.min(untilDue, keepTimeGap(current, untilDue)) : 0;
+        return current.tickedAt + Math.max(TICK_GAP_NANOS, gap);
+    }
+
+    /**
+     * Returns how long the last tick may stay the latest while timers are pending. A node dates that tick from when it
+     * applies it, so a node that replays it and then leads sets the timers back by its age. The gap is therefore short
+     * while a follower may still be catching up, and when the next timer has little time left.
+     */
+    private static long keepTimeGap(Term current, long untilDue) {
+        long gap = Math.min(current.tickedAt - current.syncedAt, untilDue) / KEEP_TIME_DIVISOR;
+        return Math.max(KEEP_TIME_MIN_NANOS, Math.min(KEEP_TIME_MAX_NANOS, gap));
     }
 
     private void scheduleTick() {
@@ -121,14 +147,21 @@ final class LeaderDuties {
 
     private void tick(Term current) {
         current.nextTick = null;
-        long seen = client.state().zxid();
+        // The monitor is held, so the state that the tick refers to was applied before this reading of the clock.
         long now = client.scheduler().now();
         if (isCurrent(current) && tickDue(current) <= now) {
             current.ticking = true;
             current.tickedAt = now;
-            byte[] tick = client.state().timers().encode(new Timers.Tick(current.epoch, now + current.offset, seen));
-            propose(tick, (result, failure) -> {
+            current.tickedSinceSync = true;
+            Timers timers = client.state().timers();
+            Timers.Tick tick = timers.nextTick(current.epoch, now + offset, TIMERS_PER_TICK);
+            boolean partial = tick.seen() < client.state().zxid();
+            propose(timers.encode(tick), (result, failure) -> {
                 current.ticking = false;
+                if (partial) {
+                    // The pause lets slower followers keep up, so that their reads do not wait for several ticks.
+                    current.tickedAt = client.scheduler().now();
+                }
                 scheduleTick();
             });
         }
@@ -138,11 +171,15 @@ final class LeaderDuties {
     // ---- Sessions
 
     /**
-     * Suspects a follower that is being synchronised. It may be a new process. Or its state machine may be stalled, and
-     * then it cannot propose until it has caught up, not even to replace a session whose lease has run out.
+     * Ticks for a follower that is being synchronised, and suspects it. It may be a new process. Or its state machine
+     * may be stalled, and then it cannot propose until it has caught up, not even to replace a session whose lease has
+     * run out.
      */
-    void suspect(int peer) {
+    void onFollowerSync(int peer) {
         if (term != null) {
+            term.syncedAt = client.scheduler().now();
+            term.tickedSinceSync = false;
+            scheduleTick();
             term.toSuspect.add(peer);
             // Suspicions wait while the mount is not active, and any number of observers may come and go meanwhile.
             if (term.toSuspect.size() > PENDING_SUSPICIONS_MAX) {

@@ -17,6 +17,8 @@ public final class Timers extends Part<Timers.Tick> {
     private static final long UNSET = -1;
     /** Keeps {@code time + delay} from overflowing. */
     private static final long TIME_MAX = Long.MAX_VALUE / 2;
+    /** The {@code seen} of a tick whose time is behind its leader's clock. No timer is created at this zxid. */
+    private static final long HELD_BACK = 0;
 
     /**
      * Advances cluster time.
@@ -51,6 +53,8 @@ public final class Timers extends Part<Timers.Tick> {
     private final TreeSet<Slot> unstarted = new TreeSet<>(Slot.ORDER);
     /** By deadline. */
     private final TreeSet<Slot> running = new TreeSet<>(Slot.ORDER);
+
+    private boolean heldBack;
 
     Timers(ReplicatedState state) {
         super(state, 0, Codec.records(Tick.class));
@@ -95,6 +99,7 @@ public final class Timers extends Part<Timers.Tick> {
         long time = Math.max(time(), Math.min(tick.time(), TIME_MAX));
         clock.remove(lastTick());
         clock.put(state.zxid(), time);
+        heldBack = tick.seen() == HELD_BACK;
         while (!unstarted.isEmpty() && unstarted.first().position() <= tick.seen()) {
             Key key = unstarted.first().key();
             Timer timer = timers.require(key);
@@ -107,6 +112,37 @@ public final class Timers extends Part<Timers.Tick> {
             state.parts().get(key.part()).onTimer(key.id());
         }
         return true;
+    }
+
+    /**
+     * Returns the tick for a leader whose clock shows this cluster time. The tick starts and fires at most {@code
+     * limit} timers each, unless more were created by one record or have one deadline.
+     */
+    public Tick nextTick(long epoch, long time, int limit) {
+        long fireThrough = cut(running, time, limit);
+        // A timer that started at a time that is held back would fire early.
+        return fireThrough < time
+                ? new Tick(epoch, fireThrough, HELD_BACK)
+                : new Tick(epoch, time, cut(unstarted, state.zxid(), limit));
+    }
+
+    /** Lowers the position until at most {@code limit} slots are at or before it, but not below the first slot. */
+    private static long cut(TreeSet<Slot> slots, long position, int limit) {
+        int count = 0;
+        for (Slot slot : slots) {
+            if (slot.position() > position) {
+                break;
+            }
+            if (++count > limit) {
+                return Math.max(slots.first().position(), slot.position() - 1);
+            }
+        }
+        return position;
+    }
+
+    /** Returns whether the time of the last tick was held back; false after a restore. */
+    public boolean wasHeldBack() {
+        return heldBack;
     }
 
     /** Returns the time of the last tick. */
@@ -137,6 +173,7 @@ public final class Timers extends Part<Timers.Tick> {
 
     @Override
     protected void reindex() {
+        heldBack = false;
         unstarted.clear();
         running.clear();
         timers.rows().forEach(row -> index(row.key(), row.value()));
