@@ -14,6 +14,16 @@ record Comparison(Kind kind, String label, Variant first, Variant second, double
         /** zab against Curator, with one event per repetition. */
         EVENT,
         /** zab with little data against zab with much. */
-        SCALING
+        SCALING,
+        /** The same, with one event per repetition. */
+        SCALING_EVENT
+    }
+
+    Comparison withKind(Kind other) {
+        return new Comparison(other, label, first, second, target);
+    }
+
+    Comparison withTarget(double other) {
+        return new Comparison(kind, label, first, second, other);
     }
 }

@@ -39,8 +39,11 @@ final class Report {
                 Collections.min(ratios),
                 Collections.max(ratios));
         String target = number(comparison.target());
-        if (comparison.kind() == Comparison.Kind.SCALING) {
-            scaling.append(line).append("about ").append(target).append(" |\n");
+        if (comparison.kind() == Comparison.Kind.SCALING || comparison.kind() == Comparison.Kind.SCALING_EVENT) {
+            scaling.append(line)
+                    .append(comparison.target() > 1 ? "at most " : "about ")
+                    .append(target)
+                    .append(" |\n");
         } else {
             speed.append(line).append(target).append(ratio >= comparison.target() ? " | yes |\n" : " | no |\n");
         }
@@ -48,7 +51,7 @@ final class Report {
 
     private static String cells(Comparison.Kind kind, List<Sample> samples) {
         String p50 = number(median(samples, Sample::p50Nanos) / 1e6);
-        if (kind == Comparison.Kind.EVENT) {
+        if (kind == Comparison.Kind.EVENT || kind == Comparison.Kind.SCALING_EVENT) {
             // By nearest rank, the 99th percentile of up to 99 events is the slowest one.
             double[] sorted =
                     samples.stream().mapToDouble(Sample::p99Nanos).sorted().toArray();

@@ -6,6 +6,8 @@ import io.zab.benchmarks.cluster.ZabCluster;
 import io.zab.benchmarks.load.Sample;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.workload.Backlog;
+import io.zab.benchmarks.workload.DueDelays;
+import io.zab.benchmarks.workload.IdleWatches;
 import io.zab.benchmarks.workload.Kills;
 import io.zab.benchmarks.workload.Locks;
 import io.zab.benchmarks.workload.Messages;
@@ -24,7 +26,9 @@ enum Row {
     KILL,
     BACKLOG,
     WORK,
-    MOVES;
+    MOVES,
+    WATCHES,
+    DELAYS;
 
     private static final int KIB = 1024;
 
@@ -70,6 +74,17 @@ enum Row {
                         10_000,
                         (cluster, size, timing) -> WorkItems.replace(cluster, size, 64, timing)));
             case MOVES -> List.of(scaling("Move a work item", "items", 1_000, 10_000, WorkItems::move));
+            case WATCHES ->
+                List.of(scaling(
+                                "Configuration put",
+                                "idle watches per node",
+                                2_000,
+                                20_000,
+                                (cluster, size, timing) -> IdleWatches.measure(cluster, size, 256, KIB, timing))
+                        .withTarget(1.5));
+            case DELAYS ->
+                List.of(scaling("Slowest read", "delays due together", 40_000, 400_000, DueDelays::measure)
+                        .withKind(Comparison.Kind.SCALING_EVENT));
         };
     }
 

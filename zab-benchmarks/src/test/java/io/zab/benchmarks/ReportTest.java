@@ -31,6 +31,16 @@ class ReportTest {
     }
 
     @Test
+    void comparesTheSlowestReadsOfTwoSizesWithoutARate() {
+        report.add(
+                Row.DELAYS.comparisons().get(0), List.of(Sample.once(100_000_000)), List.of(Sample.once(200_000_000)));
+
+        assertThat(report.markdown())
+                .contains("| - | 100 | 100 | - | 200 | 200 | 2.00 (2.00 to 2.00) | about 1 |")
+                .doesNotContain("Curator");
+    }
+
+    @Test
     void costRatioExceedsOneIfTheLargeSizeIsSlower() {
         report.add(
                 Row.BACKLOG.comparisons().get(0),
