@@ -32,7 +32,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 class RestoredRecipesTest {
     private static final Duration LONG = Duration.ofHours(1);
-    private static final Duration SHORTEST_LEASE = Duration.ofSeconds(2);
+    /** Outlasts a two-second stall of the machine. The restored clusters wait for it to run out. */
+    private static final Duration SHORT_LEASE = Duration.ofSeconds(4);
     /** Ahead of the clock, so that the restore does not wait. */
     private static final long EPOCH_ABOVE = 1L << 27;
 
@@ -147,7 +148,7 @@ class RestoredRecipesTest {
         Path file = root.resolve("backup");
         Zxid zxid;
         Zxid highest;
-        try (TestCluster<Coordination> old = start("old", SHORTEST_LEASE)) {
+        try (TestCluster<Coordination> old = start("old", SHORT_LEASE)) {
             Coordination zab = old.get(1);
             fill(zab);
             takeEverything(zab);

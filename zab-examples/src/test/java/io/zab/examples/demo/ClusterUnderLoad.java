@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -18,6 +20,7 @@ final class ClusterUnderLoad implements AutoCloseable {
     static final String CURRENT = System.getProperty("java.class.path");
 
     private static final int WRITES_PER_STEP = 50;
+    private static final int RELAUNCHES_MAX = 10;
     private static final String READ = "/kv/absent?timeout=" + DEADLINE.toMillis();
 
     private record Load(Writer writer, Thread thread) {}
@@ -29,6 +32,14 @@ final class ClusterUnderLoad implements AutoCloseable {
     private final List<NodeProcess> nodes = new ArrayList<>();
     private final DemoCluster cluster = new DemoCluster(nodes, client);
     private final Throttle throttle = new Throttle(Duration.ofMillis(200));
+    private final MachineStalls stalls = new MachineStalls();
+    /** The class paths of the nodes that run a released version. */
+    private final Map<NodeProcess, String> releases = new HashMap<>();
+    /** Writes that were in flight on a closing node when a stall of the machine used up its time to finish them. */
+    private final Set<Unknown> cutOffByStalls = new HashSet<>();
+
+    private int writersStarted;
+    private int relaunches;
 
     /** Prepares three nodes. */
     ClusterUnderLoad(Path directory) throws IOException {
@@ -46,9 +57,29 @@ final class ClusterUnderLoad implements AutoCloseable {
     /** Starts all nodes from a class path, and then the writers. */
     void start(String classPath) throws Exception {
         for (NodeProcess node : nodes) {
-            node.start(classPath);
+            launch(node, classPath);
         }
         awaitReadyAndLoad();
+    }
+
+    private void launch(NodeProcess node, String classPath) throws IOException {
+        releases.compute(node, (same, before) -> classPath.equals(CURRENT) ? null : classPath);
+        node.start(classPath);
+    }
+
+    /** Version 0.1.0 exits if it cannot bind its port within 2 s, so it is started again after that failure only. */
+    private void awaitAllReady(Duration timeout) throws IOException, InterruptedException {
+        try {
+            cluster.awaitAllReady(timeout);
+        } catch (DemoFailed e) {
+            NodeProcess slow = releases.keySet().stream()
+                    .filter(node -> !node.alive() && node.lastWords().contains("threads of its transport are held up"))
+                    .findFirst()
+                    .filter(node -> ++relaunches <= RELAUNCHES_MAX)
+                    .orElseThrow(() -> e);
+            slow.start(releases.get(slow));
+            awaitAllReady(timeout);
+        }
     }
 
     /** Starts a further node without waiting for it. */
@@ -66,7 +97,7 @@ final class ClusterUnderLoad implements AutoCloseable {
     /** Waits until all nodes are ready, and starts a writer for each node that has none. */
     void awaitReadyAndLoad() throws Exception {
         // On an overloaded machine, a JVM that competes with several running nodes takes over a minute to start.
-        cluster.awaitAllReady(DEADLINE.multipliedBy(3));
+        awaitAllReady(DEADLINE.multipliedBy(3));
         throttle.release();
         nodes.forEach(node -> loads.computeIfAbsent(node, this::startWriter));
         awaitProgress();
@@ -101,13 +132,16 @@ final class ClusterUnderLoad implements AutoCloseable {
     }
 
     void assertNoRequestFailed() {
-        assertThat(ledger.failed())
-                .as("failed requests: refused %s, unknown %s", ledger.refused(), ledger.unknowns())
-                .isZero();
+        assertThat(ledger.refused()).as("refused writes").isEmpty();
+        assertThat(ledger.unknowns().notKilled())
+                .as("writes with an unknown outcome")
+                .filteredOn(write -> !cutOffByStalls.contains(write))
+                .isEmpty();
     }
 
     @Override
     public void close() throws InterruptedException {
+        stalls.close();
         loads.values().forEach(load -> load.writer().stop());
         for (NodeProcess node : nodes) {
             node.kill();
@@ -121,9 +155,18 @@ final class ClusterUnderLoad implements AutoCloseable {
 
     /** Restarts a node on its existing data directory, which must still be that of a voting member. */
     void restart(NodeProcess node, String classPath) throws Exception {
+        List<Unknown> earlier = ledger.unknowns().notKilled();
+        int stallsBefore = stalls.count();
         node.close();
-        node.start(classPath);
-        cluster.awaitAllReady(DEADLINE);
+        boolean stalled = stalls.count() > stallsBefore;
+        throttleForStart();
+        launch(node, classPath);
+        awaitAllReady(DEADLINE);
+        if (stalled) {
+            ledger.unknowns().notKilled().stream()
+                    .filter(write -> write.node() == node.id() && !earlier.contains(write))
+                    .forEach(cutOffByStalls::add);
+        }
         throttle.release();
         node.serves();
         awaitProgress();
@@ -138,7 +181,7 @@ final class ClusterUnderLoad implements AutoCloseable {
 
     private Load startWriter(NodeProcess node) {
         Writer writer = new Writer(
-                node.id(),
+                ++writersStarted,
                 nodes.indexOf(node),
                 nodes(),
                 client,

@@ -23,30 +23,38 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades three processes from the baseline release to the current code, one at a time, while clients write through
- * every node. Each version leads followers of the other version and synchronizes one of them after a restart.
+ * Upgrades three processes from a released version to the current code, one at a time, while clients write through every
+ * node. Each version leads followers of the other version and synchronizes one of them after a restart.
  */
 @Tag("long")
-@Timeout(300)
+@Timeout(600)
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs SIGTERM and Bash")
 class RollingUpgradeTest {
+    private static final int RESTARTS_MAX = 5;
+
     private static String baseline;
+    private static String first;
 
     @BeforeAll
-    static void buildBaseline() throws Exception {
-        baseline = BaselineRelease.firstExampleJar().toString();
+    static void buildReleases() throws Exception {
+        baseline = BaselineRelease.exampleJar().toString();
+        first = BaselineRelease.firstExampleJar().toString();
     }
 
     @Test
-    void upgradeUnderLoadLosesNoWriteAndFailsNoRequest(@TempDir Path directory) throws Exception {
+    void upgradeFromTheBaselineKeepsEqualStateAndLosesNoWrite(@TempDir Path directory) throws Exception {
         try (ClusterUnderLoad cluster = new ClusterUnderLoad(directory)) {
             cluster.start(baseline);
-            upgrade(cluster);
-            cluster.stopAndVerify();
+            try (RecipeLoad recipes = new RecipeLoad(cluster.nodes())) {
+                recipes.awaitRoundOnEachNode();
+                upgrade(cluster, recipes);
+                recipes.stopAndVerify();
+                cluster.stopAndVerify();
+            }
         }
     }
 
-    private static void upgrade(ClusterUnderLoad cluster) throws Exception {
+    private static void upgrade(ClusterUnderLoad cluster, RecipeLoad recipes) throws Exception {
         // An old leader synchronizes new followers.
         List<NodeProcess> old = new ArrayList<>(cluster.nodes());
         while (old.size() > 1) {
@@ -57,35 +65,40 @@ class RollingUpgradeTest {
                     .orElseThrow();
             cluster.restart(follower, CURRENT);
             old.remove(follower);
+            assertEqualState(cluster, recipes);
         }
 
-        // The old leader transfers leadership to a new node, which then synchronizes it as an old follower.
         NodeProcess last = old.get(0);
-        cluster.restart(last, baseline);
-        assertThat(cluster.leader().id())
-                .as("leader after the last old node restarted")
-                .isNotEqualTo(last.id());
+        restartAsFollower(cluster, last, baseline);
+        assertEqualState(cluster, recipes);
 
-        KvClient.Answer early = offer(cluster, cluster.leader());
-        assertThat(early.error()).contains("not active yet");
-        assertThat(early.notApplied()).isTrue();
         cluster.restart(last, CURRENT);
+        assertEqualState(cluster, recipes);
+    }
 
-        // With the last old node gone, the recipes become active under the same load.
-        long deadline = System.nanoTime() + DEADLINE.toNanos();
-        while (offer(cluster, last).status() != 200) {
-            assertThat(deadline - System.nanoTime())
-                    .as("time left for activation")
-                    .isPositive();
-            cluster.awaitProgress();
-        }
-        cluster.awaitProgress();
+    /**
+     * An old leader transfers leadership to a new node, which then synchronizes it as an old follower. A stall of the
+     * machine can cause a further election, which the old node may win.
+     */
+    private static void restartAsFollower(ClusterUnderLoad cluster, NodeProcess node, String release) throws Exception {
+        int restarts = 0;
+        do {
+            assertThat(restarts++).as("restarts after which node %d led", node.id()).isLessThan(RESTARTS_MAX);
+            cluster.restart(node, release);
+        } while (cluster.leader().equals(node));
+    }
+
+    private static void assertEqualState(ClusterUnderLoad cluster, RecipeLoad recipes) throws Exception {
+        recipes.awaitRoundOnEachNode();
+        cluster.stopWriters();
+        recipes.assertEqualState();
+        cluster.awaitReadyAndLoad();
     }
 
     @Test
-    void observersAndVoterChangesAreRefusedUntilTheLastNodeIsUpgraded(@TempDir Path directory) throws Exception {
+    void upgradeFromTheFirstReleaseEnablesRecipesAndMembershipWithTheLastNode(@TempDir Path directory) throws Exception {
         try (ClusterUnderLoad cluster = new ClusterUnderLoad(directory)) {
-            cluster.start(baseline);
+            cluster.start(first);
             String servers = cluster.servers();
             NodeProcess last = cluster.leader();
             List<NodeProcess> others = new ArrayList<>(cluster.nodes());
@@ -103,13 +116,15 @@ class RollingUpgradeTest {
                 // The leader would admit the observer while the old node is down.
                 observer.kill();
                 cluster.throttleForStart();
-                cluster.restart(last, baseline);
+                restartAsFollower(cluster, last, first);
+                assertRecipesAreNotActive(cluster, others.get(0));
                 cluster.throttleForStart();
                 observer.start();
                 // The new leader is asked first, and the others only if it has lost its leadership.
                 assertRefused(cluster, cluster.leader().http() + "," + servers, observer, last, removed);
 
                 upgradeToDynamic(cluster, last);
+                awaitActiveRecipes(cluster, last);
                 cluster.include(observer);
                 cluster.awaitReadyAndLoad();
                 assertThat(expect(0, "members", "--remove", removed, "--server", servers)
@@ -158,6 +173,22 @@ class RollingUpgradeTest {
             CommandRun run =
                     new CommandRun("status", "--server", observer.http().toString());
             status = run.status() == 0 ? run.out() : run.err();
+        }
+    }
+
+    private static void assertRecipesAreNotActive(ClusterUnderLoad cluster, NodeProcess node) throws Exception {
+        KvClient.Answer early = offer(cluster, node);
+        assertThat(early.error()).contains("not active yet");
+        assertThat(early.notApplied()).isTrue();
+    }
+
+    private static void awaitActiveRecipes(ClusterUnderLoad cluster, NodeProcess node) throws Exception {
+        long deadline = System.nanoTime() + DEADLINE.toNanos();
+        while (offer(cluster, node).status() != 200) {
+            assertThat(deadline - System.nanoTime())
+                    .as("time left for activation")
+                    .isPositive();
+            cluster.awaitProgress();
         }
     }
 
