@@ -165,7 +165,9 @@ final class RecipeLoad implements AutoCloseable {
 
         NodeProcess node = nodes.get(0);
         for (String key : keys) {
-            assertThat(call(node, "GET", "/config/keys/" + key + "?timeout=" + DEADLINE.toMillis(), "").get("value")).isEqualTo(key);
+            assertThat(call(node, "GET", "/config/keys/" + key + "?timeout=" + DEADLINE.toMillis(), "")
+                            .get("value"))
+                    .isEqualTo(key);
         }
         long deadline = System.nanoTime() + DEADLINE.toNanos();
         while (!delivered.containsAll(offered) && deadline - System.nanoTime() > 0) {
@@ -175,7 +177,9 @@ final class RecipeLoad implements AutoCloseable {
                 lastFailure = e.toString();
             }
         }
-        assertThat(delivered).as("delivered messages; last failure: %s", lastFailure).containsAll(offered);
+        assertThat(delivered)
+                .as("delivered messages; last failure: %s", lastFailure)
+                .containsAll(offered);
     }
 
     @Override

@@ -83,7 +83,9 @@ class RollingUpgradeTest {
     private static void restartAsFollower(ClusterUnderLoad cluster, NodeProcess node, String release) throws Exception {
         int restarts = 0;
         do {
-            assertThat(restarts++).as("restarts after which node %d led", node.id()).isLessThan(RESTARTS_MAX);
+            assertThat(restarts++)
+                    .as("restarts after which node %d led", node.id())
+                    .isLessThan(RESTARTS_MAX);
             cluster.restart(node, release);
         } while (cluster.leader().equals(node));
     }
@@ -96,7 +98,8 @@ class RollingUpgradeTest {
     }
 
     @Test
-    void upgradeFromTheFirstReleaseEnablesRecipesAndMembershipWithTheLastNode(@TempDir Path directory) throws Exception {
+    void upgradeFromTheFirstReleaseEnablesRecipesAndMembershipWithTheLastNode(@TempDir Path directory)
+            throws Exception {
         try (ClusterUnderLoad cluster = new ClusterUnderLoad(directory)) {
             cluster.start(first);
             String servers = cluster.servers();

@@ -113,7 +113,7 @@ public final class RecipeFixtureWriter {
         jobs.offer("dead").join();
         jobs.take(LONG, LONG).join().orElseThrow().nack(Duration.ZERO).join();
         jobs.offer("leased").join();
-        jobs.take(LONG, LONG).join().orElseThrow();
+        require(jobs.take(LONG, LONG).join().isPresent(), "No message was delivered");
         jobs.offer("delayed", 9, LONG).join();
         jobs.offer("ordinary").join();
         jobs.offer("urgent", 5, Duration.ZERO).join();
@@ -168,7 +168,7 @@ public final class RecipeFixtureWriter {
 
         WorkQueue<String> jobs = RecipeFixture.expiringJobs(cluster.get(1));
         jobs.offer("leased").join();
-        jobs.take(SHORT, LONG).join().orElseThrow();
+        require(jobs.take(SHORT, LONG).join().isPresent(), "No message was delivered");
         jobs.offer("delayed", 0, SHORT).join();
     }
 

@@ -3,6 +3,7 @@ package io.zab.spring.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.net.URL;
@@ -11,16 +12,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.FilteredClassLoader;
 
 /**
- * Checks what japicmp does not: the components of public records.
+ * Checks what japicmp does not: the components of public records, and the visibility of fields.
  *
  * <p>japicmp accepts a new component if the old constructor is kept, and it accepts swapping two components of the same
  * type. Both break record patterns in application code. The test is in this module because it has every library on its
@@ -29,8 +31,11 @@ import org.springframework.boot.test.context.FilteredClassLoader;
 class RecordCompatibilityTest {
     private static final Path STUBS = Path.of("../compatibility/api");
 
-    @Test
-    void publicRecordsKeepTheirComponents() throws Exception {
+    private static URLClassLoader stubs;
+    private static final List<Class<?>> RELEASED = new ArrayList<>();
+
+    @BeforeAll
+    static void loadStubs() throws Exception {
         List<URL> jars = new ArrayList<>();
         List<String> names = new ArrayList<>();
         try (Stream<Path> files = Files.list(STUBS)) {
@@ -39,27 +44,46 @@ class RecordCompatibilityTest {
                 names.addAll(classNames(jar));
             }
         }
-        Map<String, List<String>> baseline = new TreeMap<>();
-        Map<String, List<String>> current = new TreeMap<>();
-        try (FilteredClassLoader dependencies = new FilteredClassLoader("io.zab");
-                URLClassLoader stubs = new URLClassLoader(jars.toArray(URL[]::new), dependencies)) {
-            for (String name : names) {
-                Class<?> old = Class.forName(name, false, stubs);
-                assertThat(old.getClassLoader()).as("loader of %s", name).isSameAs(stubs);
-                if (old.isRecord() && Modifier.isPublic(old.getModifiers())) {
-                    baseline.put(name, components(old));
-                    current.put(
-                            name,
-                            components(Class.forName(name, false, getClass().getClassLoader())));
-                }
+        stubs = new URLClassLoader(jars.toArray(URL[]::new), new FilteredClassLoader("io.zab"));
+        for (String name : names) {
+            Class<?> old = Class.forName(name, false, stubs);
+            assertThat(old.getClassLoader()).as("loader of %s", name).isSameAs(stubs);
+            if (Modifier.isPublic(old.getModifiers())) {
+                RELEASED.add(old);
             }
         }
+    }
 
-        assertThat(baseline)
+    @AfterAll
+    static void closeStubs() throws IOException {
+        stubs.close();
+    }
+
+    @Test
+    void publicRecordsKeepTheirComponents() {
+        assertThat(RELEASED).filteredOn(Class::isRecord).isNotEmpty().allSatisfy((ThrowingConsumer<Class<?>>)
+                old -> assertThat(components(current(old)))
+                        .as("components of %s", old.getName())
+                        .isEqualTo(components(old)));
+    }
+
+    /** japicmp accepts a constant that becomes package-private. */
+    @Test
+    void publicFieldsStayPublic() {
+        assertThat(RELEASED)
+                .filteredOn(old -> !publicFields(old).isEmpty())
                 .isNotEmpty()
-                .allSatisfy((name, components) -> assertThat(current.get(name))
-                        .as("components of %s", name)
-                        .isEqualTo(components));
+                .allSatisfy((ThrowingConsumer<Class<?>>) old -> assertThat(publicFields(current(old)))
+                        .as("public fields of %s", old.getName())
+                        .containsAll(publicFields(old)));
+    }
+
+    private static Class<?> current(Class<?> old) throws ClassNotFoundException {
+        return Class.forName(old.getName(), false, RecordCompatibilityTest.class.getClassLoader());
+    }
+
+    private static List<String> publicFields(Class<?> type) {
+        return Stream.of(type.getFields()).map(Field::getName).toList();
     }
 
     private static List<String> classNames(Path jar) throws IOException {
