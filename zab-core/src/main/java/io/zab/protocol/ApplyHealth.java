@@ -39,10 +39,10 @@ final class ApplyHealth {
         int before = priority;
         stalledNanos = nanos;
         if (nanos >= limit) {
-            lastStalledAt = context.now;
+            lastStalledAt = context.protocolNanos;
             priority = BLOCKED;
         } else if (priority <= RECOVERED) {
-            priority = context.now - lastStalledAt < COOL_DOWN * limit ? RECOVERED : configuredPriority();
+            priority = context.protocolNanos - lastStalledAt < COOL_DOWN * limit ? RECOVERED : configuredPriority();
         }
         return priority != before;
     }

@@ -14,7 +14,7 @@ import java.util.Set;
  */
 final class Broadcast {
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final LeaderBatcher batcher;
     private final ReadRounds reads;
     private final LeaderTransfer leaderTransfer;
@@ -24,15 +24,15 @@ final class Broadcast {
     private final long epoch;
     private long quorumCheckedAt;
 
-    Broadcast(PeerContext context, LeaderSessions sessions, LeaderReplication replication, long epoch) {
+    Broadcast(PeerContext context, Followers followers, LeaderReplication replication, long epoch) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
         this.epoch = epoch;
-        batcher = new LeaderBatcher(context, sessions);
-        reads = new ReadRounds(context, sessions, replication, epoch);
-        promotion = new LearnerPromotion(context, sessions, epoch);
-        leaderTransfer = new LeaderTransfer(context, sessions, epoch);
-        changes = new LeaderChanges(context, sessions, replication, leaderTransfer);
+        batcher = new LeaderBatcher(context, followers);
+        reads = new ReadRounds(context, followers, replication, epoch);
+        promotion = new LearnerPromotion(context, followers, epoch);
+        leaderTransfer = new LeaderTransfer(context, followers, epoch);
+        changes = new LeaderChanges(context, followers, replication, leaderTransfer);
         removal = new LeaderRemoval(context, leaderTransfer);
     }
 
@@ -47,9 +47,9 @@ final class Broadcast {
     /** Starts the phase. A quorum holds the epoch record, and the bootstrap seal, if any, has been appended. */
     void begin() {
         Zxid epochRecord = Zxid.of(epoch, 0);
-        context.submissions.openSession(epochRecord, sessions.own().credit);
+        context.submissions.openSession(epochRecord, followers.own().credit);
         context.submissions.onApplied(context.feed.applied(), context.ownEntry);
-        sessions.all().forEach(this::maybeUpToDate);
+        followers.all().forEach(this::maybeUpToDate);
     }
 
     /** Called when the leader steps down. */
@@ -68,13 +68,13 @@ final class Broadcast {
         try {
             forward.requests().check(session.peer.value());
         } catch (MalformedBatchException e) {
-            sessions.end(session, Message.Rejection.PROTOCOL_VIOLATION, String.valueOf(e.getMessage()));
+            followers.end(session, Message.Rejection.PROTOCOL_VIOLATION, String.valueOf(e.getMessage()));
             return Transition.STAY;
         }
         session.forwardedBytes += forward.requests().lengthBytes();
         if (session.forwardedBytes > session.credit && !session.forwarded.isEmpty()) {
             // Credit bounds this queue. A request larger than the whole credit is allowed only if the queue is empty.
-            sessions.end(
+            followers.end(
                     session,
                     Message.Rejection.PROTOCOL_VIOLATION,
                     session.forwardedBytes + " bytes of forwarded requests exceed the credit of " + session.credit);
@@ -90,7 +90,7 @@ final class Broadcast {
         propose();
         long question = context.barriers.startRequest();
         if (question != 0) {
-            reads.addRequest(sessions.own(), question);
+            reads.addRequest(followers.own(), question);
         }
         reads.begin();
     }
@@ -103,14 +103,14 @@ final class Broadcast {
         promotion.advance();
         Batch batch;
         while ((batch = batcher.takeBatch(context.wallMillis)) != null) {
-            propose(context, sessions, batch);
+            propose(context, followers, batch);
         }
     }
 
     /** Appends a batch. The leader acknowledges it to itself once it is durable, like any follower. */
-    static void propose(PeerContext context, LeaderSessions sessions, Batch batch) {
-        context.history.append(batch, context.now);
-        context.sendOnceDurable(context.self, new Message.Ack(sessions.own().session, batch.epoch(), batch.last()));
+    static void propose(PeerContext context, Followers followers, Batch batch) {
+        context.history.append(batch, context.protocolNanos);
+        context.sendOnceDurable(context.self, new Message.Ack(followers.own().session, batch.epoch(), batch.last()));
     }
 
     // ---- reads
@@ -127,7 +127,7 @@ final class Broadcast {
     // ---- commit
 
     void onAcknowledged(FollowerProgress session) {
-        if (session.match.isAfter(context.history.committed()) && !sessions.isObserver(session)) {
+        if (session.match.isAfter(context.history.committed()) && !followers.isObserver(session)) {
             tryCommit();
         }
         maybeUpToDate(session);
@@ -139,15 +139,15 @@ final class Broadcast {
      */
     private void tryCommit() {
         long membershipVersion = context.history.membershipVersion();
-        Zxid held = sessions.heldByQuorum();
+        Zxid held = followers.heldByQuorum();
         while (held.epoch() == epoch && held.isAfter(context.history.committed())) {
-            if (sessions.own().match.isBefore(held)) {
+            if (followers.own().match.isBefore(held)) {
                 context.effects.mark(Mark.COMMIT_WITHOUT_OWN_DISK);
             }
             context.history.learnCommit(held);
             batcher.onCommitted(held);
             // Committing a configuration can change the voting members, so recompute (rule B5).
-            held = sessions.heldByQuorum();
+            held = followers.heldByQuorum();
         }
         if (context.history.membershipVersion() != membershipVersion) {
             // If this leader is now the only voter, no further heartbeat reply would complete the read round.
@@ -157,9 +157,9 @@ final class Broadcast {
 
     private void maybeUpToDate(FollowerProgress session) {
         boolean holdsEpoch = !session.match.isBefore(Zxid.of(epoch, 0));
-        if (!session.upToDate && holdsEpoch && session != sessions.own()) {
+        if (!session.upToDate && holdsEpoch && session != followers.own()) {
             session.upToDate = true;
-            if (!sessions.counts(session)) {
+            if (!followers.isVoter(session)) {
                 context.effects.mark(Mark.LEARNER_SYNCED);
             }
             // The resend barrier is the log end, not the commit point, because uncommitted records may include requests
@@ -202,13 +202,13 @@ final class Broadcast {
             return handedOver;
         }
         // Rounds can run once per message, so check the quorum at most ten times per heartbeat interval.
-        if (context.now - quorumCheckedAt
+        if (context.protocolNanos - quorumCheckedAt
                 < context.settings.timings().heartbeat().toNanos() / 10) {
             return Transition.STAY;
         }
-        quorumCheckedAt = context.now;
+        quorumCheckedAt = context.protocolNanos;
         Set<PeerId> heard =
-                sessions.heardWithin(context.settings.timings().leaderTimeout().toNanos());
+                followers.heardWithin(context.settings.timings().leaderTimeout().toNanos());
         if (context.membership().isQuorum(heard)) {
             return Transition.STAY;
         }

@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChangeGuards {
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final ChangeRequest request;
     /** The commit point when the request arrived. */
     private final Zxid committed;
     /** The first heartbeat after the request arrived. A peer that answers it was alive at that time. */
     private final long heartbeat;
 
-    ChangeGuards(PeerContext context, LeaderSessions sessions, ChangeRequest request, long heartbeat) {
+    ChangeGuards(PeerContext context, Followers followers, ChangeRequest request, long heartbeat) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
         this.request = request;
         this.committed = context.history.committed();
         this.heartbeat = heartbeat;
@@ -42,8 +42,8 @@ final class ChangeGuards {
     /** Whether a quorum has confirmed, since the request arrived, that no later leader exists. */
     boolean isLeadershipConfirmed() {
         TreeSet<PeerId> answered = new TreeSet<>();
-        for (FollowerProgress session : sessions.all()) {
-            if (sessions.counts(session) && (session == sessions.own() || session.heartbeatAnswered >= heartbeat)) {
+        for (FollowerProgress session : followers.all()) {
+            if (followers.isVoter(session) && (session == followers.own() || session.heartbeatAnswered >= heartbeat)) {
                 answered.add(session.peer);
             }
         }
@@ -110,7 +110,8 @@ final class ChangeGuards {
 
     private @Nullable String unreachableReason(PeerId peer) {
         Links.Link link = context.links.to(peer);
-        if (peer.equals(context.self) || link != null && context.links.isConnectedBothWays(link, context.now)) {
+        if (peer.equals(context.self)
+                || link != null && context.links.isConnectedBothWays(link, context.protocolNanos)) {
             return null;
         }
         return "peer " + peer + (link == null ? " is not connected" : " does not respond");
@@ -136,7 +137,7 @@ final class ChangeGuards {
             return "peer " + peer + " is not connected. Start it with dynamicMembership() and with " + after
                     + " in peers(...), and repeat the request";
         }
-        FollowerProgress session = sessions.of(peer);
+        FollowerProgress session = followers.of(peer);
         String unfit = unfitReason(peer, session);
         if (unfit == null && session != null && session.match.isBefore(committed)) {
             unfit = "peer " + peer + " holds the log only up to " + session.match + " of " + committed;
@@ -147,8 +148,8 @@ final class ChangeGuards {
     }
 
     private @Nullable String voterUnfitReason(PeerId peer) {
-        FollowerProgress session = sessions.of(peer);
-        return session != null && !sessions.counts(session)
+        FollowerProgress session = followers.of(peer);
+        return session != null && !followers.isVoter(session)
                 ? "the new data directory of peer " + peer + " is not registered yet"
                 : unfitReason(peer, session);
     }
@@ -157,10 +158,10 @@ final class ChangeGuards {
         if (session == null) {
             return "peer " + peer + " does not follow this leader";
         }
-        if (session == sessions.own()) {
-            return sessions.slowDiskReason(peer, context.diskWaitNanos());
+        if (session == followers.own()) {
+            return followers.slowDiskReason(peer, context.diskWaitNanos());
         }
-        String unfit = sessions.unfitReason(session);
+        String unfit = followers.unfitReason(session);
         return unfit == null && session.heartbeatAnswered < heartbeat
                 ? "peer " + peer + " has not responded since the request arrived"
                 : unfit;

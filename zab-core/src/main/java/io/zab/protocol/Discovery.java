@@ -46,7 +46,7 @@ final class Discovery {
     }
 
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final LeaderRollbackCheck rollbackCheck;
     private final LeaderCommitCheck commitCheck;
     private final TreeMap<PeerId, Acked> acked = new TreeMap<>();
@@ -60,15 +60,15 @@ final class Discovery {
     private long checkedVersion;
     private @Nullable Adoption adoption;
 
-    Discovery(PeerContext context, LeaderSessions sessions, LeaderRollbackCheck rollbackCheck) {
+    Discovery(PeerContext context, Followers followers, LeaderRollbackCheck rollbackCheck) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
         this.rollbackCheck = rollbackCheck;
-        commitCheck = new LeaderCommitCheck(context, sessions, rollbackCheck);
+        commitCheck = new LeaderCommitCheck(context, followers, rollbackCheck);
     }
 
     void begin() {
-        progressAt = context.now;
+        progressAt = context.protocolNanos;
         maybeChooseEpoch();
     }
 
@@ -105,11 +105,11 @@ final class Discovery {
     private void maybeChooseEpoch() {
         TreeSet<PeerId> introduced = new TreeSet<>();
         long highest = Math.max(context.promise().epoch(), context.election.highestAcceptedEpoch());
-        for (FollowerProgress session : sessions.all()) {
+        for (FollowerProgress session : followers.all()) {
             // Never reuse an epoch if any peer, even a learner, has records of it or accepted it from this peer (rule
             // B10).
             highest = Math.max(highest, session.reportedEnd.epoch());
-            boolean counts = sessions.countsInDiscovery(session);
+            boolean counts = followers.countsInDiscovery(session);
             if (counts || context.self.equals(session.promise.leader())) {
                 highest = Math.max(highest, session.promise.epoch());
             }
@@ -126,15 +126,15 @@ final class Discovery {
             context.effects.mark(Mark.EPOCH_ABOVE_A_PROMISE_SEEN);
         }
         epoch = highest + 1;
-        progressAt = context.now;
+        progressAt = context.protocolNanos;
         context.reportStep(FailoverStep.Kind.EPOCH_CHOSEN, null, epoch, context.history.last(), "");
         // The leader accepts the epoch first. The durable gate holds the offers until that is on disk (ZOOKEEPER-1291).
         context.savePromise(new Promise(epoch, context.self));
         context.sendOnceDurable(
                 context.self,
                 new Message.AckEpoch(
-                        sessions.own().session, epoch, context.history.range(), context.history.committedPlace()));
-        sessions.copy().forEach(this::offer);
+                        followers.own().session, epoch, context.history.range(), context.history.committedPlace()));
+        followers.copy().forEach(this::offer);
     }
 
     /** Whether this leader has offered its epoch to that directory. */
@@ -143,7 +143,7 @@ final class Discovery {
     }
 
     private void offer(FollowerProgress session) {
-        if (session == sessions.own() || session.epochOffered) {
+        if (session == followers.own() || session.epochOffered) {
             return;
         }
         if (session.promise.epoch() < epoch || !offered.containsKey(session.storage)) {
@@ -160,9 +160,9 @@ final class Discovery {
         FollowerProgress unpromised = offered.get(session.storage);
         Acked promise = new Acked(session, ack, unpromised == null ? session : unpromised);
         if (acked.put(session.peer, promise) == null) {
-            progressAt = context.now;
+            progressAt = context.protocolNanos;
         }
-        if (session != sessions.own()) {
+        if (session != followers.own()) {
             context.rollbackTracker.recordState(
                     session.peer, session.storage, ack.epoch(), ack.range().last());
         }
@@ -203,10 +203,10 @@ final class Discovery {
             rejected.remove(each.peer());
             return;
         }
-        String reason = sessions.historyConflictReason(each.session, impossible);
+        String reason = followers.historyConflictReason(each.session, impossible);
         rejected.put(each.peer(), reason);
-        if (sessions.has(each.session)) {
-            sessions.end(each.session, Message.Rejection.FOREIGN_HISTORY, reason);
+        if (followers.has(each.session)) {
+            followers.end(each.session, Message.Rejection.FOREIGN_HISTORY, reason);
         }
     }
 
@@ -249,7 +249,7 @@ final class Discovery {
     }
 
     private boolean isVoter(Acked ack) {
-        return sessions.countsInDiscovery(ack.session)
+        return followers.countsInDiscovery(ack.session)
                 && !rollbackCheck.isRolledBack(ack.session)
                 && !rejected.containsKey(ack.peer());
     }
@@ -296,7 +296,7 @@ final class Discovery {
             }
             return next;
         }
-        FollowerProgress source = sessions.of(better.peer());
+        FollowerProgress source = followers.of(better.peer());
         if (source == null) {
             return Transition.look(
                     context, Reason.FOLLOWER_AHEAD, "peer " + better.peer() + " has a newer history but disconnected");
@@ -366,7 +366,7 @@ final class Discovery {
     Transition onAdopted(Message message) {
         Adoption current = adoption;
         String violation = current == null ? "history that was not requested" : current.on(message);
-        progressAt = context.now;
+        progressAt = context.protocolNanos;
         return violation == null
                 ? Transition.STAY
                 : Transition.look(
@@ -377,7 +377,7 @@ final class Discovery {
 
     /** Steps down if the session of the adoption source has ended. */
     Transition checkAdoption() {
-        if (adoption == null || sessions.has(adoption.source)) {
+        if (adoption == null || followers.has(adoption.source)) {
             return Transition.STAY;
         }
         context.effects.mark(Mark.ADOPTION_SOURCE_LEFT);
@@ -388,7 +388,7 @@ final class Discovery {
     }
 
     Transition checkTimeout() {
-        if (context.now - progressAt
+        if (context.protocolNanos - progressAt
                 <= context.election.scaledNanos(context.settings.timings().discoveryTimeout())) {
             return Transition.STAY;
         }
@@ -416,11 +416,11 @@ final class Discovery {
                     + ", is still being transferred";
         }
         if (epoch == 0) {
-            return "only " + sessions.peers() + " have joined; choosing an epoch needs a quorum of voting members";
+            return "only " + followers.peers() + " have joined; choosing an epoch needs a quorum of voting members";
         }
         TreeSet<PeerId> counting = new TreeSet<>();
         acked.values().stream().filter(this::isVoter).forEach(each -> counting.add(each.peer()));
-        TreeSet<PeerId> silent = new TreeSet<>(sessions.peers());
+        TreeSet<PeerId> silent = new TreeSet<>(followers.peers());
         silent.removeAll(acked.keySet());
         return "epoch " + epoch + " has been accepted by " + counting
                 + (silent.isEmpty() ? "" : "; " + silent + " have joined but not accepted it")

@@ -50,16 +50,16 @@ public interface Effects {
      * Reports that a request was assigned a sequence number. Its record is identified by this peer's id,
      * {@code incarnation} and {@code sequence}.
      */
-    void numbered(Request request, Zxid incarnation, long sequence);
+    void numbered(WriteRequest request, Zxid incarnation, long sequence);
 
     /** Completes a request that this peer has not applied. Does nothing if applying it has already completed it. */
-    void settle(Request request, Outcome outcome);
+    void settle(WriteRequest request, Outcome outcome);
 
     /**
      * Completes a {@link Peer#transfer}. If {@code reason} is null, the target is now the leader. Otherwise the
      * transfer failed and {@code reason} is the reason, worded as a clause.
      */
-    void transferred(Transfer transfer, @Nullable String reason);
+    void transferred(TransferRequest transfer, @Nullable String reason);
 
     /** Completes a {@link Peer#change}. A driver that requests changes must override this. */
     default void changed(ChangeRequest request, ChangeOutcome outcome) {}
@@ -68,10 +68,10 @@ public interface Effects {
      * Allows a read to run between two transactions once the application has applied {@code point}. Call
      * {@link Peer#barriersDone} afterwards, even if the read was skipped because it was no longer needed.
      */
-    void barrierReached(Barrier barrier, Zxid point);
+    void barrierReached(ReadRequest barrier, Zxid point);
 
     /** Fails a read. Does nothing if the read has already run. */
-    void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase);
+    void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase);
 
     /** Reports a role change. */
     void roleChanged(Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail);

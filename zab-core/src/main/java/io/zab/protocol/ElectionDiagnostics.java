@@ -17,11 +17,11 @@ final class ElectionDiagnostics {
         Membership membership = context.membership();
         String refused = context.election.rejectionReason();
         String rejection = refused == null ? "" : ". The last leader rejected this peer: " + refused;
-        if (!context.settings.listens() || !membership.lists(context.self)) {
+        if (!context.settings.listens() || !membership.hasVoterId(context.self)) {
             return "this peer is an observer and waits for an established leader; it is connected to peers "
-                    + context.links.recentlyHeard(context.now) + describeUnlinkedLeader(context) + rejection;
+                    + context.links.recentlyHeard(context.protocolNanos) + describeUnlinkedLeader(context) + rejection;
         }
-        SortedSet<PeerId> known = context.links.recentlyHeard(context.now);
+        SortedSet<PeerId> known = context.links.recentlyHeard(context.protocolNanos);
         known.add(context.self);
         known.retainAll(membership.ids());
         String here = known.size() + " of " + membership.ids().size() + " peers known, need " + describeQuorum(context)
@@ -68,10 +68,10 @@ final class ElectionDiagnostics {
         Membership membership = context.membership();
         TreeSet<PeerId> counting = new TreeSet<>();
         TreeSet<PeerId> replaced = new TreeSet<>();
-        (context.counts() ? counting : replaced).add(context.self);
+        (context.isVoter() ? counting : replaced).add(context.self);
         for (Links.Link link : context.links.listening()) {
-            if (membership.lists(link.peer)) {
-                (membership.counts(link.peer, link.storage) ? counting : replaced).add(link.peer);
+            if (membership.hasVoterId(link.peer)) {
+                (membership.isVoter(link.peer, link.storage) ? counting : replaced).add(link.peer);
             }
         }
         if (replaced.isEmpty()) {

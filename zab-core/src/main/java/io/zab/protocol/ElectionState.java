@@ -49,13 +49,13 @@ final class ElectionState {
     }
 
     private void skip(PeerId leader, long epoch, long nanos) {
-        skipped.values().removeIf(entry -> context.now - entry.until >= 0);
-        skipped.put(leader, new Skipped(epoch, context.now + nanos));
+        skipped.values().removeIf(entry -> context.protocolNanos - entry.until >= 0);
+        skipped.put(leader, new Skipped(epoch, context.protocolNanos + nanos));
     }
 
     boolean isSkipped(PeerId leader, long epoch) {
         Skipped entry = skipped.get(leader);
-        return entry != null && entry.epoch == epoch && context.now - entry.until < 0;
+        return entry != null && entry.epoch == epoch && context.protocolNanos - entry.until < 0;
     }
 
     /** Backs off after this peer failed to become established, so that the next-best candidate gets a turn. */
@@ -69,7 +69,7 @@ final class ElectionState {
             context.effects.mark(Mark.FAILED_THREE_TIMES);
             pause = Math.max(pause, 1_000_000_000L);
         }
-        backoffUntil = context.now + pause;
+        backoffUntil = context.protocolNanos + pause;
     }
 
     /**
@@ -91,7 +91,7 @@ final class ElectionState {
     }
 
     boolean isBackingOff() {
-        return backoffUntil != Long.MIN_VALUE && context.now - backoffUntil < 0;
+        return backoffUntil != Long.MIN_VALUE && context.protocolNanos - backoffUntil < 0;
     }
 
     /** Forgets earlier failures once any leader is established. */
@@ -138,13 +138,13 @@ final class ElectionState {
 
     /** Records that this peer transferred leadership because its disk stalled. */
     void recordDiskTransfer() {
-        diskTransferAt = context.now;
+        diskTransferAt = context.protocolNanos;
     }
 
     /** Whether the cool-down has passed. It keeps two peers with bad disks from passing leadership back and forth. */
     boolean mayTransferForDisk() {
         long coolDown = COOL_DOWN * context.settings.timings().diskStall().toNanos();
-        return diskTransferAt == Long.MIN_VALUE || context.now - diskTransferAt >= coolDown;
+        return diskTransferAt == Long.MIN_VALUE || context.protocolNanos - diskTransferAt >= coolDown;
     }
 
     /** Records another peer's accepted epoch so that the next epoch is chosen above it. Ignores implausible values. */
@@ -167,10 +167,10 @@ final class ElectionState {
         LockedOut earlier = lockedOut.get(peer);
         long periodNanos = YIELD_PERIOD_TIMEOUTS
                 * context.settings.timings().followerTimeout().toNanos();
-        LockedOut now = earlier == null || context.now - earlier.since >= periodNanos
-                ? new LockedOut(1, context.now)
+        LockedOut now = earlier == null || context.protocolNanos - earlier.since >= periodNanos
+                ? new LockedOut(1, context.protocolNanos)
                 : new LockedOut(earlier.times + 1, earlier.since);
-        lockedOut.values().removeIf(entry -> context.now - entry.since >= periodNanos);
+        lockedOut.values().removeIf(entry -> context.protocolNanos - entry.since >= periodNanos);
         lockedOut.put(peer, now);
         return now.times <= 3;
     }

@@ -29,13 +29,13 @@ final class ElectionSuspension {
         ownLast = context.history.last();
         this.peerLogs = connectedLogs(context);
         this.peerLogs.keySet().retainAll(unhelpful);
-        until = context.now
+        until = context.protocolNanos
                 + TIMEOUTS_MAX * context.settings.timings().followerTimeout().toNanos();
     }
 
     /** Whether the suspension has not expired, the same peers are connected and no log end has changed. */
     boolean stillApplies(PeerContext context) {
-        return context.now - until < 0
+        return context.protocolNanos - until < 0
                 && ownLast.equals(context.history.last())
                 && peerLogs.equals(connectedLogs(context));
     }
@@ -43,7 +43,7 @@ final class ElectionSuspension {
     private static TreeMap<PeerId, Log> connectedLogs(PeerContext context) {
         TreeMap<PeerId, Log> here = new TreeMap<>();
         for (Links.Link link : context.links.listening()) {
-            if (link.latest != null && context.membership().lists(link.peer)) {
+            if (link.latest != null && context.membership().hasVoterId(link.peer)) {
                 here.put(link.peer, new Log(link.storage, link.latest.own().last()));
             }
         }

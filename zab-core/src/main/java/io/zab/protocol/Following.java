@@ -85,7 +85,7 @@ final class Following extends PeerRole {
     @Override
     void enter() {
         session = context.newSession();
-        since = context.now;
+        since = context.protocolNanos;
         Links.Link link = context.links.to(leader);
         notifiedEpoch = link == null || link.latest == null ? 0 : link.latest.epoch();
         context.reportStep(FailoverStep.Kind.FOLLOWING, leader, 0, context.history.last(), "");
@@ -127,7 +127,7 @@ final class Following extends PeerRole {
                 && in.session() == session
                 && in.epoch() == epoch;
         if (current) {
-            lastSessionMessageAt = context.now;
+            lastSessionMessageAt = context.protocolNanos;
         }
         return current ? onSessionMessage(message) : drop(from, message, Dropped.STALE_SESSION);
     }
@@ -216,7 +216,7 @@ final class Following extends PeerRole {
                     context, Reason.EPOCH_TOO_OLD, "offered epoch " + offer.epoch() + ", already accepted " + promise);
         }
         epoch = offer.epoch();
-        lastSessionMessageAt = context.now;
+        lastSessionMessageAt = context.protocolNanos;
         phase = Phase.SYNCHRONISATION;
         receiver = new HistoryReceiver(context, leader, session, epoch);
         if (!renewed) {
@@ -399,14 +399,14 @@ final class Following extends PeerRole {
             return Transition.look(context, Reason.LEADER_LINK_LOST, "");
         }
         PeerSettings.Timings timings = context.settings.timings();
-        long silent = context.now - (phase == Phase.DISCOVERY ? link.lastHeard : lastSessionMessageAt);
+        long silent = context.protocolNanos - (phase == Phase.DISCOVERY ? link.lastHeard : lastSessionMessageAt);
         if (silent > timings.followerTimeout().toNanos()) {
             context.effects.mark(Mark.LEADER_SILENT);
             context.election.skip(leader, skippedEpoch());
             return Transition.look(context, Reason.LEADER_TIMEOUT, "silent for " + silent / 1_000_000 + " ms");
         }
         if (phase == Phase.DISCOVERY
-                && context.now - since > context.election.scaledNanos(timings.discoveryTimeout())) {
+                && context.protocolNanos - since > context.election.scaledNanos(timings.discoveryTimeout())) {
             context.election.recordTimeout();
             context.election.skip(leader, skippedEpoch());
             return Transition.look(context, Reason.HANDSHAKE_TIMEOUT, "no epoch was offered");

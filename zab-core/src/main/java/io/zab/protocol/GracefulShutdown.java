@@ -41,7 +41,7 @@ final class GracefulShutdown {
             return;
         }
         leaving = true;
-        begun = context.clock;
+        begun = context.realNanos;
         if (begun - ledUntil >= BOUND_NANOS) {
             ledEpoch = 0;
         }
@@ -53,7 +53,7 @@ final class GracefulShutdown {
     void onRoleEnd(PeerRole role) {
         if (role instanceof Leading leading && leading.established()) {
             ledEpoch = leading.epoch();
-            ledUntil = context.clock;
+            ledUntil = context.realNanos;
             successor = null; // Any earlier successor belongs to an earlier term.
         }
     }
@@ -63,7 +63,7 @@ final class GracefulShutdown {
         if (!leaving) {
             return false;
         }
-        long passed = context.clock - begun;
+        long passed = context.realNanos - begun;
         if (passed >= BOUND_NANOS) {
             context.effects.mark(Mark.LEFT_WITHOUT_WAITING_ON);
             return true;
@@ -80,7 +80,7 @@ final class GracefulShutdown {
         }
         if (role instanceof Leading leading && leads) {
             leading.transferForShutdown();
-            return context.counts() && context.membership().ids().size() == 1;
+            return context.isVoter() && context.membership().ids().size() == 1;
         }
         if (ledEpoch != 0 && trackSuccessor()) {
             context.effects.mark(Mark.LEFT_TO_A_SUCCESSOR);
@@ -97,10 +97,10 @@ final class GracefulShutdown {
         PeerId established = context.links.establishedAfter(ledEpoch);
         if (!Objects.equals(established, successor)) {
             successor = established;
-            successorSince = context.clock;
+            successorSince = context.realNanos;
         }
         return established != null
-                && context.clock - successorSince
+                && context.realNanos - successorSince
                         >= context.settings.timings().heartbeat().toNanos();
     }
 }

@@ -56,7 +56,7 @@ final class HistoryReceiver {
                 return "a TRUNC to " + trunc.to() + ", which is not in the log";
             }
             // Truncating below the commit point stops the node instead of losing acknowledged writes (ZOOKEEPER-3526).
-            history.truncate(trunc.to(), context.now);
+            history.truncate(trunc.to(), context.protocolNanos);
             acknowledge();
             return null;
         }
@@ -82,10 +82,11 @@ final class HistoryReceiver {
                             : "snapshot " + snapshot.zxid() + " at offset " + snapshotOffset);
         }
         snapshotOffset += chunk.bytes().remaining();
-        context.history.store(new StoreOp.ReceiveChunk(chunk.snapshot(), chunk.offset(), chunk.bytes()), context.now);
+        context.history.store(
+                new StoreOp.ReceiveChunk(chunk.snapshot(), chunk.offset(), chunk.bytes()), context.protocolNanos);
         context.sendOnceDurable(from, new Message.ChunkReceived(session, epoch, chunk.snapshot(), snapshotOffset));
         if (chunk.last()) {
-            context.history.rebase(snapshot, context.now);
+            context.history.rebase(snapshot, context.protocolNanos);
             context.feed.install(snapshot, context.history.lastOperation());
             snapshot = null;
             acknowledge();
@@ -113,7 +114,7 @@ final class HistoryReceiver {
         if (context.history.contradicts(batch)) {
             return "records of epoch " + batch.epoch() + " from a different leader process";
         }
-        context.history.append(batch, context.now);
+        context.history.append(batch, context.protocolNanos);
         acknowledge();
         return null;
     }

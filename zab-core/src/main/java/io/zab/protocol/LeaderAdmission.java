@@ -9,15 +9,15 @@ import org.jspecify.annotations.Nullable;
 /** Decides which peers a leader accepts as followers. */
 final class LeaderAdmission {
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final LeaderRollbackCheck rollbackCheck;
     private final ObserverAdmission observers;
 
-    LeaderAdmission(PeerContext context, LeaderSessions sessions, LeaderRollbackCheck rollbackCheck) {
+    LeaderAdmission(PeerContext context, Followers followers, LeaderRollbackCheck rollbackCheck) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
         this.rollbackCheck = rollbackCheck;
-        observers = new ObserverAdmission(context, sessions);
+        observers = new ObserverAdmission(context, followers);
     }
 
     /**
@@ -26,19 +26,19 @@ final class LeaderAdmission {
      * @param offered whether this leader has already offered its epoch to that directory
      */
     Transition admit(Links.Link link, Message.FollowerInfo info, long epoch, boolean established, boolean offered) {
-        sessions.end(link.peer);
+        followers.end(link.peer);
         if (!link.listens && !established) {
-            sessions.refuse(link.peer, info.session(), Message.Rejection.NOT_LEADING, "the leader is not established");
+            followers.refuse(link.peer, info.session(), Message.Rejection.NOT_LEADING, "the leader is not established");
             return Transition.STAY;
         }
         String foreign = invalidStateReason(link.peer, info);
         if (foreign != null) {
-            sessions.refuse(link.peer, info.session(), Message.Rejection.FOREIGN_HISTORY, foreign);
+            followers.refuse(link.peer, info.session(), Message.Rejection.FOREIGN_HISTORY, foreign);
             return Transition.STAY;
         }
         String unwanted = established ? observers.refusal(link) : LeaderBootstrap.otherListReason(context, link);
         if (unwanted != null) {
-            sessions.refuse(link.peer, info.session(), Message.Rejection.RETRY, unwanted);
+            followers.refuse(link.peer, info.session(), Message.Rejection.RETRY, unwanted);
             return Transition.STAY;
         }
         if (!link.listens) {
@@ -47,7 +47,7 @@ final class LeaderAdmission {
         }
         String forgotten = rollbackCheck.checkFollower(link, info);
         if (forgotten != null) {
-            sessions.refuse(link.peer, info.session(), Message.Rejection.ROLLED_BACK, forgotten);
+            followers.refuse(link.peer, info.session(), Message.Rejection.ROLLED_BACK, forgotten);
             return Transition.STAY;
         }
         context.rollbackTracker.recordState(
@@ -59,7 +59,7 @@ final class LeaderAdmission {
         if (lockedOut || mayReuseEpoch(info, epoch, offered)) {
             return onLockedOut(link, info, epoch);
         }
-        sessions.open(link, info);
+        followers.open(link, info);
         return Transition.STAY;
     }
 
@@ -73,7 +73,7 @@ final class LeaderAdmission {
             return "the log of peer " + from + " ends at " + info.last() + ", later than its accepted epoch "
                     + info.promise();
         }
-        return sessions.foreignClusterReason(from, info.formation());
+        return followers.foreignClusterReason(from, info.formation());
     }
 
     /**
@@ -101,7 +101,7 @@ final class LeaderAdmission {
                     "peer " + link.peer + " has accepted epoch " + info.promise() + " and has records up to "
                             + info.last() + "; this leader's epoch is " + epoch);
         }
-        sessions.refuse(
+        followers.refuse(
                 link.peer,
                 info.session(),
                 Message.Rejection.EPOCH_TOO_OLD,

@@ -18,15 +18,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderBatcher {
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final PeerSettings.Limits limits;
     private @Nullable PeerId lastServed;
     private long uncommittedBytes;
     private final ArrayDeque<Batch> uncommitted = new ArrayDeque<>();
 
-    LeaderBatcher(PeerContext context, LeaderSessions sessions) {
+    LeaderBatcher(PeerContext context, Followers followers) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
         this.limits = context.settings.limits();
     }
 
@@ -42,7 +42,7 @@ final class LeaderBatcher {
      */
     private boolean isDiskSlow() {
         long limit = context.settings.timings().diskStall().toNanos();
-        return context.history.oldestPendingNanos(context.now) > limit / 2;
+        return context.history.oldestPendingNanos(context.protocolNanos) > limit / 2;
     }
 
     /** The next batch, or null if no request is waiting or batching is paused. */
@@ -82,7 +82,7 @@ final class LeaderBatcher {
         if (block != null) {
             lastServed = next.peer;
             next.credit += block.lengthBytes();
-            if (next == sessions.own()) {
+            if (next == followers.own()) {
                 context.submissions.grant(next.credit);
             }
         }
@@ -92,13 +92,13 @@ final class LeaderBatcher {
     /** The next session with waiting requests, in round-robin order. */
     private @Nullable FollowerProgress nextInRing() {
         // Resume after the last session served, so that one turn of the ring visits each session once.
-        FollowerProgress next = lastServed == null ? null : firstWaiting(sessions.after(lastServed));
-        return next == null ? firstWaiting(sessions.all()) : next;
+        FollowerProgress next = lastServed == null ? null : firstWaiting(followers.after(lastServed));
+        return next == null ? firstWaiting(followers.all()) : next;
     }
 
     private @Nullable FollowerProgress firstWaiting(Collection<FollowerProgress> candidates) {
         for (FollowerProgress session : candidates) {
-            if (session == sessions.own() ? context.submissions.nextBytes() > 0 : !session.forwarded.isEmpty()) {
+            if (session == followers.own() ? context.submissions.nextBytes() > 0 : !session.forwarded.isEmpty()) {
                 return session;
             }
         }
@@ -107,7 +107,7 @@ final class LeaderBatcher {
 
     private @Nullable RequestBlock take(FollowerProgress session, BatchBuilder builder, int bytesLeft) {
         int recordsLeft = limits.batchRecordsMax() - builder.count();
-        if (session == sessions.own()) {
+        if (session == followers.own()) {
             return context.submissions.nextBlock(bytesLeft, recordsLeft);
         }
         RequestBlock first = session.forwarded.getFirst();

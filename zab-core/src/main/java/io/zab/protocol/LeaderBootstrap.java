@@ -18,11 +18,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderBootstrap {
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
 
-    LeaderBootstrap(PeerContext context, LeaderSessions sessions) {
+    LeaderBootstrap(PeerContext context, Followers followers) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
     }
 
     /** Why a connected peer keeps this one from bootstrapping a cluster (rule B3.7), or null. */
@@ -60,16 +60,16 @@ final class LeaderBootstrap {
             return reject(obstacle);
         }
         // An adoption may have truncated the seal that let observers join.
-        for (FollowerProgress session : sessions.copy()) {
-            if (sessions.isObserver(session)) {
-                sessions.end(session, Message.Rejection.RETRY, "the cluster is not bootstrapped yet");
+        for (FollowerProgress session : followers.copy()) {
+            if (followers.isObserver(session)) {
+                followers.end(session, Message.Rejection.RETRY, "the cluster is not bootstrapped yet");
             }
         }
-        if (!context.membership().isQuorum(sessions.peers())) {
+        if (!context.membership().isQuorum(followers.peers())) {
             return Transition.look(
                     context,
                     Reason.VOTERS_LEFT,
-                    "bootstrapping a cluster needs all voters, but only " + sessions.peers() + " have joined");
+                    "bootstrapping a cluster needs all voters, but only " + followers.peers() + " have joined");
         }
         if (context.membership().isUnconfigured()
                 && !peersReplacingCorruptData().isEmpty()) {
@@ -82,7 +82,7 @@ final class LeaderBootstrap {
         }
         // A majority of the directories in an earlier bootstrap record must still be present (rule B3).
         Configuration earlier = context.membership().newest();
-        long bound = sessions.all().stream().filter(sessions::counts).count();
+        long bound = followers.all().stream().filter(followers::isVoter).count();
         return earlier == null || 2 * bound > earlier.voters().size()
                 ? Transition.STAY
                 : reject("at least half of the data directories that bootstrapped this cluster, " + earlier.voters()
@@ -93,7 +93,7 @@ final class LeaderBootstrap {
     }
 
     private Transition reject(String reason) {
-        context.election.suspend(reason, sessions.peers());
+        context.election.suspend(reason, followers.peers());
         return Transition.look(context, Reason.FORMING_REFUSED, reason);
     }
 
@@ -103,7 +103,7 @@ final class LeaderBootstrap {
      */
     private TreeSet<PeerId> peersReplacingCorruptData() {
         TreeSet<PeerId> found = new TreeSet<>();
-        for (FollowerProgress session : sessions.all()) {
+        for (FollowerProgress session : followers.all()) {
             if (session.replacesCorrupt) {
                 found.add(session.peer);
             }
@@ -121,7 +121,7 @@ final class LeaderBootstrap {
                 ? earlier.formation()
                 : new FormationId(new UUID(context.random.nextLong(), context.random.nextLong()));
         TreeMap<PeerId, StorageId> voters = new TreeMap<>();
-        sessions.all().forEach(session -> voters.put(session.peer, session.storage));
+        followers.all().forEach(session -> voters.put(session.peer, session.storage));
         return new Configuration(formation, voters, context.settings.payloadBytesMax());
     }
 }

@@ -48,15 +48,14 @@ final class LeaderChanges {
     }
 
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final LeaderReplication replication;
     private final LeaderTransfer transfer;
     private final List<Pending> pending = new ArrayList<>();
 
-    LeaderChanges(
-            PeerContext context, LeaderSessions sessions, LeaderReplication replication, LeaderTransfer transfer) {
+    LeaderChanges(PeerContext context, Followers followers, LeaderReplication replication, LeaderTransfer transfer) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
         this.replication = replication;
         this.transfer = transfer;
     }
@@ -93,7 +92,8 @@ final class LeaderChanges {
                     request, refusal(REQUESTS_MAX + " voter changes are already waiting; repeat the request later"));
             return;
         }
-        pending.add(new Pending(request, new ChangeGuards(context, sessions, request, replication.requestHeartbeat())));
+        pending.add(
+                new Pending(request, new ChangeGuards(context, followers, request, replication.requestHeartbeat())));
     }
 
     /** Completes finished requests, and then appends at most one configuration. Called once per round. */
@@ -117,7 +117,7 @@ final class LeaderChanges {
         if (hasSucceeded(change)) {
             return new ChangeOutcome.Applied(PeerMembers.of(context));
         }
-        if (context.clock - change.request.deadlineNanos() < 0) {
+        if (context.realNanos - change.request.deadlineNanos() < 0) {
             return null;
         }
         return change.configuration == null
@@ -164,14 +164,14 @@ final class LeaderChanges {
             return null;
         }
         Broadcast.propose(
-                context, sessions, LeaderRecords.configuration(context, withVoters(newest.configuration(), after)));
+                context, followers, LeaderRecords.configuration(context, withVoters(newest.configuration(), after)));
         change.configuration = context.history.last();
         return null;
     }
 
     /** Why no change can start now (rule M2), or null. */
     private @Nullable String busyReason(ConfigurationEntry newest) {
-        if (transfer.isInProgress() || !context.counts()) {
+        if (transfer.isInProgress() || !context.isVoter()) {
             return "leadership was being transferred; repeat the request at the next leader";
         }
         return context.history.isSealCommitted(newest)
@@ -185,7 +185,7 @@ final class LeaderChanges {
         TreeMap<PeerId, StorageId> voters = new TreeMap<>(earlier.voters());
         voters.keySet().retainAll(ids);
         for (PeerId id : ids) {
-            voters.computeIfAbsent(id, added -> Objects.requireNonNull(sessions.of(added)).storage);
+            voters.computeIfAbsent(id, added -> Objects.requireNonNull(followers.of(added)).storage);
         }
         return new Configuration(earlier.formation(), voters, earlier.payloadBytesMax());
     }

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderCommitCheck {
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final LeaderRollbackCheck rollbackCheck;
 
-    LeaderCommitCheck(PeerContext context, LeaderSessions sessions, LeaderRollbackCheck rollbackCheck) {
+    LeaderCommitCheck(PeerContext context, Followers followers, LeaderRollbackCheck rollbackCheck) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
         this.rollbackCheck = rollbackCheck;
     }
 
@@ -85,7 +85,7 @@ final class LeaderCommitCheck {
         TreeSet<PeerId> here = new TreeSet<>();
         for (Links.Link link : context.links.listening()) {
             Discovery.Acked promise = acked.get(link.peer);
-            if (sessions.isHistoryRejected(link)
+            if (followers.isHistoryRejected(link)
                     || promise != null && promise.session().storage.equals(link.storage)) {
                 here.add(link.peer);
             }
@@ -99,7 +99,7 @@ final class LeaderCommitCheck {
      */
     private boolean shouldWaitFor(
             Links.Link link, Place missing, HistoryRange best, Map<PeerId, Discovery.Acked> acked) {
-        FollowerProgress session = sessions.of(link.peer);
+        FollowerProgress session = followers.of(link.peer);
         boolean mayYetPromise = session == null
                 ? !respondedPeers(acked).contains(link.peer)
                         && !context.rollbackTracker.isRolledBack(link.peer, link.storage)
@@ -118,7 +118,7 @@ final class LeaderCommitCheck {
      * without waiting every attempt would fail in the same way.
      */
     private @Nullable Zxid reportedEnd(Links.Link link) {
-        FollowerProgress session = sessions.of(link.peer);
+        FollowerProgress session = followers.of(link.peer);
         if (session != null) {
             return session.reportedEnd;
         }

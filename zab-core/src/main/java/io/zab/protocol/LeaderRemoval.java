@@ -21,7 +21,7 @@ final class LeaderRemoval {
 
     /** Starts the transfer when it is due, and steps down if none succeeds in time. Called once per round. */
     Transition advance() {
-        if (context.counts()) {
+        if (context.isVoter()) {
             return Transition.STAY;
         }
         if (!leaving) {
@@ -29,9 +29,9 @@ final class LeaderRemoval {
                 return Transition.STAY;
             }
             leaving = true;
-            leavingSince = context.now;
+            leavingSince = context.protocolNanos;
         }
-        if (context.now - leavingSince
+        if (context.protocolNanos - leavingSince
                 > context.settings.timings().followerTimeout().toNanos()) {
             return Transition.look(context, Reason.DOES_NOT_COUNT, DETAIL + ", and no voter was ready to take over");
         }

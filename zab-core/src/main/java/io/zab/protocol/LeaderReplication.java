@@ -9,26 +9,26 @@ import java.util.function.Predicate;
 /** Sends the leader's history and heartbeats to its followers, during both synchronisation and broadcast. */
 final class LeaderReplication {
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final ObserverSnapshots observerSnapshots;
     private long heartbeatAt;
     private long heartbeats;
     private boolean heartbeatRequested;
 
-    LeaderReplication(PeerContext context, LeaderSessions sessions) {
+    LeaderReplication(PeerContext context, Followers followers) {
         this.context = context;
-        this.sessions = sessions;
-        observerSnapshots = new ObserverSnapshots(context, sessions);
-        heartbeatAt = context.now;
+        this.followers = followers;
+        observerSnapshots = new ObserverSnapshots(context, followers);
+        heartbeatAt = context.protocolNanos;
     }
 
     /** Starts synchronising a follower. Records appended from now on follow without a gap (ZOOKEEPER-1319). */
     void synchronise(FollowerProgress session, long epoch) {
         Message.AckEpoch ack = session.ackEpoch;
-        if (ack == null || session == sessions.own()) {
+        if (ack == null || session == followers.own()) {
             return;
         }
-        if (sessions.isObserver(session)
+        if (followers.isObserver(session)
                 && SyncPlan.between(context.history.range(), ack.range(), ack.commits(), epoch)
                         instanceof SyncPlan.Snap) {
             observerSnapshots.add(session);
@@ -40,11 +40,12 @@ final class LeaderReplication {
     private void startSender(FollowerProgress session, long epoch) {
         Message.AckEpoch ack = Objects.requireNonNull(session.ackEpoch);
         HistorySender sender = new HistorySender(context, session.peer, session.session, epoch, () -> session.credit);
-        sender.setObserver(sessions.isObserver(session));
+        sender.setObserver(followers.isObserver(session));
         session.sender = sender;
         String conflict = sender.start(ack.range(), ack.commits());
         if (conflict != null) {
-            sessions.end(session, Message.Rejection.FOREIGN_HISTORY, sessions.historyConflictReason(session, conflict));
+            followers.end(
+                    session, Message.Rejection.FOREIGN_HISTORY, followers.historyConflictReason(session, conflict));
         }
     }
 
@@ -59,12 +60,13 @@ final class LeaderReplication {
      */
     Zxid cacheAfter() {
         long silenceMax = 2 * context.settings.timings().heartbeat().toNanos();
-        return oldestNeeded(session -> context.now - session.lastHeard <= silenceMax || !sessions.isObserver(session));
+        return oldestNeeded(
+                session -> context.protocolNanos - session.lastHeard <= silenceMax || !followers.isObserver(session));
     }
 
     private Zxid oldestNeeded(Predicate<FollowerProgress> included) {
         Zxid from = context.history.last();
-        for (FollowerProgress session : sessions.all()) {
+        for (FollowerProgress session : followers.all()) {
             if (session.sender != null && included.test(session)) {
                 from = Zxid.min(from, session.sender.retainAfter());
             }
@@ -84,20 +86,20 @@ final class LeaderReplication {
     /** Sends records as the windows allow, the commit point, and a heartbeat if one is due. Called once per round. */
     void replicate(long epoch, boolean established) {
         // Extra heartbeats do not delay the periodic ones, which go to every follower.
-        boolean due = context.now - heartbeatAt
+        boolean due = context.protocolNanos - heartbeatAt
                 >= context.settings.timings().heartbeat().toNanos();
         boolean extra = heartbeatRequested;
         heartbeatRequested = false;
-        heartbeatAt = due ? context.now : heartbeatAt;
+        heartbeatAt = due ? context.protocolNanos : heartbeatAt;
         heartbeats += extra || due ? 1 : 0;
         FollowerProgress admitted;
         while ((admitted = observerSnapshots.next()) != null) {
             startSender(admitted, epoch);
         }
         boolean anyFailed = false;
-        for (FollowerProgress session : sessions.all()) {
-            if (session != sessions.own()) {
-                boolean observer = sessions.isObserver(session);
+        for (FollowerProgress session : followers.all()) {
+            if (session != followers.own()) {
+                boolean observer = followers.isObserver(session);
                 replicate(session, observer, established);
                 boolean beat = extra && !observer;
                 if (due || beat && !session.isBehindOnHeartbeats(heartbeats)) {
@@ -107,14 +109,14 @@ final class LeaderReplication {
             }
         }
         if (anyFailed) {
-            sessions.copy().forEach(this::endIfFailed);
+            followers.copy().forEach(this::endIfFailed);
         }
     }
 
     private void endIfFailed(FollowerProgress session) {
         String failure = session.sender == null ? null : session.sender.failure();
         if (failure != null) {
-            sessions.end(session, Message.Rejection.RETRY, failure);
+            followers.end(session, Message.Rejection.RETRY, failure);
         }
     }
 

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderRollbackCheck {
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
 
     /**
      * Reported observations from before this leader's epoch. {@link RollbackTracker} keeps only the highest observation
@@ -39,9 +39,9 @@ final class LeaderRollbackCheck {
      */
     private final TreeMap<StorageId, Sighting> reportedBeforeEpoch = new TreeMap<>();
 
-    LeaderRollbackCheck(PeerContext context, LeaderSessions sessions) {
+    LeaderRollbackCheck(PeerContext context, Followers followers) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
     }
 
     /** Describes the rollback of this follower's directory, or returns null if none is known. */
@@ -77,7 +77,7 @@ final class LeaderRollbackCheck {
      */
     Transition checkReports(Collection<Discovery.Acked> acked, long epoch) {
         for (Discovery.Acked reporter : acked) {
-            if (!sessions.countsInDiscovery(reporter.session()) || isRolledBack(reporter.session())) {
+            if (!followers.countsInDiscovery(reporter.session()) || isRolledBack(reporter.session())) {
                 continue;
             }
             for (Sighting report : reporter.ack().witnessed()) {
@@ -130,12 +130,12 @@ final class LeaderRollbackCheck {
      * may have reached this leader before any peer accepted the epoch.
      */
     private void expelIfRolledBack(FollowerProgress session) {
-        if (sessions.has(session) && isRolledBack(session)) {
+        if (followers.has(session) && isRolledBack(session)) {
             long promise = session.promise.epoch();
             Sighting missing = session.rollbackEvidence != null
                     ? session.rollbackEvidence
                     : context.rollbackTracker.missingIn(session.peer, session.storage, promise, session.reportedEnd);
-            sessions.expel(session, describe(Objects.requireNonNull(missing), promise, session.reportedEnd));
+            followers.expel(session, describe(Objects.requireNonNull(missing), promise, session.reportedEnd));
         }
     }
 
@@ -144,7 +144,7 @@ final class LeaderRollbackCheck {
      * the current epoch proves nothing, because this leader accepted that epoch after its session began.
      */
     private @Nullable String ownRollbackReason(Sighting report, long epoch) {
-        FollowerProgress own = sessions.own();
+        FollowerProgress own = followers.own();
         Sighting before = report.promise() > epoch ? report : report.before(epoch);
         return report.isOf(own.peer, own.storage) && before.exceeds(own.promise.epoch(), own.reportedEnd)
                 ? describe(before, own.promise.epoch(), own.reportedEnd)

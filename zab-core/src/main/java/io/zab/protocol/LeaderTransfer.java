@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderTransfer {
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final long epoch;
-    private final List<Transfer> requests = new ArrayList<>();
+    private final List<TransferRequest> requests = new ArrayList<>();
 
     private @Nullable FollowerProgress target;
     private Reason reason = Reason.HANDED_OVER;
@@ -39,9 +39,9 @@ final class LeaderTransfer {
     private boolean draining;
     private long since;
 
-    LeaderTransfer(PeerContext context, LeaderSessions sessions, long epoch) {
+    LeaderTransfer(PeerContext context, Followers followers, long epoch) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
         this.epoch = epoch;
     }
 
@@ -57,7 +57,7 @@ final class LeaderTransfer {
     // ---- starting
 
     /** Handles a transfer request from the application. */
-    void request(Transfer request) {
+    void request(TransferRequest request) {
         PeerId to = request.target();
         if (context.self.equals(to)) {
             context.effects.transferred(request, null);
@@ -72,7 +72,7 @@ final class LeaderTransfer {
         if (current != null) {
             return;
         }
-        FollowerProgress session = to == null ? bestTarget() : sessions.of(to);
+        FollowerProgress session = to == null ? bestTarget() : followers.of(to);
         String unsuitable = to == null ? null : unsuitableReason(to, session);
         if (session != null && unsuitable == null) {
             begin(session, Reason.HANDED_OVER, "");
@@ -103,7 +103,7 @@ final class LeaderTransfer {
         this.reason = reason;
         this.detail = detail;
         toCatchUp = context.history.last();
-        since = context.now;
+        since = context.protocolNanos;
         draining = false;
     }
 
@@ -112,8 +112,8 @@ final class LeaderTransfer {
      * fastest disk.
      */
     private @Nullable FollowerProgress bestTarget() {
-        return sessions.all().stream()
-                .filter(session -> session != sessions.own() && !sessions.isObserver(session))
+        return followers.all().stream()
+                .filter(session -> session != followers.own() && !followers.isObserver(session))
                 .filter(session -> unsuitableReason(session.peer, session) == null)
                 .max(Comparator.<FollowerProgress>comparingInt(session -> context.links.applyRank(session.peer))
                         .thenComparing(session -> session.match)
@@ -131,10 +131,10 @@ final class LeaderTransfer {
         if (session == null) {
             return "peer " + peer + " does not follow this leader";
         }
-        if (!sessions.counts(session)) {
+        if (!followers.isVoter(session)) {
             return "peer " + peer + " is a learner, not a voting member";
         }
-        return sessions.unfitReason(session);
+        return followers.unfitReason(session);
     }
 
     // ---- progress
@@ -146,23 +146,23 @@ final class LeaderTransfer {
             return Transition.STAY;
         }
         String unsuitable =
-                sessions.has(to) ? unsuitableReason(to.peer, to) : "the session of peer " + to.peer + " has ended";
+                followers.has(to) ? unsuitableReason(to.peer, to) : "the session of peer " + to.peer + " has ended";
         if (unsuitable != null) {
             return abandon(to, unsuitable);
         }
         Zxid last = context.history.last();
         if (!draining && !to.match.isBefore(toCatchUp)) {
             draining = true;
-            since = context.now;
+            since = context.protocolNanos;
             context.reportStep(FailoverStep.Kind.HANDING_OVER, to.peer, epoch, last, detail);
         }
         if (draining
                 && to.match.equals(last)
                 && context.history.committed().equals(last)
-                && sessions.acceptorsAreQuorum()) {
+                && followers.acceptorsAreQuorum()) {
             return complete(to.peer);
         }
-        long waited = context.now - since;
+        long waited = context.protocolNanos - since;
         return waited > context.settings.timings().handOver().toNanos()
                 ? abandon(
                         to,
@@ -198,7 +198,7 @@ final class LeaderTransfer {
      * transfer. So does a removed leader, which cannot start an epoch.
      */
     Transition completeToSelf(Reason reason, String detail) {
-        if (!sessions.acceptorsAreQuorum() || !context.counts()) {
+        if (!followers.acceptorsAreQuorum() || !context.isVoter()) {
             return Transition.look(context, reason, detail);
         }
         context.effects.mark(Mark.HANDED_OVER_TO_ITSELF);
@@ -207,8 +207,8 @@ final class LeaderTransfer {
 
     private Transition announceTarget(PeerId to, Reason reason, String detail) {
         Zxid commit = context.history.committed();
-        for (FollowerProgress session : sessions.all()) {
-            if (session != sessions.own()) {
+        for (FollowerProgress session : followers.all()) {
+            if (session != followers.own()) {
                 context.send(
                         session.peer, new Message.HandOver(session.session, epoch, to, session.commitToSend(commit)));
             }

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * proposing, once a quorum holds the epoch record {@code (e,0)} durably. It counts itself like a follower: its own
  * epoch acceptance and acknowledgements reach it as messages once they are durable.
  *
- * <p>This class holds the phases and their transitions. {@link LeaderSessions} tracks followers,
+ * <p>This class holds the phases and their transitions. {@link Followers} tracks followers,
  * {@link LeaderAdmission} admits them, {@link Discovery} chooses the epoch and history, {@link Synchronisation} brings
  * a quorum to that history, {@link LeaderReplication} sends records, and {@link Broadcast} runs the established leader.
  */
 final class Leading extends PeerRole {
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final LeaderAdmission admission;
     private final Discovery discovery;
     private final LeaderReplication replication;
@@ -44,12 +44,12 @@ final class Leading extends PeerRole {
     Leading(PeerContext context, boolean isSuccessor) {
         super(context);
         this.isSuccessor = isSuccessor;
-        sessions = new LeaderSessions(context);
-        LeaderRollbackCheck rollbackCheck = new LeaderRollbackCheck(context, sessions);
-        admission = new LeaderAdmission(context, sessions, rollbackCheck);
-        discovery = new Discovery(context, sessions, rollbackCheck);
-        replication = new LeaderReplication(context, sessions);
-        synchronisation = new Synchronisation(context, sessions, replication);
+        followers = new Followers(context);
+        LeaderRollbackCheck rollbackCheck = new LeaderRollbackCheck(context, followers);
+        admission = new LeaderAdmission(context, followers, rollbackCheck);
+        discovery = new Discovery(context, followers, rollbackCheck);
+        replication = new LeaderReplication(context, followers);
+        synchronisation = new Synchronisation(context, followers, replication);
     }
 
     @Override
@@ -78,7 +78,7 @@ final class Leading extends PeerRole {
 
     @Nullable
     FollowerProgress session(PeerId peer) {
-        return sessions.of(peer);
+        return followers.of(peer);
     }
 
     /** Null until the leader is established. */
@@ -110,7 +110,7 @@ final class Leading extends PeerRole {
         }
         context.submissions.closeSession();
         context.barriers.closeSession();
-        sessions.endAll();
+        followers.endAll();
     }
 
     @Override
@@ -121,7 +121,7 @@ final class Leading extends PeerRole {
         if (message instanceof Message.FollowerInfo info) {
             return onFollowerInfo(from, info);
         }
-        FollowerProgress session = sessions.of(from);
+        FollowerProgress session = followers.of(from);
         if (session == null) {
             return drop(from, message, Dropped.NOT_MY_FOLLOWER);
         }
@@ -135,7 +135,7 @@ final class Leading extends PeerRole {
         if (!current) {
             return drop(from, message, Dropped.STALE_SESSION);
         }
-        session.lastHeard = context.now;
+        session.lastHeard = context.protocolNanos;
         return onSessionMessage(session, message);
     }
 
@@ -151,7 +151,7 @@ final class Leading extends PeerRole {
         }
         if (message instanceof Message.ChunkReceived received) {
             synchronisation.recordProgressOf(session);
-            session.snapshotProgressAt = context.now;
+            session.snapshotProgressAt = context.protocolNanos;
             if (session.sender != null) {
                 session.sender.onChunkAcknowledged(received.offset());
             }
@@ -178,7 +178,7 @@ final class Leading extends PeerRole {
 
     private Transition onNotify(PeerId from, Message.Notify notify) {
         if (notify.state() == PeerState.LOOKING) {
-            sessions.end(from);
+            followers.end(from);
             return checkRemainingVoters("peer " + from + " is looking for a leader again");
         }
         if (notify.state() != PeerState.LEADING_ESTABLISHED || !isSupersededBy(notify.epoch())) {
@@ -209,7 +209,7 @@ final class Leading extends PeerRole {
         if (!next.stays() && broadcast != null) {
             return broadcast.leaderTransfer().completeToSelf(next.reason(), next.detail());
         }
-        FollowerProgress session = sessions.of(from);
+        FollowerProgress session = followers.of(from);
         if (next.stays() && session != null && !session.dialOnly) {
             discovery.onIntroduced(session);
         }
@@ -217,11 +217,11 @@ final class Leading extends PeerRole {
     }
 
     private Transition onReject(FollowerProgress session, Message.Reject reject) {
-        if (sessions.countsInDiscovery(session)) {
+        if (followers.countsInDiscovery(session)) {
             context.election.recordAcceptedEpoch(reject.promise().epoch());
         }
-        sessions.end(session.peer);
-        if (!established() && reject.promise().epoch() >= discovery.epoch() && !sessions.areQuorumInDiscovery()) {
+        followers.end(session.peer);
+        if (!established() && reject.promise().epoch() >= discovery.epoch() && !followers.areQuorumInDiscovery()) {
             return Transition.look(context, Reason.HIGHER_EPOCH_PROMISED, reject.why());
         }
         return checkRemainingVoters(reject.why());
@@ -246,9 +246,9 @@ final class Leading extends PeerRole {
 
     @Override
     Transition linkDown(PeerId peer, String detail) {
-        sessions.end(peer);
-        if (established() && !context.membership().lists(peer)) {
-            sessions.forget(peer);
+        followers.end(peer);
+        if (established() && !context.membership().hasVoterId(peer)) {
+            followers.forget(peer);
             discovery.forget(peer);
         }
         return checkRemainingVoters("link to peer " + peer + " lost: " + detail);
@@ -279,7 +279,7 @@ final class Leading extends PeerRole {
             return advanceDiscovery();
         }
         context.effects.mark(Mark.PROMISED_LATE);
-        if (sessions.has(session)) {
+        if (followers.has(session)) {
             synchronisation.startFollowerSync(session);
         }
         return Transition.STAY;
@@ -294,7 +294,7 @@ final class Leading extends PeerRole {
 
     private Transition onAck(FollowerProgress session, Message.Ack ack) {
         if (ack.durable().isAfter(context.history.last())) {
-            sessions.end(
+            followers.end(
                     session,
                     Message.Rejection.PROTOCOL_VIOLATION,
                     "an ack of " + ack.durable() + ", which was never sent");
@@ -302,7 +302,7 @@ final class Leading extends PeerRole {
         }
         synchronisation.recordProgressOf(session);
         session.recordAck(ack.durable());
-        if (session != sessions.own() && !session.dialOnly) {
+        if (session != followers.own() && !session.dialOnly) {
             context.rollbackTracker.recordAcknowledged(session.peer, session.storage, ack.epoch(), ack.durable());
         }
         if (broadcast != null) {
@@ -316,7 +316,7 @@ final class Leading extends PeerRole {
     private void establish() {
         // Tolerate at least the disk latency that establishment needed, or every write would depose the leader.
         diskStallMultiplier = Math.max(diskStallMultiplier, context.election.timeoutMultiplier());
-        broadcast = new Broadcast(context, sessions, replication, discovery.epoch());
+        broadcast = new Broadcast(context, followers, replication, discovery.epoch());
         synchronisation.end();
         if (isSuccessor) {
             context.effects.mark(Mark.SUCCESSOR_ESTABLISHED);
@@ -328,7 +328,7 @@ final class Leading extends PeerRole {
     // ---- leadership transfer
 
     /** Handles a transfer request from the application. The leader must be established. */
-    void transfer(Transfer request) {
+    void transfer(TransferRequest request) {
         if (broadcast != null) {
             broadcast.leaderTransfer().request(request);
         }
@@ -346,7 +346,7 @@ final class Leading extends PeerRole {
     private Transition onHeartbeatAck(FollowerProgress session, Message.HeartbeatAck ack) {
         session.diskWaitNanos = ack.diskWaitNanos();
         session.heartbeatAnswered = Math.max(session.heartbeatAnswered, ack.sequence());
-        if (broadcast != null && !sessions.isObserver(session)) {
+        if (broadcast != null && !followers.isObserver(session)) {
             broadcast.onHeartbeatReply();
         }
         return Transition.STAY;

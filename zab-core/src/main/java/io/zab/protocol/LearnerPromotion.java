@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
  */
 final class LearnerPromotion {
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final Zxid epochRecord;
     /** The peers that this leader has promoted. */
     private final TreeSet<PeerId> promoted = new TreeSet<>();
 
     private @Nullable PeerId lastPromoted;
 
-    LearnerPromotion(PeerContext context, LeaderSessions sessions, long epoch) {
+    LearnerPromotion(PeerContext context, Followers followers, long epoch) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
         this.epochRecord = Zxid.of(epoch, 0);
     }
 
@@ -49,7 +49,7 @@ final class LearnerPromotion {
             // too.
             boolean own = newest.zxid().epoch() == epochRecord.epoch();
             context.effects.mark(own ? Mark.PROMOTED : Mark.PROMOTION_INHERITED);
-            Broadcast.propose(context, sessions, LeaderRecords.seal(context, newest.zxid()));
+            Broadcast.propose(context, followers, LeaderRecords.seal(context, newest.zxid()));
         }
     }
 
@@ -63,9 +63,9 @@ final class LearnerPromotion {
      * disk is stalled.
      */
     private boolean isHeldByLastPromoted(ConfigurationEntry newest) {
-        FollowerProgress last = lastPromoted == null ? null : sessions.of(lastPromoted);
+        FollowerProgress last = lastPromoted == null ? null : followers.of(lastPromoted);
         return last == null
-                || !sessions.counts(last)
+                || !followers.isVoter(last)
                 || last.diskWaitNanos > context.settings.timings().diskStall().toNanos()
                 || newest.sealedAt() == null
                 || !last.match.isBefore(newest.sealedAt());
@@ -77,8 +77,8 @@ final class LearnerPromotion {
      */
     private boolean isQuorumHere() {
         TreeSet<PeerId> here = new TreeSet<>();
-        for (FollowerProgress session : sessions.all()) {
-            if (sessions.counts(session)) {
+        for (FollowerProgress session : followers.all()) {
+            if (followers.isVoter(session)) {
                 here.add(session.peer);
             }
         }
@@ -90,8 +90,8 @@ final class LearnerPromotion {
      * An observer becomes a voter only on request (rule M3).
      */
     private @Nullable FollowerProgress nextLearner() {
-        for (FollowerProgress session : sessions.all()) {
-            if (!sessions.isObserver(session) && !sessions.counts(session) && !session.match.isBefore(epochRecord)) {
+        for (FollowerProgress session : followers.all()) {
+            if (!followers.isObserver(session) && !followers.isVoter(session) && !session.match.isBefore(epochRecord)) {
                 return session;
             }
         }
@@ -106,6 +106,6 @@ final class LearnerPromotion {
         TreeMap<PeerId, StorageId> voters = new TreeMap<>(earlier.voters());
         voters.put(learner.peer, learner.storage);
         Configuration next = new Configuration(earlier.formation(), voters, earlier.payloadBytesMax());
-        Broadcast.propose(context, sessions, LeaderRecords.configuration(context, next));
+        Broadcast.propose(context, followers, LeaderRecords.configuration(context, next));
     }
 }

@@ -20,17 +20,17 @@ final class LinkMonitor {
 
     /** Sends the pings and deferred notifications if they are due, and returns the silent links. Called once per round. */
     List<Links.Link> ping(PeerRole role) {
-        if (context.now - pingAt < 0) {
+        if (context.protocolNanos - pingAt < 0) {
             return List.of();
         }
-        pingAt = context.now + context.settings.timings().heartbeat().toNanos();
+        pingAt = context.protocolNanos + context.settings.timings().heartbeat().toNanos();
         List<Links.Link> silent = new ArrayList<>();
         for (Links.Link link : context.links.all()) {
-            context.send(link.peer, new Message.LinkPing(context.links.heardFor(link.peer, context.now)));
+            context.send(link.peer, new Message.LinkPing(context.links.heardFor(link.peer, context.protocolNanos)));
             if (link.notificationDeferred) {
                 context.notifier.sendNow(link, role);
             }
-            if (context.now - link.lastHeard > silenceMaxNanos()) {
+            if (context.protocolNanos - link.lastHeard > silenceMaxNanos()) {
                 silent.add(link);
             }
         }

@@ -105,7 +105,8 @@ final class Looking extends PeerRole {
 
     @Override
     void enter() {
-        successorUntil = context.now + context.settings.timings().handOver().toNanos();
+        successorUntil =
+                context.protocolNanos + context.settings.timings().handOver().toNanos();
         context.reportStep(FailoverStep.Kind.LOOKING, successor, 0, context.history.last(), "");
         if (!context.history.settled()) {
             context.effects.mark(Mark.WAITED_FOR_LOG);
@@ -179,7 +180,7 @@ final class Looking extends PeerRole {
             }
         }
         revote();
-        if (context.now - repeatAt >= 0) {
+        if (context.protocolNanos - repeatAt >= 0) {
             announce();
         }
         return tally();
@@ -220,7 +221,7 @@ final class Looking extends PeerRole {
         if (!logSettled
                 || !leads
                 || link == null
-                || !context.links.isConnectedBothWays(link, context.now)
+                || !context.links.isConnectedBothWays(link, context.protocolNanos)
                 || context.election.isSkipped(from, notify.epoch())) {
             return Transition.STAY;
         }
@@ -239,7 +240,7 @@ final class Looking extends PeerRole {
     /** Falls back to a normal election if the successor is unreachable or does not take over in time. */
     private void checkSuccessor() {
         boolean missed = successor != null
-                && (context.now - successorUntil >= 0
+                && (context.protocolNanos - successorUntil >= 0
                         || !successor.equals(context.self) && context.links.to(successor) == null);
         if (missed) {
             context.effects.mark(Mark.SUCCESSOR_MISSED);
@@ -277,7 +278,7 @@ final class Looking extends PeerRole {
     }
 
     private void announceIfChanged() {
-        if (!new Announced(vote, candidate, context.links.recentlyHeard(context.now)).equals(announced)) {
+        if (!new Announced(vote, candidate, context.links.recentlyHeard(context.protocolNanos)).equals(announced)) {
             repeatEvery = REPEAT_FIRST_NANOS;
             announce();
         }
@@ -290,7 +291,7 @@ final class Looking extends PeerRole {
 
     private boolean mayLead() {
         Membership membership = context.membership();
-        if (!context.counts() || isDiskStalled()) {
+        if (!context.isVoter() || isDiskStalled()) {
             return false;
         }
         if (LeaderBootstrap.obstacle(context) != null) {
@@ -299,7 +300,7 @@ final class Looking extends PeerRole {
         TreeSet<PeerId> connected = new TreeSet<>();
         connected.add(context.self);
         for (Links.Link link : context.links.listening()) {
-            if (context.links.isConnectedBothWays(link, context.now)
+            if (context.links.isConnectedBothWays(link, context.protocolNanos)
                     && membership.countsInDiscovery(link.peer, link.storage)) {
                 connected.add(link.peer);
             }
@@ -322,7 +323,7 @@ final class Looking extends PeerRole {
         return latest != null
                         && latest.state() == PeerState.LOOKING
                         && latest.candidate()
-                        && context.links.isConnectedBothWays(link, context.now)
+                        && context.links.isConnectedBothWays(link, context.protocolNanos)
                         && (context.membership().countsInDiscovery(link.peer, link.storage)
                                 || mayHaveNewerConfiguration(latest))
                 ? latest.own()
@@ -350,7 +351,7 @@ final class Looking extends PeerRole {
                 continue;
             }
             if (link.latest != null
-                    && context.links.isConnectedBothWays(link, context.now)
+                    && context.links.isConnectedBothWays(link, context.protocolNanos)
                     && link.latest.state() == PeerState.LOOKING
                     && context.self.equals(link.latest.vote())) {
                 supporters.add(link.peer);
@@ -363,9 +364,10 @@ final class Looking extends PeerRole {
             return Transition.STAY;
         }
         if (finalAt == Long.MAX_VALUE) {
-            finalAt = context.now + context.settings.timings().finalizeWait().toNanos();
+            finalAt = context.protocolNanos
+                    + context.settings.timings().finalizeWait().toNanos();
         }
-        if (!unanimous && context.now - finalAt < 0) {
+        if (!unanimous && context.protocolNanos - finalAt < 0) {
             return Transition.STAY; // A better vote may still arrive.
         }
         if (!unanimous) {
@@ -376,8 +378,8 @@ final class Looking extends PeerRole {
     }
 
     private void announce() {
-        announced = new Announced(vote, candidate, context.links.recentlyHeard(context.now));
-        repeatAt = context.now + repeatEvery;
+        announced = new Announced(vote, candidate, context.links.recentlyHeard(context.protocolNanos));
+        repeatAt = context.protocolNanos + repeatEvery;
         repeatEvery = Math.min(2 * repeatEvery, REPEAT_MAX_NANOS);
         context.notifier.sendToAll(this);
     }

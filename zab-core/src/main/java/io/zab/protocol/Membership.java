@@ -89,7 +89,7 @@ final class Membership {
     }
 
     /** Whether this id is one of the {@link #ids}, whatever its directory. Any other peer is an observer. */
-    boolean lists(PeerId peer) {
+    boolean hasVoterId(PeerId peer) {
         return ids.contains(peer);
     }
 
@@ -121,8 +121,8 @@ final class Membership {
      * Whether this directory is a voting member: an active configuration lists the peer, and every one that does
      * registers this directory (rule M1). Without a configuration, any directory of a listed voter is.
      */
-    boolean counts(PeerId peer, StorageId storage) {
-        if (!lists(peer)) {
+    boolean isVoter(PeerId peer, StorageId storage) {
+        if (!hasVoterId(peer)) {
             return false;
         }
         for (Configuration configuration : active) {
@@ -141,7 +141,7 @@ final class Membership {
      * for its vote.
      */
     boolean countsInDiscovery(PeerId peer, StorageId storage) {
-        return formed ? counts(peer, storage) : listed.contains(peer);
+        return formed ? isVoter(peer, storage) : listed.contains(peer);
     }
 
     /** The quorum size for diagnostics: the largest one if several configurations are active. */

@@ -48,7 +48,7 @@ final class Notifier {
                         context.credentials(),
                         looking == null ? null : looking.vote(),
                         looking != null && looking.candidate(),
-                        context.links.heardFor(link.peer, context.now),
+                        context.links.heardFor(link.peer, context.protocolNanos),
                         role.leader(),
                         role.epoch(),
                         context.history.committedPlace()));

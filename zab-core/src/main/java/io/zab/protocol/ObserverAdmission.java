@@ -15,11 +15,11 @@ final class ObserverAdmission {
     private static final int NEW_VOTERS_RESERVE = 2;
 
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
 
-    ObserverAdmission(PeerContext context, LeaderSessions sessions) {
+    ObserverAdmission(PeerContext context, Followers followers) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
     }
 
     /**
@@ -28,7 +28,7 @@ final class ObserverAdmission {
      */
     @Nullable
     String refusal(Links.Link link) {
-        if (context.membership().lists(link.peer)) {
+        if (context.membership().hasVoterId(link.peer)) {
             return link.listens
                     ? null
                     : "this observer has the id " + link.peer + ", which belongs to a voter. Give it another id";
@@ -37,16 +37,16 @@ final class ObserverAdmission {
         if (!levelOne.isEmpty()) {
             return ChangeGuards.upgradeAdvice(levelOne);
         }
-        long observers = sessions.all().stream()
-                .filter(session -> session != sessions.own() && sessions.isObserver(session))
+        long observers = followers.all().stream()
+                .filter(session -> session != followers.own() && followers.isObserver(session))
                 .count();
         if (observers >= PeerSettings.OBSERVERS_MAX) {
             return "the leader already serves " + PeerSettings.OBSERVERS_MAX
                     + " observers, which is the limit. Stop one of them, or run a second cluster";
         }
         // Voters are never refused, so those that are down keep their share.
-        long followers = observers + context.membership().ids().size() - 1;
-        return followers + (link.listens ? 0 : NEW_VOTERS_RESERVE)
+        long followerCount = observers + context.membership().ids().size() - 1;
+        return followerCount + (link.listens ? 0 : NEW_VOTERS_RESERVE)
                         < context.settings.limits().followersMax()
                 ? null
                 : "the leader serves " + observers
@@ -57,7 +57,7 @@ final class ObserverAdmission {
     /** Offers the established epoch to a dial-only node. The leader never gives up its epoch for one. */
     void admitDialOnly(Links.Link link, Message.FollowerInfo info, long epoch) {
         if (info.promise().epoch() > epoch) {
-            sessions.refuse(
+            followers.refuse(
                     link.peer,
                     info.session(),
                     Message.Rejection.EPOCH_TOO_OLD,
@@ -65,7 +65,7 @@ final class ObserverAdmission {
                             + ". If this persists, delete the observer's data directory");
             return;
         }
-        FollowerProgress session = sessions.open(link, info);
+        FollowerProgress session = followers.open(link, info);
         session.epochOffered = true;
         context.sendOnceDurable(link.peer, new Message.NewEpoch(session.session, epoch));
     }

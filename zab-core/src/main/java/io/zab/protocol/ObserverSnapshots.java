@@ -16,13 +16,13 @@ final class ObserverSnapshots {
     private static final int STALL_TIMEOUTS = 5;
 
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final List<FollowerProgress> receiving = new ArrayList<>();
     private final ArrayDeque<FollowerProgress> waiting = new ArrayDeque<>();
 
-    ObserverSnapshots(PeerContext context, LeaderSessions sessions) {
+    ObserverSnapshots(PeerContext context, Followers followers) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
     }
 
     void add(FollowerProgress session) {
@@ -35,27 +35,27 @@ final class ObserverSnapshots {
         if (waiting.isEmpty() && receiving.isEmpty()) {
             return null;
         }
-        waiting.removeIf(session -> !sessions.has(session));
+        waiting.removeIf(session -> !followers.has(session));
         if (!waiting.isEmpty()) {
             receiving.forEach(this::endIfStalled);
         }
         receiving.removeIf(
-                session -> !sessions.has(session) || session.sender == null || !session.sender.isSendingSnapshot());
+                session -> !followers.has(session) || session.sender == null || !session.sender.isSendingSnapshot());
         FollowerProgress next = receiving.size() < TRANSFERS_MAX ? waiting.pollFirst() : null;
         if (next != null) {
-            next.snapshotProgressAt = context.now;
+            next.snapshotProgressAt = context.protocolNanos;
             receiving.add(next);
         }
         return next;
     }
 
     private void endIfStalled(FollowerProgress session) {
-        long stalled = context.now - session.snapshotProgressAt;
-        if (sessions.has(session)
+        long stalled = context.protocolNanos - session.snapshotProgressAt;
+        if (followers.has(session)
                 && stalled
                         > STALL_TIMEOUTS
                                 * context.settings.timings().syncTimeout().toNanos()) {
-            sessions.end(
+            followers.end(
                     session,
                     Message.Rejection.RETRY,
                     "the snapshot transfer made no progress for " + stalled / 1_000_000

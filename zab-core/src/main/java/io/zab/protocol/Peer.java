@@ -71,7 +71,7 @@ public final class Peer {
     public void start(long nowNanos) {
         Invariant.check(!started, "started twice");
         started = true;
-        context.clock = nowNanos;
+        context.realNanos = nowNanos;
         context.feed.begin();
         become(Transition.look(context, Reason.STARTUP, ""));
     }
@@ -83,14 +83,14 @@ public final class Peer {
      * @param wallMillis the wall clock, used for the timestamps that state machines see
      */
     public void tick(long nowNanos, long wallMillis) {
-        long passed = nowNanos - context.clock;
+        long passed = nowNanos - context.realNanos;
         long heartbeat = context.settings.timings().heartbeat().toNanos();
         if (passed > heartbeat) {
             context.effects.mark(Mark.OWN_PAUSE);
         }
         // Count a pause of this process as at most one heartbeat interval, so that other peers do not appear silent.
-        context.now += Math.max(0, Math.min(passed, heartbeat));
-        context.clock = nowNanos;
+        context.protocolNanos += Math.max(0, Math.min(passed, heartbeat));
+        context.realNanos = nowNanos;
         context.wallMillis = wallMillis;
     }
 
@@ -151,7 +151,7 @@ public final class Peer {
         if (former != null) {
             linkDown(peer, former.number, "replaced by another link");
         }
-        Links.Link added = new Links.Link(peer, link, theirs, level, listed, context.now);
+        Links.Link added = new Links.Link(peer, link, theirs, level, listed, context.protocolNanos);
         context.links.add(added);
         if (added.listens) {
             checkForRollback(peer, theirs);
@@ -182,7 +182,7 @@ public final class Peer {
     public void heard(PeerId peer, long link) {
         Links.Link current = context.links.to(peer);
         if (current != null && current.number == link) {
-            current.lastHeard = context.now;
+            current.lastHeard = context.protocolNanos;
         }
     }
 
@@ -193,7 +193,7 @@ public final class Peer {
             context.effects.dropped(from, message, Dropped.STALE_LINK);
             return;
         }
-        current.lastHeard = context.now;
+        current.lastHeard = context.protocolNanos;
         if (message instanceof Message.LinkPing ping) {
             current.heardByRemote = ping.heard();
             return;
@@ -235,12 +235,12 @@ public final class Peer {
     }
 
     /** Submits an application request. A peer's requests are applied in the order of these calls. */
-    public void submit(Request request) {
+    public void submit(WriteRequest request) {
         context.submissions.submit(request);
     }
 
     /** Requests a leadership transfer. {@link Effects#transferred} reports the result exactly once. */
-    public void transfer(Transfer transfer) {
+    public void transfer(TransferRequest transfer) {
         if (role instanceof Leading leading && leading.established()) {
             leading.transfer(transfer);
             return;
@@ -274,23 +274,23 @@ public final class Peer {
      * Starts a linearizable read, which sees every write acknowledged by any node before this call. It ends with
      * {@link Effects#barrierReached} or {@link Effects#barrierFailed}.
      */
-    public void barrier(Barrier barrier) {
+    public void barrier(ReadRequest barrier) {
         context.barriers.add(barrier);
     }
 
     /** Starts a read that needs the state at {@code point} or later. It ends like {@link #barrier}. */
-    public void barrierAt(Barrier barrier, Zxid point) {
+    public void barrierAt(ReadRequest barrier, Zxid point) {
         context.barriers.add(barrier, point);
     }
 
     /** Reports that the application has run these reads, or skipped them because they had failed. */
-    public void barriersDone(Collection<? extends Barrier> barriers) {
+    public void barriersDone(Collection<? extends ReadRequest> barriers) {
         context.barriers.onDone(barriers);
     }
 
     /** Reports that all log operations up to {@code number} are durable. */
     public void stored(long number) {
-        context.history.onStored(number, context.now);
+        context.history.onStored(number, context.protocolNanos);
         context.feed.onStored(number);
         context.gate.releaseThrough(number);
         step(role.stored());

@@ -52,9 +52,9 @@ final class PeerContext {
     final ArrayDeque<Message> toSelf = new ArrayDeque<>();
 
     /** Protocol time. It advances by at most one heartbeat interval per round, so a local pause causes no timeouts. */
-    long now;
+    long protocolNanos;
     /** The real monotonic clock, used for request deadlines. */
-    long clock;
+    long realNanos;
 
     /** The wall clock, used only for the timestamps that state machines see. */
     long wallMillis;
@@ -79,7 +79,7 @@ final class PeerContext {
         this.promise = recovered.promise();
         history = new History(recovered, effects, settings.limits());
         links = new Links(self, settings.timings().linkTimeout().toNanos());
-        logReads = new PendingLogReads(effects, () -> now);
+        logReads = new PendingLogReads(effects, () -> protocolNanos);
         gate = new DurableGate(this::release);
         feed = new ApplyFeed(this, recovered.snapshot(), recovered.range().base());
         applyHealth = new ApplyHealth(this);
@@ -95,7 +95,7 @@ final class PeerContext {
         if (membership == null || membershipVersion != history.membershipVersion()) {
             membership = Membership.of(history.configurations(), history.committed(), settings.voters());
             membershipVersion = history.membershipVersion();
-            settingsConflict = FormedWith.contradiction(settings, history.configurations());
+            settingsConflict = SettingsCheck.contradiction(settings, history.configurations());
         }
         return membership;
     }
@@ -114,15 +114,15 @@ final class PeerContext {
     }
 
     /** Whether this peer is a voting member according to its own log. */
-    boolean counts() {
-        return settings.listens() && membership().counts(self, storage);
+    boolean isVoter() {
+        return settings.listens() && membership().isVoter(self, storage);
     }
 
     /** The connected voters that run at feature level 1, in a new list. */
     List<PeerId> levelOneVoters() {
         List<PeerId> found = new ArrayList<>();
         for (Links.Link link : links.listening()) {
-            if (link.level == 1 && membership().lists(link.peer)) {
+            if (link.level == 1 && membership().hasVoterId(link.peer)) {
                 found.add(link.peer);
             }
         }
@@ -146,12 +146,12 @@ final class PeerContext {
      * cannot read starves the followers it serves from disk, even if it has nothing to write.
      */
     long diskStalledNanos() {
-        return Math.max(history.stalledNanos(now), logReads.stalledNanos(history.lastStoredNanos()));
+        return Math.max(history.stalledNanos(protocolNanos), logReads.stalledNanos(history.lastStoredNanos()));
     }
 
     /** The disk delay that this peer reports to others. */
     long diskWaitNanos() {
-        return Math.max(history.oldestPendingNanos(now), diskStalledNanos());
+        return Math.max(history.oldestPendingNanos(protocolNanos), diskStalledNanos());
     }
 
     /** This peer's rank in elections. A peer that is restoring or stalled cannot answer requests, so it loses ties. */
@@ -168,7 +168,7 @@ final class PeerContext {
     void savePromise(Promise newer) {
         Invariant.check(newer.epoch() > promise.epoch(), "promise %s does not rise above %s", newer, promise);
         promise = newer;
-        history.store(new StoreOp.SavePromise(newer), now);
+        history.store(new StoreOp.SavePromise(newer), protocolNanos);
     }
 
     long newSession() {

@@ -107,7 +107,7 @@ public record PeerStatus(
                 context.history.committed(),
                 context.feed.applied(),
                 ready,
-                formed ? context.counts() : context.settings.listens(),
+                formed ? context.isVoter() : context.settings.listens(),
                 formed,
                 context.formation(),
                 context.submissions.unsettled(),
@@ -194,16 +194,16 @@ public record PeerStatus(
             return new Other(
                     peer,
                     link != null,
-                    link == null ? -1 : context.now - link.lastHeard,
+                    link == null ? -1 : context.protocolNanos - link.lastHeard,
                     session == null ? null : session.match,
-                    role.role() != Role.LEADING || storage == null || counts(peer, storage, context),
+                    role.role() != Role.LEADING || storage == null || isVoter(peer, storage, context),
                     session != null && session.upToDate,
                     session != null ? session.diskWaitNanos : role.diskWaitNanosOf(peer));
         }
 
         /** A rolled-back directory is not a voting member, even if the log registers it (rule B9). */
-        private static boolean counts(PeerId peer, StorageId storage, PeerContext context) {
-            return context.membership().counts(peer, storage) && !context.rollbackTracker.isRolledBack(peer, storage);
+        private static boolean isVoter(PeerId peer, StorageId storage, PeerContext context) {
+            return context.membership().isVoter(peer, storage) && !context.rollbackTracker.isRolledBack(peer, storage);
         }
     }
 }

@@ -21,16 +21,16 @@ import org.jspecify.annotations.Nullable;
  * index that was already received stays valid: it is committed and was confirmed after the read began.
  */
 final class ReadBarriers {
-    private record Asked(long id, List<Barrier> barriers) {}
+    private record Asked(long id, List<ReadRequest> barriers) {}
 
     private static final long DEADLINE_CHECK_NANOS = 20_000_000;
 
     private final PeerContext context;
-    private List<Barrier> waiting = new ArrayList<>();
+    private List<ReadRequest> waiting = new ArrayList<>();
     /** The read index request in flight, or null. */
     private @Nullable Asked asked;
 
-    private final LinkedHashSet<Barrier> indexed = new LinkedHashSet<>();
+    private final LinkedHashSet<ReadRequest> indexed = new LinkedHashSet<>();
     /** Request ids are never reused, even across sessions. */
     private long lastId;
 
@@ -45,18 +45,18 @@ final class ReadBarriers {
     }
 
     /** Adds a linearizable read. */
-    void add(Barrier barrier) {
+    void add(ReadRequest barrier) {
         if (closed) {
-            fail(barrier, Outcome.Cause.CLOSED, Barrier.Phase.WAITING);
+            fail(barrier, Outcome.Cause.CLOSED, ReadRequest.Phase.WAITING);
         } else {
             waiting.add(barrier);
         }
     }
 
     /** Adds a read that only needs {@code point} to be applied, and so needs no leader. */
-    void add(Barrier barrier, Zxid point) {
+    void add(ReadRequest barrier, Zxid point) {
         if (closed) {
-            fail(barrier, Outcome.Cause.CLOSED, Barrier.Phase.WAITING);
+            fail(barrier, Outcome.Cause.CLOSED, ReadRequest.Phase.WAITING);
         } else {
             assignReadIndex(barrier, point);
         }
@@ -110,60 +110,60 @@ final class ReadBarriers {
 
     // ---- the application
 
-    private void assignReadIndex(Barrier barrier, Zxid point) {
+    private void assignReadIndex(ReadRequest barrier, Zxid point) {
         indexed.add(barrier);
         context.effects.barrierReached(barrier, point);
     }
 
     /** Forgets reads that the application has run, or skipped because they had failed. */
-    void onDone(Collection<? extends Barrier> barriers) {
+    void onDone(Collection<? extends ReadRequest> barriers) {
         barriers.forEach(indexed::remove);
     }
 
     // ---- deadlines and shutdown
 
     void expireDeadlines() {
-        if (deadlinesCheckedAt != Long.MIN_VALUE && context.clock - deadlinesCheckedAt < DEADLINE_CHECK_NANOS) {
+        if (deadlinesCheckedAt != Long.MIN_VALUE && context.realNanos - deadlinesCheckedAt < DEADLINE_CHECK_NANOS) {
             return;
         }
-        deadlinesCheckedAt = context.clock;
-        waiting.removeIf(barrier -> failIfExpired(barrier, Barrier.Phase.WAITING));
+        deadlinesCheckedAt = context.realNanos;
+        waiting.removeIf(barrier -> failIfExpired(barrier, ReadRequest.Phase.WAITING));
         if (asked != null) {
-            asked.barriers.removeIf(barrier -> failIfExpired(barrier, Barrier.Phase.ASKED));
+            asked.barriers.removeIf(barrier -> failIfExpired(barrier, ReadRequest.Phase.ASKED));
             // A request whose reads have all expired must not block the next one.
             asked = asked.barriers.isEmpty() ? null : asked;
         }
-        indexed.removeIf(barrier -> failIfExpired(barrier, Barrier.Phase.POINTED));
+        indexed.removeIf(barrier -> failIfExpired(barrier, ReadRequest.Phase.WAITING_FOR_APPLY));
     }
 
-    private boolean failIfExpired(Barrier barrier, Barrier.Phase phase) {
-        boolean late = context.clock - barrier.deadlineNanos() >= 0;
+    private boolean failIfExpired(ReadRequest barrier, ReadRequest.Phase phase) {
+        boolean late = context.realNanos - barrier.deadlineNanos() >= 0;
         if (late) {
             context.effects.mark(
                     switch (phase) {
                         case WAITING -> Mark.READ_EXPIRED_UNASKED;
                         case ASKED -> Mark.READ_EXPIRED_UNANSWERED;
-                        case POINTED -> Mark.READ_EXPIRED_UNAPPLIED;
+                        case WAITING_FOR_APPLY -> Mark.READ_EXPIRED_UNAPPLIED;
                     });
             fail(barrier, Outcome.Cause.DEADLINE, phase);
         }
         return late;
     }
 
-    private void fail(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {
+    private void fail(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase) {
         context.effects.barrierFailed(barrier, cause, phase);
     }
 
     /** Fails all remaining reads. */
     void close() {
         closed = true;
-        waiting.forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, Barrier.Phase.WAITING));
+        waiting.forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, ReadRequest.Phase.WAITING));
         waiting.clear();
         if (asked != null) {
-            asked.barriers.forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, Barrier.Phase.ASKED));
+            asked.barriers.forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, ReadRequest.Phase.ASKED));
             asked = null;
         }
-        indexed.forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, Barrier.Phase.POINTED));
+        indexed.forEach(barrier -> fail(barrier, Outcome.Cause.CLOSED, ReadRequest.Phase.WAITING_FOR_APPLY));
         indexed.clear();
     }
 }

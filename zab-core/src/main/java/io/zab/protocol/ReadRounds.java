@@ -23,14 +23,14 @@ final class ReadRounds {
     private record Round(Zxid point, long heartbeat) {}
 
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final LeaderReplication replication;
     private final Promise mine;
     private @Nullable Round round;
 
-    ReadRounds(PeerContext context, LeaderSessions sessions, LeaderReplication replication, long epoch) {
+    ReadRounds(PeerContext context, Followers followers, LeaderReplication replication, long epoch) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
         this.replication = replication;
         this.mine = new Promise(epoch, context.self);
     }
@@ -49,7 +49,7 @@ final class ReadRounds {
             return;
         }
         int askers = 0;
-        for (FollowerProgress session : sessions.all()) {
+        for (FollowerProgress session : followers.all()) {
             if (session.readRequested > session.readAnswered) {
                 session.readInRound = session.readRequested;
                 askers++;
@@ -75,7 +75,7 @@ final class ReadRounds {
             return;
         }
         round = null;
-        for (FollowerProgress session : sessions.all()) {
+        for (FollowerProgress session : followers.all()) {
             if (session.readInRound > session.readAnswered) {
                 session.readAnswered = session.readInRound;
                 if (session.readRequested > session.readAnswered) {
@@ -89,10 +89,11 @@ final class ReadRounds {
     /** The voting members that confirmed, after the heartbeat was sent, that they have accepted no later epoch. */
     private TreeSet<PeerId> confirmingVoters(long heartbeat) {
         TreeSet<PeerId> answered = new TreeSet<>();
-        for (FollowerProgress session : sessions.all()) {
-            boolean confirmed =
-                    session == sessions.own() ? context.promise().equals(mine) : session.heartbeatAnswered >= heartbeat;
-            if (confirmed && sessions.counts(session)) {
+        for (FollowerProgress session : followers.all()) {
+            boolean confirmed = session == followers.own()
+                    ? context.promise().equals(mine)
+                    : session.heartbeatAnswered >= heartbeat;
+            if (confirmed && followers.isVoter(session)) {
                 answered.add(session.peer);
             }
         }
@@ -100,7 +101,7 @@ final class ReadRounds {
     }
 
     private void answer(FollowerProgress session, Zxid point) {
-        if (session == sessions.own()) {
+        if (session == followers.own()) {
             context.barriers.onAnswered(session.readAnswered, point);
         } else {
             context.send(

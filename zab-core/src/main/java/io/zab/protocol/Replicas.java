@@ -20,8 +20,8 @@ final class Replicas {
         for (Links.Link link : context.links.listening()) {
             Zxid zxid = stored(link, context, role);
             if (zxid != null
-                    && context.links.isConnectedBothWays(link, context.now)
-                    && context.membership().counts(link.peer, link.storage)
+                    && context.links.isConnectedBothWays(link, context.protocolNanos)
+                    && context.membership().isVoter(link.peer, link.storage)
                     && !context.rollbackTracker.isRolledBack(link.peer, link.storage)) {
                 stored.put(link.peer, zxid);
             }

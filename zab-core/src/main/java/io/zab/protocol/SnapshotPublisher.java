@@ -46,7 +46,7 @@ final class SnapshotPublisher {
         }
         if (deferredCompaction != null && newest != null && !retainAfter.get().isBefore(deferredCompaction)) {
             // Do not wait for the next snapshot: the disk may have no space for it until this log is deleted.
-            context.history.publish(newest, deferredCompaction, context.now);
+            context.history.publish(newest, deferredCompaction, context.protocolNanos);
             deferredCompaction = null;
         }
     }
@@ -56,7 +56,7 @@ final class SnapshotPublisher {
             context.effects.mark(Mark.SNAPSHOT_OVERTAKEN);
             // A received snapshot has superseded this one. It is older than the store's base, so the store just deletes
             // it.
-            context.history.store(new StoreOp.PublishSnapshot(zxid, Zxid.NONE), context.now);
+            context.history.store(new StoreOp.PublishSnapshot(zxid, Zxid.NONE), context.protocolNanos);
             return;
         }
         Zxid keepFrom = newest == null ? Zxid.NONE : Zxid.min(newest, retainAfter.get());
@@ -65,7 +65,7 @@ final class SnapshotPublisher {
             context.effects.mark(Mark.LOG_KEPT_FOR_ANOTHER);
             deferredCompaction = newest;
         }
-        context.history.publish(zxid, keepFrom, context.now);
+        context.history.publish(zxid, keepFrom, context.protocolNanos);
         newest = zxid;
     }
 }

@@ -27,9 +27,9 @@ final class Submissions {
         final long sequence;
 
         @Nullable
-        Request request;
+        WriteRequest request;
 
-        Numbered(long sequence, Request request) {
+        Numbered(long sequence, WriteRequest request) {
             this.sequence = sequence;
             this.request = request;
         }
@@ -45,7 +45,7 @@ final class Submissions {
     private static final int REGISTRATION_BYTES = 16;
 
     private final PeerContext context;
-    private final ArrayDeque<Request> waiting = new ArrayDeque<>();
+    private final ArrayDeque<WriteRequest> waiting = new ArrayDeque<>();
     private final ArrayDeque<Numbered> numbered = new ArrayDeque<>();
     private long nextSequence = 1;
     private @Nullable Zxid incarnation;
@@ -67,7 +67,7 @@ final class Submissions {
         this.context = context;
     }
 
-    void submit(Request request) {
+    void submit(WriteRequest request) {
         if (closed) {
             context.effects.settle(request, new Outcome.NotApplied(Outcome.Cause.CLOSED));
             return;
@@ -192,7 +192,7 @@ final class Submissions {
         if (again != null) {
             return payloadOf(again);
         }
-        Request fresh = waiting.peekFirst();
+        WriteRequest fresh = waiting.peekFirst();
         return fresh == null ? null : fresh.payload();
     }
 
@@ -224,7 +224,7 @@ final class Submissions {
 
     /** A capacity hint that assumes all waiting requests are as long as the first. */
     private int expectedBytes(int bytesMax, int recordsMax) {
-        Request first = waiting.peekFirst();
+        WriteRequest first = waiting.peekFirst();
         long one = first == null ? 0 : RequestBlock.sizeOf(first.payload().remaining());
         long fitting = one == 0 ? 0 : Math.max(1, Math.min(bytesMax, credit - sentBytes) / one);
         return (int) (one * Math.min(fitting, Math.min(waiting.size(), recordsMax)));
@@ -242,7 +242,7 @@ final class Submissions {
                 .build();
     }
 
-    private Numbered assignSequence(Request request, Zxid incarnation) {
+    private Numbered assignSequence(WriteRequest request, Zxid incarnation) {
         Numbered entry = new Numbered(nextSequence++, request);
         numbered.addLast(entry);
         context.effects.numbered(request, incarnation, entry.sequence);
@@ -271,10 +271,10 @@ final class Submissions {
     // ---- deadlines and shutdown
 
     void expireDeadlines() {
-        if (deadlinesCheckedAt != Long.MIN_VALUE && context.clock - deadlinesCheckedAt < DEADLINE_CHECK_NANOS) {
+        if (deadlinesCheckedAt != Long.MIN_VALUE && context.realNanos - deadlinesCheckedAt < DEADLINE_CHECK_NANOS) {
             return;
         }
-        deadlinesCheckedAt = context.clock;
+        deadlinesCheckedAt = context.realNanos;
         waiting.removeIf(request -> {
             boolean late = isLate(request);
             if (late) {
@@ -293,8 +293,8 @@ final class Submissions {
         }
     }
 
-    private boolean isLate(Request request) {
-        return context.clock - request.deadlineNanos() >= 0;
+    private boolean isLate(WriteRequest request) {
+        return context.realNanos - request.deadlineNanos() >= 0;
     }
 
     /** Completes all remaining requests when the node stops. */

@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
  */
 final class Synchronisation {
     private final PeerContext context;
-    private final LeaderSessions sessions;
+    private final Followers followers;
     private final LeaderReplication replication;
     private final LeaderBootstrap bootstrap;
 
@@ -26,11 +26,11 @@ final class Synchronisation {
 
     private long progressAt;
 
-    Synchronisation(PeerContext context, LeaderSessions sessions, LeaderReplication replication) {
+    Synchronisation(PeerContext context, Followers followers, LeaderReplication replication) {
         this.context = context;
-        this.sessions = sessions;
+        this.followers = followers;
         this.replication = replication;
-        bootstrap = new LeaderBootstrap(context, sessions);
+        bootstrap = new LeaderBootstrap(context, followers);
     }
 
     /** Whether the history is fixed: discovery is over. */
@@ -43,20 +43,20 @@ final class Synchronisation {
     }
 
     private void recordProgress() {
-        progressAt = context.now;
+        progressAt = context.protocolNanos;
     }
 
     /** Restarts the timeout for a follower's progress. An observer must not prolong an attempt that lacks voters. */
     void recordProgressOf(FollowerProgress session) {
-        if (!sessions.isObserver(session)) {
+        if (!followers.isObserver(session)) {
             recordProgress();
         }
     }
 
     /** Fixes this log as the initial history, appends the epoch record and starts synchronising the followers. */
     Transition begin(long ofEpoch) {
-        sessions.endForeign();
-        if (!context.counts()) {
+        followers.endForeign();
+        if (!context.isVoter()) {
             context.effects.mark(Mark.LEADER_IS_A_LEARNER);
             return Transition.look(
                     context,
@@ -76,13 +76,13 @@ final class Synchronisation {
         Zxid last = context.history.last();
         Broadcast.propose(
                 context,
-                sessions,
+                followers,
                 new BatchBuilder(last, epochRecord(), context.wallMillis, context.leadership)
                         .add(RecordKind.EPOCH, payload)
                         .build());
         recordProgress();
         context.reportStep(FailoverStep.Kind.HISTORY_FIXED, null, epoch, last, "");
-        sessions.copy().forEach(this::startFollowerSync);
+        followers.copy().forEach(this::startFollowerSync);
         return Transition.STAY;
     }
 
@@ -96,7 +96,7 @@ final class Synchronisation {
     }
 
     boolean isHeldByQuorum() {
-        return !sessions.heldByQuorum().isBefore(epochRecord());
+        return !followers.heldByQuorum().isBefore(epochRecord());
     }
 
     /** Commits the epoch record, and with it the whole initial history, once a quorum holds it. */
@@ -108,17 +108,17 @@ final class Synchronisation {
         if (formsCluster) {
             // All voters hold the configuration durably. After the seal a majority is a quorum (rule B4).
             context.effects.mark(Mark.SEALED);
-            Broadcast.propose(context, sessions, LeaderRecords.seal(context, epochRecord()));
+            Broadcast.propose(context, followers, LeaderRecords.seal(context, epochRecord()));
         }
     }
 
     Transition checkTimeout() {
-        if (context.now - progressAt
+        if (context.protocolNanos - progressAt
                 <= context.election.scaledNanos(context.settings.timings().syncTimeout())) {
             return Transition.STAY;
         }
         context.election.recordTimeout();
         return Transition.look(
-                context, Reason.SYNC_TIMEOUT, "no quorum of " + sessions.peers() + " acknowledged the epoch");
+                context, Reason.SYNC_TIMEOUT, "no quorum of " + followers.peers() + " acknowledged the epoch");
     }
 }

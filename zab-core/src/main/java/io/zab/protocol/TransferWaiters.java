@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * or when it times out.
  */
 final class TransferWaiters {
-    private record Sent(Transfer request, PeerId target, long epoch, long until) {}
+    private record Sent(TransferRequest request, PeerId target, long epoch, long until) {}
 
     private final PeerContext context;
     private final List<Sent> sent = new ArrayList<>();
@@ -20,10 +20,10 @@ final class TransferWaiters {
     }
 
     /** Adds requests after this peer, as leader of {@code epoch}, has named {@code target}. */
-    void add(List<Transfer> requests, PeerId target, long epoch) {
+    void add(List<TransferRequest> requests, PeerId target, long epoch) {
         PeerSettings.Timings timings = context.settings.timings();
         long timeout = timings.handOver().toNanos() + timings.followerTimeout().toNanos();
-        requests.forEach(request -> sent.add(new Sent(request, target, epoch, context.now + timeout)));
+        requests.forEach(request -> sent.add(new Sent(request, target, epoch, context.protocolNanos + timeout)));
     }
 
     /** Completes the requests whose result is known. Called once per round. */
@@ -33,7 +33,7 @@ final class TransferWaiters {
         }
         sent.removeIf(request -> {
             PeerId leader = leaderAfter(request.epoch, role);
-            boolean late = context.now - request.until >= 0;
+            boolean late = context.protocolNanos - request.until >= 0;
             if (request.target.equals(leader)) {
                 context.effects.transferred(request.request, null);
             } else if (leader != null) {

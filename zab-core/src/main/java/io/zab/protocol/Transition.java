@@ -27,7 +27,7 @@ record Transition(@Nullable PeerRole role, Reason reason, String detail) {
 
     /** Marks this directory as rolled back, so that the next start quarantines it, and stops the peer (rule B9). */
     static Transition rolledBack(PeerContext context, String reason) {
-        context.history.store(new StoreOp.Condemn(reason), context.now);
+        context.history.store(new StoreOp.Condemn(reason), context.protocolNanos);
         return new Transition(new Stopped(context), Reason.ROLLED_BACK, reason);
     }
 

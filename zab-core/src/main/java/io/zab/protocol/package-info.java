@@ -21,9 +21,9 @@
  *
  * <ul>
  *   <li>{@code Peer}, {@code Effects}: the inputs and the outputs.
- *   <li>{@code PeerSettings}, {@code PeerStatus}: the settings and the observable state. {@code FormedWith} checks the
+ *   <li>{@code PeerSettings}, {@code PeerStatus}: the settings and the observable state. {@code SettingsCheck} checks the
  *       settings against the log.
- *   <li>{@code Request}, {@code Barrier}, {@code Transfer}: an application's write, read and leadership transfer.
+ *   <li>{@code WriteRequest}, {@code ReadRequest}, {@code TransferRequest}: an application's write, read and leadership transfer.
  *   <li>{@code ChangeRequest}, {@code ChangeOutcome}, {@code PeerMembers}: a voter change, its outcome and the members.
  *   <li>{@code Outcome}, {@code Dropped}, {@code Mark}: request outcomes, drop reasons and coverage marks.
  *   <li>{@code Applier}, {@code PendingReads}: decide which records take effect and when a read may run. The driver
@@ -48,7 +48,7 @@
  * <h2>Leader</h2>
  *
  * <ul>
- *   <li>{@code LeaderAdmission}, {@code LeaderSessions}, {@code FollowerProgress}: admit and track followers.
+ *   <li>{@code LeaderAdmission}, {@code Followers}, {@code FollowerProgress}: admit and track followers.
  *   <li>{@code Discovery}, {@code Adoption}: choose the epoch and the history, and fetch a follower's newer history.
  *   <li>{@code LeaderRollbackCheck}, {@code LeaderCommitCheck}: detect rolled-back directories and lost commits.
  *   <li>{@code Synchronisation}, {@code LeaderBootstrap}: append the epoch record and replicate it to a quorum. In a

@@ -16,15 +16,15 @@ import io.zab.message.SnapshotHeader;
 import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Applier;
-import io.zab.protocol.Barrier;
 import io.zab.protocol.Dropped;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Mark;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
-import io.zab.protocol.Request;
-import io.zab.protocol.Transfer;
+import io.zab.protocol.ReadRequest;
+import io.zab.protocol.TransferRequest;
+import io.zab.protocol.WriteRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
@@ -187,19 +187,19 @@ final class JvmWarmup {
         public void restore(SnapshotHeader header) {}
 
         @Override
-        public void numbered(Request request, Zxid incarnation, long sequence) {}
+        public void numbered(WriteRequest request, Zxid incarnation, long sequence) {}
 
         @Override
-        public void settle(Request request, Outcome outcome) {}
+        public void settle(WriteRequest request, Outcome outcome) {}
 
         @Override
-        public void transferred(Transfer transfer, @Nullable String reason) {}
+        public void transferred(TransferRequest transfer, @Nullable String reason) {}
 
         @Override
-        public void barrierReached(Barrier barrier, Zxid point) {}
+        public void barrierReached(ReadRequest barrier, Zxid point) {}
 
         @Override
-        public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {}
+        public void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase) {}
 
         @Override
         public void roleChanged(

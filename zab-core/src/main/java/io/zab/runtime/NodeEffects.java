@@ -12,7 +12,6 @@ import io.zab.message.Message;
 import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
-import io.zab.protocol.Barrier;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Dropped;
@@ -20,8 +19,9 @@ import io.zab.protocol.Effects;
 import io.zab.protocol.Mark;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.PeerStatus;
-import io.zab.protocol.Request;
-import io.zab.protocol.Transfer;
+import io.zab.protocol.ReadRequest;
+import io.zab.protocol.TransferRequest;
+import io.zab.protocol.WriteRequest;
 import io.zab.transport.Endpoint;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ final class NodeEffects implements Effects {
     private List<ApplyWork> forApply = new ArrayList<>();
     private List<PendingOperation<?>> settled = new ArrayList<>();
     private List<PendingOperation<?>> done = new ArrayList<>();
-    private final Set<Transfer> transfers = new LinkedHashSet<>();
+    private final Set<TransferRequest> transfers = new LinkedHashSet<>();
     private final List<Consumer<NodeListener>> events = new ArrayList<>();
     private boolean readsExpired;
     private long roleSinceNanos = System.nanoTime();
@@ -181,12 +181,12 @@ final class NodeEffects implements Effects {
     // ---- Requests
 
     @Override
-    public void numbered(Request request, Zxid incarnation, long sequence) {
+    public void numbered(WriteRequest request, Zxid incarnation, long sequence) {
         inflight.assignSequence((PendingProposal) request, sequence);
     }
 
     @Override
-    public void settle(Request request, Outcome outcome) {
+    public void settle(WriteRequest request, Outcome outcome) {
         PendingProposal pending = (PendingProposal) request;
         long sequence = pending.sequence;
         if (outcome instanceof Outcome.Unknown unknown && unknown.cause() == Outcome.Cause.DEADLINE) {
@@ -216,7 +216,7 @@ final class NodeEffects implements Effects {
     }
 
     @Override
-    public void transferred(Transfer transfer, @Nullable String reason) {
+    public void transferred(TransferRequest transfer, @Nullable String reason) {
         // The protocol knows that it stopped, but not why the node did.
         boolean ends = reason != null && stop.get() != null;
         completeTransfer(
@@ -229,7 +229,7 @@ final class NodeEffects implements Effects {
         List.copyOf(transfers).forEach(transfer -> completeTransfer(transfer, reason));
     }
 
-    private void completeTransfer(Transfer transfer, @Nullable String reason) {
+    private void completeTransfer(TransferRequest transfer, @Nullable String reason) {
         if (transfers.remove(transfer)) {
             PendingTransfer pending = (PendingTransfer) transfer;
             pending.markAnswered();
@@ -251,16 +251,16 @@ final class NodeEffects implements Effects {
     // ---- Reads
 
     @Override
-    public void barrierReached(Barrier barrier, Zxid point) {
+    public void barrierReached(ReadRequest barrier, Zxid point) {
         forApply.add(new ApplyWork.Read((PendingRead<?>) barrier, point));
     }
 
     @Override
-    public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {
+    public void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase) {
         PendingRead<?> read = (PendingRead<?>) barrier;
         reads.remove(read);
-        // A POINTED read is in the apply thread's queue, and that thread releases it, except at shutdown.
-        if (phase != Barrier.Phase.POINTED || cause == Outcome.Cause.CLOSED) {
+        // A WAITING_FOR_APPLY read is in the apply thread's queue, and that thread releases it, except at shutdown.
+        if (phase != ReadRequest.Phase.WAITING_FOR_APPLY || cause == Outcome.Cause.CLOSED) {
             done.add(read);
         } else {
             RuntimeMark.READ_EXPIRED_IN_THE_QUEUE.hit();

@@ -13,9 +13,9 @@ import io.zab.message.ConfigurationEntry;
 import io.zab.message.Opening;
 import io.zab.message.Recovered;
 import io.zab.protocol.Applier;
-import io.zab.protocol.FormedWith;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerStatus;
+import io.zab.protocol.SettingsCheck;
 import io.zab.storage.Store;
 import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;
@@ -103,7 +103,7 @@ public final class NodeStarter {
                         .anyMatch(entry -> entry.configuration().voters().containsKey(config.self()))) {
             throw Stores.notAnObservers(config);
         }
-        String contradiction = FormedWith.contradiction(config.peerSettings(boot), recovered.configurations());
+        String contradiction = SettingsCheck.contradiction(config.peerSettings(boot), recovered.configurations());
         if (contradiction != null) {
             throw new StartException("Cannot start peer " + config.self() + " of cluster \"" + config.cluster() + "\": "
                     + contradiction);

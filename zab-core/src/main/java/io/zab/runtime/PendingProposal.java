@@ -2,16 +2,16 @@ package io.zab.runtime;
 
 import io.zab.Applied;
 import io.zab.protocol.Peer;
-import io.zab.protocol.Request;
+import io.zab.protocol.WriteRequest;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the protocol's {@link Request} with the application's future. The node is done with it once its sequence is
+ * Combines the protocol's {@link WriteRequest} with the application's future. The node is done with it once its sequence is
  * consumed, by its own record or by a no-op record.
  */
-final class PendingProposal extends PendingOperation<Applied> implements Request, Input {
+final class PendingProposal extends PendingOperation<Applied> implements WriteRequest, Input {
     private static final ByteBuffer FREED = ByteBuffer.allocate(0);
 
     // Confined to the protocol thread.

@@ -1,17 +1,17 @@
 package io.zab.runtime;
 
 import io.zab.Zxid;
-import io.zab.protocol.Barrier;
 import io.zab.protocol.Peer;
+import io.zab.protocol.ReadRequest;
 import java.time.Duration;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the protocol's {@link Barrier} with the application's function and future. The node is done with it once the
+ * Combines the protocol's {@link ReadRequest} with the application's function and future. The node is done with it once the
  * apply thread dequeues it, or if it fails before being queued there.
  */
-final class PendingRead<T extends @Nullable Object> extends PendingOperation<T> implements Barrier, Input {
+final class PendingRead<T extends @Nullable Object> extends PendingOperation<T> implements ReadRequest, Input {
     private final @Nullable Zxid point;
     private final Function<Zxid, ? extends T> function;
 

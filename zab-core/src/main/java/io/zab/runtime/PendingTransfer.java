@@ -3,11 +3,11 @@ package io.zab.runtime;
 import io.zab.PeerId;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.Peer;
-import io.zab.protocol.Transfer;
+import io.zab.protocol.TransferRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Combines the protocol's {@link Transfer} request with the application's future. */
-final class PendingTransfer implements Transfer, Input {
+/** Combines the protocol's {@link TransferRequest} with the application's future. */
+final class PendingTransfer implements TransferRequest, Input {
     private final @Nullable PeerId target;
     private final Runnable onAnswered;
     private final ZabFuture<@Nullable Void> future;

@@ -9,9 +9,9 @@ import io.zab.PeerId;
 import io.zab.ResultLostException;
 import io.zab.StorageLowException;
 import io.zab.ZabException;
-import io.zab.protocol.Barrier;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.PeerStatus;
+import io.zab.protocol.ReadRequest;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -122,11 +122,15 @@ final class RequestExceptions {
      * @param then the peer's status at that moment
      */
     ZabException readFailed(
-            Outcome.Cause cause, Barrier.Phase phase, Duration deadline, PeerStatus then, @Nullable String stoppedBy) {
+            Outcome.Cause cause,
+            ReadRequest.Phase phase,
+            Duration deadline,
+            PeerStatus then,
+            @Nullable String stoppedBy) {
         String how = switch (phase) {
             case WAITING -> "before a leader was asked. Phase: queued at ";
             case ASKED -> "before the leader confirmed that it still leads. Phase: asked by ";
-            case POINTED ->
+            case WAITING_FOR_APPLY ->
                 "before the state machine reached the required zxid. Phase: waiting for the state machine of ";
         };
         return cause == Outcome.Cause.DEADLINE

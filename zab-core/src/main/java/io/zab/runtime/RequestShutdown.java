@@ -1,7 +1,7 @@
 package io.zab.runtime;
 
-import io.zab.protocol.Barrier;
 import io.zab.protocol.Outcome;
+import io.zab.protocol.ReadRequest;
 import java.util.List;
 
 /** Fails the requests and reads that the protocol has not settled when the node stops. */
@@ -36,6 +36,6 @@ final class RequestShutdown {
         // No no-op record will consume their sequences now.
         effects.releaseAtShutdown(rest);
         List<PendingRead<?>> unread = reads.remaining();
-        unread.forEach(read -> effects.barrierFailed(read, Outcome.Cause.CLOSED, Barrier.Phase.WAITING));
+        unread.forEach(read -> effects.barrierFailed(read, Outcome.Cause.CLOSED, ReadRequest.Phase.WAITING));
     }
 }

@@ -202,7 +202,7 @@ class HistoryTest {
                 again.configurations(),
                 again.committed(),
                 new TreeSet<>(rebound(7).voters().keySet()));
-        assertThat(membership.counts(PeerId.of(3), OnePeer.storage(7))).isTrue();
+        assertThat(membership.isVoter(PeerId.of(3), OnePeer.storage(7))).isTrue();
     }
 
     /** A configuration in which peer 3 has a different directory. */

@@ -81,7 +81,7 @@ class LeaderChangesTest {
             TestChange change = leader.change(ids(), ids(1), false);
             runUntilLogged(leader, RecordKind.CONFIGURATION, 1);
             cluster.runRounds(rounds);
-            Barrier read = new OnePeer.Named("read", Long.MAX_VALUE / 2);
+            ReadRequest read = new OnePeer.Named("read", Long.MAX_VALUE / 2);
             leader.peer.barrier(read);
             cluster.runUntil(change::isDone);
             cluster.runRounds(20);

@@ -22,7 +22,7 @@ class LeaderTransferPauseTest {
     private static final int AFTERWARDS_MS = 50;
     private static final long MS = 1_000_000;
 
-    private record TransferRequest(@Nullable PeerId target) implements Transfer {}
+    private record TransferTo(@Nullable PeerId target) implements TransferRequest {}
 
     /** Keeps one request in flight at each peer until that peer is closed. */
     private static final class Load {
@@ -92,7 +92,7 @@ class LeaderTransferPauseTest {
             assertThat(load.takeLongestMillis()).as("without a transfer").isBetween(1L, 20L);
             LocalCluster.Node leader = cluster.leader();
             PeerId target = PeerId.of(leader.id.value() % 3 + 1);
-            leader.peer.transfer(new TransferRequest(target));
+            leader.peer.transfer(new TransferTo(target));
             while (leader.transferred.isEmpty()) {
                 load.pass();
             }

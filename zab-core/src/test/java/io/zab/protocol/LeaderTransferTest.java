@@ -25,7 +25,7 @@ class LeaderTransferTest {
     private OnePeer peer = new OnePeer(3, 3, formed(3, 3, promise(1, 3), "1:5"));
     private long sequence;
 
-    private record TransferRequest(@Nullable PeerId target) implements Transfer {}
+    private record TransferTo(@Nullable PeerId target) implements TransferRequest {}
 
     @BeforeEach
     void established() {
@@ -46,7 +46,7 @@ class LeaderTransferTest {
     }
 
     private OnePeer transferTo(@Nullable Integer target) {
-        peer.peer.transfer(new TransferRequest(target == null ? null : PeerId.of(target)));
+        peer.peer.transfer(new TransferTo(target == null ? null : PeerId.of(target)));
         return peer.round(1);
     }
 

@@ -62,7 +62,7 @@ class LearnerPromotionTest {
         return leader.peer.status().committed();
     }
 
-    private boolean counts(int peer) {
+    private boolean isVoter(int peer) {
         return leader.peer.status().peers().stream()
                 .filter(other -> other.peer().equals(PeerId.of(peer)))
                 .allMatch(PeerStatus.Other::counts);
@@ -85,11 +85,11 @@ class LearnerPromotionTest {
         leader.durable();
         acks(3, "2:1");
         assertThat(committed()).as("2 has not acknowledged it").isEqualTo(Zxid.of(2, 0));
-        assertThat(counts(3)).isFalse();
+        assertThat(isVoter(3)).isFalse();
         acks(2, "2:1");
         assertThat(committed()).isEqualTo(Zxid.of(2, 1));
         assertThat(records(RecordKind.SEAL)).hasSize(1);
-        assertThat(counts(3)).isTrue();
+        assertThat(isVoter(3)).isTrue();
         leader.durable();
         acks(3, "2:2");
         assertThat(committed()).as("the new directory votes").isEqualTo(Zxid.of(2, 2));

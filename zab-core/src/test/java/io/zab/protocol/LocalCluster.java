@@ -160,7 +160,7 @@ final class LocalCluster {
         return nodes.values().stream().allMatch(node -> node.peer.status().ready());
     }
 
-    static final class TextRequest implements Request {
+    static final class TextRequest implements WriteRequest {
         final String text;
         final long deadline;
 
@@ -192,7 +192,7 @@ final class LocalCluster {
         final TreeMap<PeerId, Long> linked = new TreeMap<>();
         final PeerSettings settings;
         final LocalDisk disk;
-        final List<Barrier> reads = new ArrayList<>();
+        final List<ReadRequest> reads = new ArrayList<>();
         final List<String> state = new ArrayList<>();
         final List<Reason> reasons = new ArrayList<>();
         final List<String> transferred = new ArrayList<>();
@@ -296,18 +296,18 @@ final class LocalCluster {
         }
 
         @Override
-        public void numbered(Request request, Zxid incarnation, long sequence) {
+        public void numbered(WriteRequest request, Zxid incarnation, long sequence) {
             requests.put(sequence, (TextRequest) request);
         }
 
         @Override
-        public void settle(Request request, Outcome outcome) {
+        public void settle(WriteRequest request, Outcome outcome) {
             TextRequest text = (TextRequest) request;
             text.result = text.result == null ? outcome : text.result;
         }
 
         @Override
-        public void transferred(Transfer transfer, @Nullable String reason) {
+        public void transferred(TransferRequest transfer, @Nullable String reason) {
             transferred.add(transfer.target() + (reason == null ? " leads" : ": " + reason));
         }
 
@@ -317,12 +317,12 @@ final class LocalCluster {
         }
 
         @Override
-        public void barrierReached(Barrier barrier, Zxid point) {
+        public void barrierReached(ReadRequest barrier, Zxid point) {
             reads.add(barrier);
         }
 
         @Override
-        public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {
+        public void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase) {
             throw new AssertionError("read failed: " + cause);
         }
 

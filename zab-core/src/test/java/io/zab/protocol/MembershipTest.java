@@ -46,16 +46,16 @@ class MembershipTest {
         return Membership.of(List.of(entries), Zxid.parse(committed), peers(ids));
     }
 
-    private static boolean counts(Membership membership, int peer, int storage) {
-        return membership.counts(PeerId.of(peer), OnePeer.storage(storage));
+    private static boolean isVoter(Membership membership, int peer, int storage) {
+        return membership.isVoter(PeerId.of(peer), OnePeer.storage(storage));
     }
 
     @Test
     void emptyLogAcceptsAnyDirectoryAndNeedsAllVoters() {
         Membership unconfigured = of(3, "0:0");
         assertThat(unconfigured.isUnconfigured()).isTrue();
-        assertThat(counts(unconfigured, 1, 77)).isTrue();
-        assertThat(counts(unconfigured, 4, 4)).isFalse();
+        assertThat(isVoter(unconfigured, 1, 77)).isTrue();
+        assertThat(isVoter(unconfigured, 4, 4)).isFalse();
         assertThat(unconfigured.isQuorum(peers(1, 2))).isFalse();
         assertThat(unconfigured.isQuorum(peers(1, 2, 3))).isTrue();
     }
@@ -64,8 +64,8 @@ class MembershipTest {
     void bootstrapQuorumIsAllDirectoriesOfNewestRecord() {
         Membership forming = of(3, "1:0", entry("1:0", binding(1, 2, 3), null), entry("2:0", binding(1, 22, 3), null));
         assertThat(forming.formed()).isFalse();
-        assertThat(counts(forming, 2, 22)).isTrue();
-        assertThat(counts(forming, 2, 2)).isFalse();
+        assertThat(isVoter(forming, 2, 22)).isTrue();
+        assertThat(isVoter(forming, 2, 2)).isFalse();
         assertThat(forming.countsInDiscovery(PeerId.of(2), OnePeer.storage(2))).isTrue();
         assertThat(forming.isQuorum(peers(1, 2))).isFalse();
         assertThat(forming.isQuorum(peers(1, 2, 3))).isTrue();
@@ -77,26 +77,26 @@ class MembershipTest {
         assertThat(formed.formed()).isTrue();
         assertThat(formed.isQuorum(peers(1, 3))).isTrue();
         assertThat(formed.isQuorum(peers(3))).isFalse();
-        assertThat(counts(formed, 2, 22)).isFalse();
+        assertThat(isVoter(formed, 2, 22)).isFalse();
         assertThat(formed.countsInDiscovery(PeerId.of(2), OnePeer.storage(22))).isFalse();
     }
 
     @Test
     void pendingConfigurationIsActiveWithPreviousOne() {
         Membership pending = of(3, "1:5", entry("1:0", binding(1, 2, 3), "1:1"), entry("2:4", binding(1, 22, 3), null));
-        assertThat(counts(pending, 1, 1)).isTrue();
-        assertThat(counts(pending, 2, 2))
+        assertThat(isVoter(pending, 1, 1)).isTrue();
+        assertThat(isVoter(pending, 2, 2))
                 .as("registered only in the old configuration")
                 .isFalse();
-        assertThat(counts(pending, 2, 22))
+        assertThat(isVoter(pending, 2, 22))
                 .as("registered only in the uncommitted configuration")
                 .isFalse();
         Membership committed =
                 of(3, "2:4", entry("1:0", binding(1, 2, 3), "1:1"), entry("2:4", binding(1, 22, 3), null));
-        assertThat(counts(committed, 2, 22)).isTrue();
-        assertThat(counts(committed, 2, 2)).isFalse();
+        assertThat(isVoter(committed, 2, 22)).isTrue();
+        assertThat(isVoter(committed, 2, 2)).isFalse();
         Membership sealed = of(3, "0:0", entry("1:0", binding(1, 2, 3), "1:1"), entry("2:4", binding(1, 22, 3), "2:5"));
-        assertThat(counts(sealed, 2, 22)).isTrue();
+        assertThat(isVoter(sealed, 2, 22)).isTrue();
     }
 
     @Test

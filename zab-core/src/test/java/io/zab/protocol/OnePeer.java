@@ -61,7 +61,7 @@ final class OnePeer implements Effects {
     record Sent(int to, Message message) {}
 
     /** A read identified by its name. */
-    record Named(String name, long deadlineNanos) implements Barrier {
+    record Named(String name, long deadlineNanos) implements ReadRequest {
         @Override
         public String toString() {
             return name;
@@ -296,12 +296,12 @@ final class OnePeer implements Effects {
         return request;
     }
 
-    Barrier barrier(String name) {
+    ReadRequest barrier(String name) {
         return barrier(name, now + 60_000 * MS);
     }
 
-    Barrier barrier(String name, long deadline) {
-        Barrier barrier = new Named(name, deadline);
+    ReadRequest barrier(String name, long deadline) {
+        ReadRequest barrier = new Named(name, deadline);
         peer.barrier(barrier);
         return barrier;
     }
@@ -419,27 +419,27 @@ final class OnePeer implements Effects {
     }
 
     @Override
-    public void numbered(Request request, Zxid incarnation, long sequence) {
+    public void numbered(WriteRequest request, Zxid incarnation, long sequence) {
         numbered.add(((LocalCluster.TextRequest) request).text + "=" + incarnation + "/" + sequence);
     }
 
     @Override
-    public void settle(Request request, Outcome outcome) {
+    public void settle(WriteRequest request, Outcome outcome) {
         settled.add(((LocalCluster.TextRequest) request).text + " " + outcome);
     }
 
     @Override
-    public void transferred(Transfer transfer, @Nullable String reason) {
+    public void transferred(TransferRequest transfer, @Nullable String reason) {
         transferred.add(transfer.target() + (reason == null ? " leads" : ": " + reason));
     }
 
     @Override
-    public void barrierReached(Barrier barrier, Zxid point) {
+    public void barrierReached(ReadRequest barrier, Zxid point) {
         barriers.add(barrier + " reached " + point);
     }
 
     @Override
-    public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {
+    public void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase) {
         barriers.add(barrier + " failed " + cause + " " + phase);
     }
 

@@ -186,7 +186,7 @@ class ReadBarriersTest {
         peer.round(1);
         answer(3, 2, 2, "2:3");
         peer.round(40).round(40);
-        assertThat(peer.barriers).containsExactly("pointed reached 2:3", "pointed failed DEADLINE POINTED");
+        assertThat(peer.barriers).containsExactly("pointed reached 2:3", "pointed failed DEADLINE WAITING_FOR_APPLY");
         assertThat(peer.peer.status().reads()).isZero();
         assertThat(peer.marks)
                 .contains(Mark.READ_EXPIRED_UNASKED, Mark.READ_EXPIRED_UNANSWERED, Mark.READ_EXPIRED_UNAPPLIED);
@@ -194,7 +194,7 @@ class ReadBarriersTest {
 
     @Test
     void forgetsCompletedRead() {
-        Barrier local = new OnePeer.Named("a", peer.now() + 30 * OnePeer.MS);
+        ReadRequest local = new OnePeer.Named("a", peer.now() + 30 * OnePeer.MS);
         peer.peer.barrierAt(local, Zxid.NONE);
         peer.peer.barriersDone(List.of(local));
         peer.round(100);
@@ -221,7 +221,7 @@ class ReadBarriersTest {
                         "pointed reached 2:3",
                         "asked failed CLOSED WAITING",
                         "waits failed CLOSED WAITING",
-                        "pointed failed CLOSED POINTED",
+                        "pointed failed CLOSED WAITING_FOR_APPLY",
                         "late failed CLOSED WAITING",
                         "later failed CLOSED WAITING");
     }

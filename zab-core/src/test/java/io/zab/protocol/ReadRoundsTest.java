@@ -86,7 +86,7 @@ class ReadRoundsTest {
         peer.round(0);
         ask(1, 2);
         ask(2, 1);
-        Barrier own = peer.barrier("own");
+        ReadRequest own = peer.barrier("own");
         peer.round(0).round(0);
         long first = lastBeat();
         assertThat(peer.sentTo(1, Message.Heartbeat.class))
@@ -251,7 +251,7 @@ class ReadRoundsTest {
     @Test
     void ownReadsWaitForNextLeaderAfterStepDown() {
         established();
-        Barrier own = peer.barrier("own");
+        ReadRequest own = peer.barrier("own");
         peer.round(0).pass(1000);
         assertThat(peer.role()).isEqualTo(io.zab.Role.LOOKING);
         assertThat(peer.marks).contains(Mark.READ_NOT_CONFIRMED);
@@ -278,16 +278,16 @@ class ReadRoundsTest {
                 formed(1, 1, promise(2, 1), "1:5", "2:0"),
                 peer,
                 new SplittableRandom(1));
-        LeaderSessions sessions = new LeaderSessions(context);
-        ReadRounds rounds = new ReadRounds(context, sessions, new LeaderReplication(context, sessions), 2);
+        Followers followers = new Followers(context);
+        ReadRounds rounds = new ReadRounds(context, followers, new LeaderReplication(context, followers), 2);
         context.barriers.add(new OnePeer.Named("first", Long.MAX_VALUE));
-        rounds.addRequest(sessions.own(), context.barriers.startRequest());
+        rounds.addRequest(followers.own(), context.barriers.startRequest());
         rounds.begin();
         assertThat(peer.barriers).containsExactly("first reached 1:0");
 
         context.savePromise(promise(3, 1));
         context.barriers.add(new OnePeer.Named("second", Long.MAX_VALUE));
-        rounds.addRequest(sessions.own(), context.barriers.startRequest());
+        rounds.addRequest(followers.own(), context.barriers.startRequest());
         rounds.begin();
         assertThat(peer.barriers).hasSize(1);
     }

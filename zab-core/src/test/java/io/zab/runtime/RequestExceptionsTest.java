@@ -12,8 +12,8 @@ import io.zab.PeerId;
 import io.zab.ResultLostException;
 import io.zab.StorageLowException;
 import io.zab.ZabException;
-import io.zab.protocol.Barrier;
 import io.zab.protocol.Outcome;
+import io.zab.protocol.ReadRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -105,7 +105,7 @@ class RequestExceptionsTest {
                         OutcomeUnknownException.class,
                         "sent as request 7 of peer 1",
                         "wait until a later proposal from this node is applied"));
-                for (Barrier.Phase phase : Barrier.Phase.values()) {
+                for (ReadRequest.Phase phase : ReadRequest.Phase.values()) {
                     cases.add(new Case(
                             "read, " + phase + ", " + when,
                             EXCEPTIONS.readFailed(
@@ -114,7 +114,7 @@ class RequestExceptionsTest {
                             switch (phase) {
                                 case WAITING -> "queued at peer 1";
                                 case ASKED -> "asked by peer 1";
-                                case POINTED -> "waiting for the state machine of peer 1";
+                                case WAITING_FOR_APPLY -> "waiting for the state machine of peer 1";
                             },
                             "safe"));
                 }

@@ -15,10 +15,10 @@ import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Applier;
-import io.zab.protocol.FormedWith;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
-import io.zab.protocol.Request;
+import io.zab.protocol.SettingsCheck;
+import io.zab.protocol.WriteRequest;
 import io.zab.storage.Store;
 import io.zab.testkit.duty.WatchedPeer;
 import io.zab.testkit.model.Mix;
@@ -52,7 +52,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
         record Read(long id, ReadOp op) implements LogWork {}
     }
 
-    private record OneRequest(long number, long deadlineNanos) implements Request {
+    private record OneRequest(long number, long deadlineNanos) implements WriteRequest {
         @Override
         public ByteBuffer payload() {
             return ByteBuffer.allocate(Long.BYTES).putLong(0, number);
@@ -180,7 +180,7 @@ final class StoredPeer extends UnheededEffects implements Applier.Sink {
                 new PeerSettings(PeerId.of(id), voters, 0, boot, PAYLOAD_BYTES_MAX, Options.DEFAULT_TIMINGS, LIMITS);
         peer = new WatchedPeer(settings, found, this, random.split());
         peer.start(now);
-        if (FormedWith.contradiction(settings, found.configurations()) != null) {
+        if (SettingsCheck.contradiction(settings, found.configurations()) != null) {
             peer().close(Reason.CONFIGURATION_REFUSED); // A real node refuses to start.
         } else if (found.configurations().stream().anyMatch(this::isFormedByOthers)) {
             throw Violation.of(

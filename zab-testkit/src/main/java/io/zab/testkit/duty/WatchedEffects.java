@@ -10,15 +10,15 @@ import io.zab.message.Message;
 import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
-import io.zab.protocol.Barrier;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Dropped;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Mark;
 import io.zab.protocol.Outcome;
-import io.zab.protocol.Request;
-import io.zab.protocol.Transfer;
+import io.zab.protocol.ReadRequest;
+import io.zab.protocol.TransferRequest;
+import io.zab.protocol.WriteRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards each effect before the invariants check it, so that the trace includes the offending effect. */
@@ -70,17 +70,17 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
     }
 
     @Override
-    public void numbered(Request request, Zxid incarnation, long sequence) {
+    public void numbered(WriteRequest request, Zxid incarnation, long sequence) {
         outside.numbered(request, incarnation, sequence);
     }
 
     @Override
-    public void settle(Request request, Outcome outcome) {
+    public void settle(WriteRequest request, Outcome outcome) {
         outside.settle(request, outcome);
     }
 
     @Override
-    public void transferred(Transfer transfer, @Nullable String reason) {
+    public void transferred(TransferRequest transfer, @Nullable String reason) {
         outside.transferred(transfer, reason);
     }
 
@@ -90,12 +90,12 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
     }
 
     @Override
-    public void barrierReached(Barrier barrier, Zxid point) {
+    public void barrierReached(ReadRequest barrier, Zxid point) {
         outside.barrierReached(barrier, point);
     }
 
     @Override
-    public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {
+    public void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase) {
         outside.barrierFailed(barrier, cause, phase);
     }
 

@@ -12,11 +12,11 @@ final class Clocks {
             Field context = Peer.class.getDeclaredField("context");
             context.setAccessible(true);
             Object of = context.get(peer);
-            Field time = of.getClass().getDeclaredField("now");
+            Field time = of.getClass().getDeclaredField("protocolNanos");
             time.setAccessible(true);
             time.setLong(of, now);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("A peer no longer keeps its time in context.now", e);
+            throw new IllegalStateException("A peer no longer keeps its time in context.protocolNanos", e);
         }
     }
 }

@@ -13,14 +13,14 @@ import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Applier;
-import io.zab.protocol.Barrier;
 import io.zab.protocol.Dropped;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Mark;
 import io.zab.protocol.Outcome;
 import io.zab.protocol.Peer;
-import io.zab.protocol.Request;
-import io.zab.protocol.Transfer;
+import io.zab.protocol.ReadRequest;
+import io.zab.protocol.TransferRequest;
+import io.zab.protocol.WriteRequest;
 import io.zab.testkit.model.Mix;
 import io.zab.testkit.model.ModelRead;
 import io.zab.testkit.predicate.Predicates;
@@ -42,7 +42,7 @@ final class Member implements Effects, Applier.Sink {
 
     private record Reading(long id, ReadOp op) {}
 
-    private record OneRequest(long number) implements Request {
+    private record OneRequest(long number) implements WriteRequest {
         @Override
         public ByteBuffer payload() {
             return ByteBuffer.allocate(Long.BYTES).putLong(0, number);
@@ -54,7 +54,7 @@ final class Member implements Effects, Applier.Sink {
         }
     }
 
-    private record OneRead(ModelRead read) implements Barrier {
+    private record OneRead(ModelRead read) implements ReadRequest {
         @Override
         public long deadlineNanos() {
             return World.NEVER;
@@ -63,7 +63,7 @@ final class Member implements Effects, Applier.Sink {
 
     private record Pointed(OneRead read, Zxid point) {}
 
-    private record TransferRequest(PeerId target) implements Transfer {}
+    private record TransferTo(PeerId target) implements TransferRequest {}
 
     private final int id;
     private final int size;
@@ -223,7 +223,7 @@ final class Member implements Effects, Applier.Sink {
             events.add(new Event.ReadAsked(read.read));
             peer().barrier(read);
         } else if (input instanceof Input.Transfer transfer) {
-            peer().transfer(new TransferRequest(transfer.target()));
+            peer().transfer(new TransferTo(transfer.target()));
         } else if (input instanceof Input.Coup coup) {
             if (coup.leader() == null) {
                 peer().declareCandidate();
@@ -344,12 +344,12 @@ final class Member implements Effects, Applier.Sink {
     }
 
     @Override
-    public void numbered(Request request, Zxid incarnation, long sequence) {
+    public void numbered(WriteRequest request, Zxid incarnation, long sequence) {
         numbered.put(sequence, ((OneRequest) request).number);
     }
 
     @Override
-    public void settle(Request request, Outcome outcome) {
+    public void settle(WriteRequest request, Outcome outcome) {
         long number = ((OneRequest) request).number;
         if (open.remove(number)) {
             events.add(new Event.Settled(number, outcome));
@@ -357,17 +357,17 @@ final class Member implements Effects, Applier.Sink {
     }
 
     @Override
-    public void transferred(Transfer transfer, @Nullable String reason) {}
+    public void transferred(TransferRequest transfer, @Nullable String reason) {}
 
     @Override
-    public void barrierReached(Barrier barrier, Zxid point) {
+    public void barrierReached(ReadRequest barrier, Zxid point) {
         OneRead read = (OneRead) barrier;
         events.add(new Event.ReadPointed(read.read, point));
         pointed.add(new Pointed(read, point));
     }
 
     @Override
-    public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {
+    public void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase) {
         pointed.removeIf(one -> one.read.equals(barrier));
     }
 

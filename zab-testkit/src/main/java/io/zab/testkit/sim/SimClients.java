@@ -2,10 +2,10 @@ package io.zab.testkit.sim;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
-import io.zab.protocol.Barrier;
 import io.zab.protocol.Outcome;
-import io.zab.protocol.Request;
-import io.zab.protocol.Transfer;
+import io.zab.protocol.ReadRequest;
+import io.zab.protocol.TransferRequest;
+import io.zab.protocol.WriteRequest;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.ModelRead;
 import io.zab.testkit.model.Observer;
@@ -26,13 +26,13 @@ public final class SimClients {
     private final ModelPeer model;
     private final @Nullable ClientHistory history;
     private final Map<Long, SimRequest> numbered = new LinkedHashMap<>();
-    private final List<TransferRequest> transfers = new ArrayList<>();
+    private final List<SimTransfer> transfers = new ArrayList<>();
     private int outstanding;
     private int submitted;
     private int openReads;
     private int reads;
 
-    private record TransferRequest(@Nullable PeerId target) implements Transfer {}
+    private record SimTransfer(@Nullable PeerId target) implements TransferRequest {}
 
     /** A trace detail that is formatted lazily. */
     private record Told(Object first, String between, Object second) {
@@ -85,7 +85,7 @@ public final class SimClients {
 
     /** Requests a leadership transfer. A null target selects the best one. */
     public void transfer(@Nullable PeerId target) {
-        TransferRequest transfer = new TransferRequest(target);
+        SimTransfer transfer = new SimTransfer(target);
         transfers.add(transfer);
         process.input(core -> core.peer().transfer(transfer));
     }
@@ -117,11 +117,11 @@ public final class SimClients {
 
     // ---- Completion
 
-    void numbered(Request request, long sequence) {
+    void numbered(WriteRequest request, long sequence) {
         numbered.put(sequence, (SimRequest) request);
     }
 
-    void settle(Request request, Outcome outcome) {
+    void settle(WriteRequest request, Outcome outcome) {
         SimRequest one = (SimRequest) request;
         if (one.complete()) {
             outstanding--;
@@ -185,7 +185,7 @@ public final class SimClients {
         }
     }
 
-    void readFailed(SimRead read, Outcome.Cause cause, Barrier.Phase phase) {
+    void readFailed(SimRead read, Outcome.Cause cause, ReadRequest.Phase phase) {
         if (read.complete()) {
             openReads--;
             requireTrue(cause, read, read.deadlineNanos());
@@ -207,7 +207,7 @@ public final class SimClients {
         }
     }
 
-    void transferred(Transfer transfer, @Nullable String why) {
+    void transferred(TransferRequest transfer, @Nullable String why) {
         if (!transfers.removeIf(each -> each == transfer)) {
             throw new Violation("L2", "core", model + " completed a leadership transfer twice: " + transfer);
         }

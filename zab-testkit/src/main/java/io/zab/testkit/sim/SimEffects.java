@@ -10,15 +10,15 @@ import io.zab.message.Message;
 import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
-import io.zab.protocol.Barrier;
 import io.zab.protocol.ChangeOutcome;
 import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Dropped;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Mark;
 import io.zab.protocol.Outcome;
-import io.zab.protocol.Request;
-import io.zab.protocol.Transfer;
+import io.zab.protocol.ReadRequest;
+import io.zab.protocol.TransferRequest;
+import io.zab.protocol.WriteRequest;
 import io.zab.testkit.model.ModelPeer;
 import io.zab.testkit.model.Violation;
 import org.jspecify.annotations.Nullable;
@@ -119,19 +119,19 @@ final class SimEffects implements Effects {
     }
 
     @Override
-    public void numbered(Request request, Zxid incarnation, long sequence) {
+    public void numbered(WriteRequest request, Zxid incarnation, long sequence) {
         stir();
         clients.numbered(request, sequence);
     }
 
     @Override
-    public void settle(Request request, Outcome outcome) {
+    public void settle(WriteRequest request, Outcome outcome) {
         stirred++;
         clients.settle(request, outcome);
     }
 
     @Override
-    public void barrierReached(Barrier barrier, Zxid point) {
+    public void barrierReached(ReadRequest barrier, Zxid point) {
         stir();
         SimRead read = (SimRead) barrier;
         clients.readPointed(read, point);
@@ -139,13 +139,13 @@ final class SimEffects implements Effects {
     }
 
     @Override
-    public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {
+    public void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase) {
         stirred++;
         clients.readFailed((SimRead) barrier, cause, phase);
     }
 
     @Override
-    public void transferred(Transfer wish, @Nullable String why) {
+    public void transferred(TransferRequest wish, @Nullable String why) {
         clients.transferred(wish, why);
     }
 

@@ -1,13 +1,13 @@
 package io.zab.testkit.sim;
 
 import io.zab.Zxid;
-import io.zab.protocol.Barrier;
 import io.zab.protocol.Outcome;
+import io.zab.protocol.ReadRequest;
 import io.zab.testkit.model.ModelRead;
 import java.util.function.Consumer;
 
 /** A simulated client read. */
-public final class SimRead implements Barrier {
+public final class SimRead implements ReadRequest {
     private final ModelRead read;
     private final long deadlineNanos;
     private final Consumer<Zxid> client;

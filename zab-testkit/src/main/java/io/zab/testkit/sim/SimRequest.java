@@ -2,12 +2,12 @@ package io.zab.testkit.sim;
 
 import io.zab.Zxid;
 import io.zab.protocol.Outcome;
-import io.zab.protocol.Request;
+import io.zab.protocol.WriteRequest;
 import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /** A simulated client request. */
-public final class SimRequest implements Request {
+public final class SimRequest implements WriteRequest {
     private final long number;
     private final ByteBuffer payload;
     private final long deadlineNanos;

@@ -10,13 +10,13 @@ import io.zab.message.Message;
 import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
-import io.zab.protocol.Barrier;
 import io.zab.protocol.Dropped;
 import io.zab.protocol.Effects;
 import io.zab.protocol.Mark;
 import io.zab.protocol.Outcome;
-import io.zab.protocol.Request;
-import io.zab.protocol.Transfer;
+import io.zab.protocol.ReadRequest;
+import io.zab.protocol.TransferRequest;
+import io.zab.protocol.WriteRequest;
 import org.jspecify.annotations.Nullable;
 
 /** An {@link Effects} implementation that does nothing. Subclasses override the methods they need. */
@@ -40,19 +40,19 @@ public class UnheededEffects implements Effects {
     public void restore(SnapshotHeader header) {}
 
     @Override
-    public void numbered(Request request, Zxid incarnation, long sequence) {}
+    public void numbered(WriteRequest request, Zxid incarnation, long sequence) {}
 
     @Override
-    public void settle(Request request, Outcome outcome) {}
+    public void settle(WriteRequest request, Outcome outcome) {}
 
     @Override
-    public void transferred(Transfer wish, @Nullable String why) {}
+    public void transferred(TransferRequest wish, @Nullable String why) {}
 
     @Override
-    public void barrierReached(Barrier barrier, Zxid point) {}
+    public void barrierReached(ReadRequest barrier, Zxid point) {}
 
     @Override
-    public void barrierFailed(Barrier barrier, Outcome.Cause cause, Barrier.Phase phase) {}
+    public void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase) {}
 
     @Override
     public void roleChanged(

@@ -4,7 +4,7 @@ package io.zab.protocol;
  * A read barrier: one application read as the protocol sees it. Instances are compared by identity. The runtime's
  * implementation also holds the read function and its future.
  */
-public interface Barrier {
+public interface ReadRequest {
     /** Returns the deadline, on the clock passed to {@link Peer#tick}. */
     long deadlineNanos();
 
@@ -15,6 +15,6 @@ public interface Barrier {
         /** Waiting for the leader's reply. */
         ASKED,
         /** The read index is known, but the application has not yet reported the read as done. */
-        POINTED
+        WAITING_FOR_APPLY
     }
 }

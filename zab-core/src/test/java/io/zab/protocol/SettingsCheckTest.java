@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Settings that differ from those of the bootstrap. {@link OnePeer} uses a payload limit of 1 MiB. */
-class FormedWithTest {
+class SettingsCheckTest {
     private static final Zxid AT = Zxid.of(1, 0);
     private static final Zxid SEAL = Zxid.of(1, 1);
 
@@ -50,7 +50,7 @@ class FormedWithTest {
 
     @Test
     void acceptsMatchingSettings() {
-        assertThat(FormedWith.contradiction(settings(3, 1 << 20), sealed())).isNull();
+        assertThat(SettingsCheck.contradiction(settings(3, 1 << 20), sealed())).isNull();
     }
 
     @ParameterizedTest
@@ -59,13 +59,13 @@ class FormedWithTest {
         "2000000, Records committed by this peer could be too large"
     })
     void reportsDifferentPayloadLimitAndTheValueToSet(int limit, String reason) {
-        assertThat(FormedWith.contradiction(settings(3, limit), sealed()))
+        assertThat(SettingsCheck.contradiction(settings(3, limit), sealed()))
                 .contains("1048576 bytes, here payloadBytesMax is " + limit, reason, "set payloadBytesMax(1048576)");
     }
 
     @Test
     void reportsDifferentPeerList() {
-        assertThat(FormedWith.contradiction(settings(4, 1 << 20), sealed()))
+        assertThat(SettingsCheck.contradiction(settings(4, 1 << 20), sealed()))
                 .isEqualTo("the cluster was formed by the peers [1, 2, 3], here peers(...) lists [1, 2, 3, 4]. List the"
                         + " original peers, or use dynamicMembership() if the voters were changed or restored"
                         + " from a backup");
@@ -74,7 +74,7 @@ class FormedWithTest {
     /** The next bootstrap attempt uses the current settings. */
     @Test
     void ignoresUnsealedConfiguration() {
-        assertThat(FormedWith.contradiction(
+        assertThat(SettingsCheck.contradiction(
                         settings(3, 1000), List.of(new ConfigurationEntry(AT, OnePeer.configuration(3), null))))
                 .isNull();
     }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * same new settings. Nothing is checked before the seal, because the next bootstrap attempt uses the current settings.
  * At level 2 the listed peers may differ from the voters.
  */
-public final class FormedWith {
-    private FormedWith() {}
+public final class SettingsCheck {
+    private SettingsCheck() {}
 
     /** Describes the mismatch and how to fix it. Returns null if the settings match or no configuration is sealed. */
     public static @Nullable String contradiction(PeerSettings settings, List<ConfigurationEntry> configurations) {

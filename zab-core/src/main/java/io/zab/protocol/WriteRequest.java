@@ -3,7 +3,7 @@ package io.zab.protocol;
 import java.nio.ByteBuffer;
 
 /** One application request as the protocol sees it. The runtime's implementation also holds its future. */
-public interface Request {
+public interface WriteRequest {
     /** Returns the payload, at position 0. Not called after the request has been settled. */
     ByteBuffer payload();
 

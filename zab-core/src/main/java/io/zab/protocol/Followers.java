@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The leader's sessions, at most one per peer including itself, and the quorum checks over them. A session ends when
  * its link goes down, its follower opens a new one, or the leader steps down.
  */
-final class LeaderSessions {
+final class Followers {
     private final PeerContext context;
     private final TreeMap<PeerId, FollowerProgress> byPeer = new TreeMap<>();
     /** The leader's own session. The leader votes like any other member. */
@@ -30,7 +30,7 @@ final class LeaderSessions {
     /** For each peer, the last directory whose history was rejected. */
     private final TreeMap<PeerId, StorageId> rejectedDirectories = new TreeMap<>();
 
-    LeaderSessions(PeerContext context) {
+    Followers(PeerContext context) {
         this.context = context;
         own = new FollowerProgress(
                 context.self,
@@ -41,7 +41,7 @@ final class LeaderSessions {
                 context.history.durable(),
                 context.formation(),
                 context.replacesCorrupt,
-                context.now,
+                context.protocolNanos,
                 context.settings.limits().forwardCreditBytes());
         byPeer.put(context.self, own);
     }
@@ -91,8 +91,10 @@ final class LeaderSessions {
                 info.last(),
                 info.formation(),
                 info.replacesDamaged(),
-                context.now,
-                context.membership().lists(link.peer) ? limits.forwardCreditBytes() : limits.observerCreditBytes());
+                context.protocolNanos,
+                context.membership().hasVoterId(link.peer)
+                        ? limits.forwardCreditBytes()
+                        : limits.observerCreditBytes());
         byPeer.put(link.peer, session);
         return session;
     }
@@ -185,7 +187,7 @@ final class LeaderSessions {
             return "peer " + session.peer + " is still being synchronised";
         }
         String slow = slowDiskReason(session.peer, session.diskWaitNanos);
-        long silent = context.now - session.lastHeard;
+        long silent = context.protocolNanos - session.lastHeard;
         return slow == null && silent > context.settings.timings().linkTimeout().toNanos()
                 ? "peer " + session.peer + " has been silent for " + silent / 1_000_000 + " ms"
                 : slow;
@@ -203,15 +205,15 @@ final class LeaderSessions {
 
     /** Whether no active configuration lists this peer's id. Unlike a learner, it is not promoted automatically. */
     boolean isObserver(FollowerProgress session) {
-        return !context.membership().lists(session.peer);
+        return !context.membership().hasVoterId(session.peer);
     }
 
     boolean countsInDiscovery(FollowerProgress session) {
         return context.membership().countsInDiscovery(session.peer, session.storage);
     }
 
-    boolean counts(FollowerProgress session) {
-        return context.membership().counts(session.peer, session.storage);
+    boolean isVoter(FollowerProgress session) {
+        return context.membership().isVoter(session.peer, session.storage);
     }
 
     /** Whether the peers with sessions are a quorum for choosing and accepting an epoch. */
@@ -244,7 +246,7 @@ final class LeaderSessions {
     Zxid heldByQuorum() {
         TreeMap<PeerId, Zxid> held = new TreeMap<>();
         for (FollowerProgress session : byPeer.values()) {
-            if (counts(session)) {
+            if (isVoter(session)) {
                 held.put(session.peer, session.match);
             }
         }
@@ -254,7 +256,7 @@ final class LeaderSessions {
     /** The voting members heard from within {@code nanos}, including this peer if it is one. */
     Set<PeerId> heardWithin(long nanos) {
         TreeSet<PeerId> heard = new TreeSet<>();
-        if (counts(own)) {
+        if (isVoter(own)) {
             heard.add(own.peer);
         }
         for (FollowerProgress session : byPeer.values()) {
@@ -267,7 +269,7 @@ final class LeaderSessions {
     }
 
     private void addIfHeard(FollowerProgress session, long nanos, Set<PeerId> heard) {
-        if (session != own && context.now - session.lastHeard <= nanos && counts(session)) {
+        if (session != own && context.protocolNanos - session.lastHeard <= nanos && isVoter(session)) {
             heard.add(session.peer);
         }
     }
