@@ -39,7 +39,7 @@ final class BackupJob {
     private final Supplier<CompletableFuture<@Nullable View>> read;
     private final Callbacks callbacks;
     private final NodeLog log;
-    private final NodeEvents.Span span;
+    private final NodeMetrics.Span span;
     private final Thread writer;
     private final Thread timer;
 
@@ -65,7 +65,7 @@ final class BackupJob {
         this.callbacks = callbacks;
         this.future = new ZabFuture<>(callbacks.stages());
         this.log = log;
-        this.span = log.events().beginBackup();
+        this.span = log.metrics().beginBackup();
         this.writer = NodeThreads.create(log.threadName("backup"), this::run);
         this.timer = NodeThreads.create(log.threadName("backup-deadline"), this::enforceDeadline);
     }

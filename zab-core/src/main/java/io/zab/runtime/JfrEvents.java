@@ -133,16 +133,16 @@ final class JfrEvents {
         }
     }
 
-    NodeEvents.Span beginFsync() {
+    NodeMetrics.Span beginFsync() {
         Fsync event = new Fsync();
         if (!event.isEnabled()) {
-            return NodeEvents.Span.NONE;
+            return NodeMetrics.Span.NONE;
         }
         begin(event);
         return failure -> event.commit();
     }
 
-    NodeEvents.Span beginSnapshot(Zxid zxid) {
+    NodeMetrics.Span beginSnapshot(Zxid zxid) {
         Snapshot event = begin(new Snapshot());
         event.zxid = zxid.toString();
         return failure -> {

@@ -16,7 +16,7 @@ final class LinkInputs implements LinkListener {
     private final PeerErrors peerErrors;
     private final MountEvents mountEvents;
     private final VoterCandidates candidates;
-    private final RandomId id;
+    private final ObserverIdCheck id;
     private final NodeLog log;
     /** The linked peers that do not listen. */
     private final Set<PeerId> dialOnly = ConcurrentHashMap.newKeySet();
@@ -26,7 +26,7 @@ final class LinkInputs implements LinkListener {
             PeerErrors peerErrors,
             MountEvents mountEvents,
             VoterCandidates candidates,
-            RandomId id,
+            ObserverIdCheck id,
             NodeLog log) {
         this.candidates = candidates;
         this.id = id;

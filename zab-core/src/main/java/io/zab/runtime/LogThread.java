@@ -132,7 +132,7 @@ final class LogThread implements Runnable {
             }
         }
         if (performed > 0) {
-            NodeEvents.Span fsync = log.events().beginFsync();
+            NodeMetrics.Span fsync = log.metrics().beginFsync();
             store.sync();
             fsync.end(null);
             long durable = performed;

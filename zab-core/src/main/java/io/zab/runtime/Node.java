@@ -56,7 +56,7 @@ final class Node implements ZabNode, DriverControl {
     private final boolean hasStateMachine;
     private final MountGate mounts;
     private final MountEvents mountEvents;
-    private final NodeEvents events;
+    private final NodeMetrics metrics;
     private final ClusterAdmin admin;
     private final HealthChecks health;
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -76,11 +76,11 @@ final class Node implements ZabNode, DriverControl {
             Store store,
             MountGate mounts,
             MountEvents mountEvents,
-            NodeEvents events,
+            NodeMetrics metrics,
             ClusterAdmin admin) {
         this.admin = admin;
         this.stages = threads.stages();
-        this.events = events;
+        this.metrics = metrics;
         this.health = new HealthChecks(config.timeouts(), config.addresses().containsKey(config.self()));
         this.mounts = mounts;
         this.mountEvents = mountEvents;
@@ -122,10 +122,10 @@ final class Node implements ZabNode, DriverControl {
     }
 
     CompletableFuture<Applied> submit(PendingProposal proposal) {
-        if (!events.hasListeners()) {
+        if (!metrics.hasListeners()) {
             return admit(proposal);
         }
-        proposal.reportTo(events);
+        proposal.reportTo(metrics);
         CompletableFuture<Applied> future = admit(proposal);
         if (future != proposal.future()) {
             // It was rejected, so this stage runs at once.
@@ -242,12 +242,12 @@ final class Node implements ZabNode, DriverControl {
 
     @Override
     public void addMetricsListener(MetricsListener listener) {
-        events.add(Objects.requireNonNull(listener, "listener"));
+        metrics.add(Objects.requireNonNull(listener, "listener"));
     }
 
     @Override
     public void removeMetricsListener(MetricsListener listener) {
-        events.remove(Objects.requireNonNull(listener, "listener"));
+        metrics.remove(Objects.requireNonNull(listener, "listener"));
     }
 
     @Override

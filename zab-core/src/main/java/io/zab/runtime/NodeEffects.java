@@ -51,8 +51,8 @@ final class NodeEffects implements Effects {
 
     private List<LogWork> forLog = new ArrayList<>();
     private List<ApplyWork> forApply = new ArrayList<>();
-    private List<PendingOperation<?>> settled = new ArrayList<>();
-    private List<PendingOperation<?>> done = new ArrayList<>();
+    private List<PendingOperation<?>> toComplete = new ArrayList<>();
+    private List<PendingOperation<?>> toRelease = new ArrayList<>();
     private final Set<TransferRequest> transfers = new LinkedHashSet<>();
     private final List<Consumer<NodeListener>> events = new ArrayList<>();
     private boolean readsExpired;
@@ -100,13 +100,13 @@ final class NodeEffects implements Effects {
             applyThread.enqueue(forApply);
             forApply = new ArrayList<>();
         }
-        if (!done.isEmpty()) {
-            callbacks.markDone(done);
-            done = new ArrayList<>();
+        if (!toRelease.isEmpty()) {
+            callbacks.markDone(toRelease);
+            toRelease = new ArrayList<>();
         }
-        if (!settled.isEmpty()) {
-            callbacks.deliver(settled);
-            settled = new ArrayList<>();
+        if (!toComplete.isEmpty()) {
+            callbacks.deliver(toComplete);
+            toComplete = new ArrayList<>();
         }
     }
 
@@ -193,19 +193,19 @@ final class NodeEffects implements Effects {
             shedder.onExpired(System.nanoTime());
         }
         if (inflight.settle(pending)) {
-            done.add(pending);
+            toRelease.add(pending);
         }
         PeerStatus then = board.peer();
         String stoppedBy = stop.describeFailure();
         // If the outcome is already decided, the proposal was applied. Deliver it from here too, because a hanging next
         // transaction may be holding it back.
         pending.fail(() -> exceptions.proposalFailed(outcome, pending.deadline(), sequence, then, stoppedBy));
-        settled.add(pending);
+        toComplete.add(pending);
     }
 
     /** Releases these requests at shutdown, when no more sequences will be consumed and no more reads will run. */
     void releaseAtShutdown(List<? extends PendingOperation<?>> rest) {
-        done.addAll(rest);
+        toRelease.addAll(rest);
     }
 
     // ---- Leadership transfer
@@ -261,7 +261,7 @@ final class NodeEffects implements Effects {
         reads.remove(read);
         // A WAITING_FOR_APPLY read is in the apply thread's queue, and that thread releases it, except at shutdown.
         if (phase != ReadRequest.Phase.WAITING_FOR_APPLY || cause == Outcome.Cause.CLOSED) {
-            done.add(read);
+            toRelease.add(read);
         } else {
             RuntimeMark.READ_EXPIRED_IN_THE_QUEUE.hit();
             readsExpired = true;
@@ -269,7 +269,7 @@ final class NodeEffects implements Effects {
         PeerStatus then = board.peer();
         String stoppedBy = stop.describeFailure();
         read.fail(() -> exceptions.readFailed(cause, phase, read.deadline(), then, stoppedBy));
-        settled.add(read); // as in settle: the next read may be hanging
+        toComplete.add(read); // as in settle: the next read may be hanging
     }
 
     // ---- Notifications

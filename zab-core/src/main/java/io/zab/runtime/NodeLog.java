@@ -30,18 +30,18 @@ final class NodeLog {
 
     private final String cluster;
     private final PeerId self;
-    private final NodeEvents events;
+    private final NodeMetrics metrics;
     private final Map<String, LastWarning> lastWarnings = new HashMap<>();
 
     NodeLog(String cluster, PeerId self) {
         this.cluster = cluster;
         this.self = self;
-        this.events = new NodeEvents(cluster, self, this);
+        this.metrics = new NodeMetrics(cluster, self, this);
     }
 
     /** The node's other diagnostic output: metrics and Flight Recorder events. */
-    NodeEvents events() {
-        return events;
+    NodeMetrics metrics() {
+        return metrics;
     }
 
     /** {@code zab-<cluster>-<id>-<role>}. */

@@ -118,7 +118,7 @@ public final class NodeStarter {
         if (!JvmWarmup.run(config.peerSettings(boot))) {
             log.debug("the JVM warm-up did not complete; the first leadership of this process will be slower to start");
         }
-        RandomId id = new RandomId(config.idIsRandom(), stop);
+        ObserverIdCheck id = new ObserverIdCheck(config.idIsRandom(), stop);
         Endpoint endpoint = config.transport()
                 .open(
                         hello(),
@@ -239,7 +239,7 @@ public final class NodeStarter {
                 store,
                 mounts,
                 mountEvents,
-                log.events(),
+                log.metrics(),
                 new NodeAdmin(board, changes, backups, admission));
         try {
             startMounts(node);

@@ -58,7 +58,7 @@ final class OnlineBackups {
         jobs.removeIf(job -> job.threads().stream().noneMatch(Thread::isAlive));
         ZabException refusal = refusal(deadline);
         if (refusal != null) {
-            log.events().beginBackup().end(refusal);
+            log.metrics().beginBackup().end(refusal);
             return ZabFuture.failed(refusal);
         }
         long until = Node.until(deadline);

@@ -29,7 +29,7 @@ final class PendingProposal extends PendingOperation<Applied> implements WriteRe
     private int mount;
     private int since;
     private boolean announcement;
-    private @Nullable NodeEvents events;
+    private @Nullable NodeMetrics events;
 
     /** The result of a typed state machine. The apply thread sets it before it decides the outcome. */
     @Nullable
@@ -57,7 +57,7 @@ final class PendingProposal extends PendingOperation<Applied> implements WriteRe
     }
 
     /** Makes it report its outcome to the metrics listeners. */
-    void reportTo(NodeEvents target) {
+    void reportTo(NodeMetrics target) {
         events = target;
     }
 

@@ -142,7 +142,7 @@ final class ProtocolThread implements Runnable {
             statusNanos = now;
             publish(stalls.check(disk.check(peer.status(), now)), now);
             board.replicas().update(peer, board.peer(), board.isObserver(), now);
-            log.events().checkStalls(disk.isStalled(), stalls.isStalled());
+            log.metrics().checkStalls(disk.isStalled(), stalls.isStalled());
         }
         return peer.isWaitingForApply();
     }
@@ -170,7 +170,7 @@ final class ProtocolThread implements Runnable {
         }
         PeerStatus before = board.peer();
         board.publish(status, now);
-        log.events().checkPeers(before.peers(), status.peers());
+        log.metrics().checkPeers(before.peers(), status.peers());
         // A leader that is stalled for a while keeps its term, so that onLeading never repeats an epoch.
         long leads = status.role() == Role.LEADING && (ready || status.epoch() == ledEpoch) ? status.epoch() : 0;
         boolean led = ledEpoch != 0;
@@ -226,7 +226,7 @@ final class ProtocolThread implements Runnable {
     private void notifyListeners(Consumer<NodeListener> event) {
         mountEvents.publish(event);
         callbacks.notifyListener(event);
-        event.accept(log.events());
+        event.accept(log.metrics());
     }
 
     private void attempt(String what, Runnable action) {

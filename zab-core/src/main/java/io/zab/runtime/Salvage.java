@@ -98,7 +98,7 @@ public final class Salvage {
     }
 
     private void restore(int format, StoredHistory.Source state) throws IOException {
-        ReadFailure reads = new ReadFailure();
+        ReadErrorTracker reads = new ReadErrorTracker();
         SnapshotSection.Source source = () -> new DataInputStream(reads.wrap(state.open()));
         long unread;
         try (DataInputStream in = source.open()) {

@@ -137,14 +137,14 @@ final class SnapshotWriter {
         } catch (OutOfMemoryError e) {
             // No thread could be created. Treat it like any other failed snapshot.
             writing = null;
-            log.events().beginSnapshot(header.zxid()).end(e);
+            log.metrics().beginSnapshot(header.zxid()).end(e);
             onFailure(header.zxid(), e);
         }
     }
 
     private void write(SnapshotHeader header, int format, Snapshot view) {
         long began = System.nanoTime();
-        NodeEvents.Span span = log.events().beginSnapshot(header.zxid());
+        NodeMetrics.Span span = log.metrics().beginSnapshot(header.zxid());
         try {
             if (!users.enter()) {
                 return;

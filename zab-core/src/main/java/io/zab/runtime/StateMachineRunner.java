@@ -101,7 +101,7 @@ final class StateMachineRunner {
                     "the snapshot at " + zxid + " cannot be restored: the data directory is closed",
                     new IllegalStateException("closed"));
         }
-        ReadFailure failure = new ReadFailure();
+        ReadErrorTracker failure = new ReadErrorTracker();
         try {
             int format = opening(zxid, () -> store.snapshotFormat(zxid));
             try (DataInputStream in =

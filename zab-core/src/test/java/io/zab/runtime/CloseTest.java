@@ -52,7 +52,7 @@ class CloseTest {
     @Test
     void closedNodeLeavesNoThread() {
         Set<String> before = threads();
-        TestCluster cluster = TestCluster.ready("threads");
+        RuntimeCluster cluster = RuntimeCluster.ready("threads");
         assertThat(threadsOf("threads"))
                 .contains(
                         "zab-threads-1-protocol", "zab-threads-1-log", "zab-threads-1-apply", "zab-threads-1-callback")
@@ -71,7 +71,7 @@ class CloseTest {
 
     @Test
     void repeatedAndConcurrentCloseIsIdempotent() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("twice")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("twice")) {
             ZabNode node = cluster.node(1);
             List<CompletableFuture<Void>> closers = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
@@ -93,7 +93,7 @@ class CloseTest {
 
     @Test
     void closedNodeReportsNotReady() {
-        try (TestCluster cluster = new TestCluster("unready", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("unready", 1)) {
             ZabNode node = cluster.start(1);
             cluster.awaitReady(1);
 
@@ -107,7 +107,7 @@ class CloseTest {
     @Test
     void closeCompletesFuturesEvenIfLoggerThrows() throws Exception {
         LoggerContext logging = (LoggerContext) LoggerFactory.getILoggerFactory();
-        try (TestCluster cluster = new TestCluster("unlogged", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("unlogged", 3)) {
             ZabNode node = cluster.start(1);
             CompletableFuture<Applied> request = node.propose(bytes("x"), Duration.ofMinutes(5));
             CompletableFuture<Integer> read = node.read(() -> 1, Duration.ofMinutes(5));
@@ -140,7 +140,7 @@ class CloseTest {
     @Test
     @Takes(RuntimeMark.CLOSED_BY_A_CALLBACK)
     void nodeCanBeClosedFromItsCallback() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("callback")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("callback")) {
             int id = cluster.follower();
             // Block the apply thread until the stage is attached. Otherwise the stage could run on this thread.
             CompletableFuture<String> staged = new CompletableFuture<>();
@@ -161,7 +161,7 @@ class CloseTest {
     @Test
     @Takes(RuntimeMark.CLOSED_BY_THE_STATE_MACHINE)
     void nodeCanBeClosedFromItsStateMachine() throws Exception {
-        try (TestCluster cluster = new TestCluster("apply", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("apply", 1)) {
             CountDownLatch closed = new CountDownLatch(1);
             cluster.start(
                     1,
@@ -186,7 +186,7 @@ class CloseTest {
     @Takes(RuntimeMark.THREAD_INTERRUPTED)
     @Tag("long")
     void hangingStateMachineDoesNotBlockCloseForever() {
-        try (TestCluster cluster = new TestCluster("hang", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("hang", 1)) {
             CountDownLatch hangs = new CountDownLatch(1);
             CountDownLatch never = new CountDownLatch(1);
             ZabNode node = cluster.start(
@@ -220,7 +220,7 @@ class CloseTest {
     @Test
     @Tag("long")
     void appliedProposalCompletesWhileNextTransactionHangs() throws Exception {
-        try (TestCluster cluster = new TestCluster("next-hangs", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("next-hangs", 1)) {
             CountDownLatch both = new CountDownLatch(1);
             CountDownLatch never = new CountDownLatch(1);
             ZabNode node = cluster.start(
@@ -258,7 +258,7 @@ class CloseTest {
     @Test
     @Tag("long")
     void finishedReadCompletesWhileNextReadHangs() throws Exception {
-        try (TestCluster cluster = new TestCluster("next-read-hangs", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("next-read-hangs", 1)) {
             CountDownLatch all = new CountDownLatch(1);
             CountDownLatch never = new CountDownLatch(1);
             ZabNode node = cluster.start(1, new Journal(), builder -> {});
@@ -295,7 +295,7 @@ class CloseTest {
 
     @Test
     void nodeRestartsOnSameStorage() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("again")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("again")) {
             for (int round = 1; round <= 3; round++) {
                 cluster.node(1).propose(bytes("round " + round)).get(20, TimeUnit.SECONDS);
                 for (int id : cluster.ids()) {
@@ -312,7 +312,7 @@ class CloseTest {
     @Test
     void callbacksRunSeriallyInOrderOnGivenExecutor() throws Exception {
         ExecutorService executor = Executors.newFixedThreadPool(4, task -> new Thread(task, "of-the-application"));
-        try (TestCluster cluster = new TestCluster("executor", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("executor", 1)) {
             ZabNode node = cluster.start(1, builder -> builder.callbackExecutor(executor));
             node.awaitReady(Duration.ofSeconds(20));
             List<Integer> order = new ArrayList<>();
@@ -343,7 +343,7 @@ class CloseTest {
     @Test
     void futuresCompleteIfExecutorIsShutDownBeforeNode() throws Exception {
         ExecutorService executor = Executors.newSingleThreadExecutor();
-        try (TestCluster cluster = new TestCluster("shutdown", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("shutdown", 3)) {
             ZabNode node = cluster.start(1, builder -> builder.callbackExecutor(executor));
             CompletableFuture<Applied> future = node.propose(bytes("x"));
             executor.shutdown();
@@ -357,7 +357,7 @@ class CloseTest {
 
     @Test
     void throwingListenerDoesNotAffectNode() throws Exception {
-        try (TestCluster cluster = new TestCluster("listener", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("listener", 1)) {
             ZabNode node = cluster.start(
                     1,
                     builder -> builder.listener(new NodeListener() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 class ClusterTest {
     @Test
     void proposalsFromAllNodesAreAppliedInOneOrder() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("order")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("order")) {
             List<CompletableFuture<Applied>> futures = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 for (int id : cluster.ids()) {
@@ -44,7 +44,7 @@ class ClusterTest {
 
     @Test
     void pipelinedProposalsAreAppliedInSubmissionOrder() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("fifo")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("fifo")) {
             int follower = cluster.follower();
             List<String> sent = new ArrayList<>();
             List<CompletableFuture<Applied>> futures = new ArrayList<>();
@@ -62,7 +62,7 @@ class ClusterTest {
 
     @Test
     void statusReportsElectionAndFailoverSteps() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("status")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("status")) {
             int leader = cluster.leader();
             Applied applied = cluster.node(leader).propose(bytes("x")).get(10, TimeUnit.SECONDS);
             NodeStatus status = cluster.node(leader).status();

@@ -22,7 +22,7 @@ class CopiedDirectoryTest {
 
     @Test
     void copyIsRejectedWhileOriginalRunsAndStopsWhenReplacingIt() throws Exception {
-        try (TestCluster cluster = startAll("copied")) {
+        try (RuntimeCluster cluster = startAll("copied")) {
             int leader = cluster.leader();
             int id = cluster.followers().get(0);
             int other = cluster.followers().get(1);
@@ -55,14 +55,14 @@ class CopiedDirectoryTest {
         }
     }
 
-    private TestCluster startAll(String name) {
-        TestCluster cluster = new TestCluster(name, 3);
+    private RuntimeCluster startAll(String name) {
+        RuntimeCluster cluster = new RuntimeCluster(name, 3);
         cluster.ids().forEach(id -> cluster.start(id, builder -> builder.storage(Storage.directory(directory(id)))));
         cluster.awaitAllReady();
         return cluster;
     }
 
-    private ZabNode startCopy(TestCluster cluster, int id, Journal journal) {
+    private ZabNode startCopy(RuntimeCluster cluster, int id, Journal journal) {
         return ZabNode.builder()
                 .cluster(cluster.node(id).status().cluster())
                 .id(id)
@@ -73,7 +73,7 @@ class CopiedDirectoryTest {
                 .start();
     }
 
-    private static Zxid write(TestCluster cluster, int id, String text) throws Exception {
+    private static Zxid write(RuntimeCluster cluster, int id, String text) throws Exception {
         Applied applied = cluster.node(id).propose(bytes(text)).get(20, TimeUnit.SECONDS);
         return applied.zxid();
     }

@@ -33,7 +33,7 @@ class DamagedDirectoryTest {
         return root.resolve("node-" + id);
     }
 
-    private void start(TestCluster cluster, int id) {
+    private void start(RuntimeCluster cluster, int id) {
         cluster.start(
                 id,
                 builder -> builder.storage(Storage.directory(directory(id)))
@@ -41,13 +41,13 @@ class DamagedDirectoryTest {
                         .segmentBytes(64 << 10));
     }
 
-    private void startAll(TestCluster cluster) {
+    private void startAll(RuntimeCluster cluster) {
         cluster.ids().forEach(id -> start(cluster, id));
         cluster.awaitAllReady();
     }
 
     /** Writes large payloads, so that old segments get deleted. */
-    private static void write(TestCluster cluster, int id, int count) throws Exception {
+    private static void write(RuntimeCluster cluster, int id, int count) throws Exception {
         byte[] line = bytes("line".repeat(1000));
         for (int i = 0; i < count; i++) {
             cluster.node(id).propose(line).get(10, TimeUnit.SECONDS);
@@ -83,7 +83,7 @@ class DamagedDirectoryTest {
                 && last.value() - Long.parseLong(newest.replaceAll(".*/|\\.snap", ""), 16) < SNAPSHOT_EVERY;
     }
 
-    private void awaitVoting(TestCluster cluster, int id) {
+    private void awaitVoting(RuntimeCluster cluster, int id) {
         cluster.await("peer " + id + " is a voting member again", () -> {
             NodeStatus status = cluster.node(id).status();
             return status.ready() && status.formed() && status.counts();
@@ -92,7 +92,7 @@ class DamagedDirectoryTest {
 
     @Test
     void nodeRejoinsAsVoterWhicheverFileIsCorrupt() throws Exception {
-        try (TestCluster cluster = new TestCluster("damaged", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("damaged", 3)) {
             startAll(cluster);
             write(cluster, 1, 70);
             int times = 0;
@@ -126,7 +126,7 @@ class DamagedDirectoryTest {
 
     @Test
     void allCorruptDirectoriesBlockBootstrapUntilRestored() throws Exception {
-        try (TestCluster cluster = new TestCluster("all-damaged", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("all-damaged", 3)) {
             startAll(cluster);
             write(cluster, 1, 5);
             cluster.ids().forEach(cluster::close);
@@ -166,7 +166,7 @@ class DamagedDirectoryTest {
     /** The node with the corrupt disk stops, not the node that would have received the corrupt data. */
     @Test
     void corruptSnapshotStopsLeaderAndNotReceiver() throws Exception {
-        try (TestCluster cluster = new TestCluster("leaders-snapshot", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("leaders-snapshot", 3)) {
             startAll(cluster);
             int leader = cluster.leader();
             int behind = cluster.followers().get(0);

@@ -27,14 +27,14 @@ import org.junit.jupiter.api.Timeout;
 class FailoverTest {
     /** Proposes through every node with bounded concurrency, and records each outcome. */
     private static final class Load {
-        private final TestCluster cluster;
+        private final RuntimeCluster cluster;
         private final AtomicInteger next = new AtomicInteger();
         private final Set<String> started = ConcurrentHashMap.newKeySet();
         private final Map<String, Object> outcomes = new ConcurrentHashMap<>();
         private volatile boolean done;
         private final List<Thread> threads = new ArrayList<>();
 
-        Load(TestCluster cluster) {
+        Load(RuntimeCluster cluster) {
             this.cluster = cluster;
             for (int id : cluster.ids()) {
                 Thread thread = new Thread(() -> run(id), "load-" + id);
@@ -92,7 +92,7 @@ class FailoverTest {
 
     @Test
     void acknowledgedProposalsAreAppliedOnceAcrossFailovers() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("exactly-once")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("exactly-once")) {
             Load load = new Load(cluster);
             load.awaitMore(300);
             for (int round = 0; round < 4; round++) {
@@ -145,7 +145,7 @@ class FailoverTest {
 
     @Test
     void isolatedLeaderStepsDownAndRoleChangesReportReasons() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("reasons")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("reasons")) {
             int leader = cluster.leader();
             long epoch = cluster.node(leader).status().epoch();
             List<Integer> followers = cluster.followers();
@@ -183,7 +183,7 @@ class FailoverTest {
 
     @Test
     void requestPendingDuringElectionIsAppliedUnderNextLeader() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("through")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("through")) {
             int leader = cluster.leader();
             List<Integer> followers = cluster.followers();
             List<CompletableFuture<Applied>> futures = new ArrayList<>();

@@ -43,7 +43,7 @@ class FlightRecordingTest {
         List<String> names =
                 DOCUMENTED.matcher(page).results().map(row -> row.group(1)).toList();
         Blockable machine = new Blockable();
-        try (TestCluster cluster = new TestCluster("recorded", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("recorded", 3)) {
             ZabNode node = cluster.start(1, machine, builder -> builder.snapshotEvery(1, 1 << 20));
             cluster.start(2);
             cluster.start(3);

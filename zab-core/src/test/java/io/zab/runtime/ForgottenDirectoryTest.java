@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Timeout;
 /** Tests directories that are deleted or replaced while their node is stopped. */
 @Timeout(60)
 class ForgottenDirectoryTest {
-    private static boolean isVotingMember(TestCluster cluster, int id) {
+    private static boolean isVotingMember(RuntimeCluster cluster, int id) {
         NodeStatus status = cluster.node(id).status();
         return status.ready() && status.formed() && status.counts();
     }
 
     @Test
     void nodeWithDeletedDirectoryBecomesVoterAgainUnderLoad() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("deleted")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("deleted")) {
             int leader = cluster.leader();
             int wiped = cluster.followers().get(0);
             int other = cluster.followers().get(1);
@@ -57,7 +57,7 @@ class ForgottenDirectoryTest {
 
     @Test
     void allNodesCanLoseTheirDirectoriesOneAtATime() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("in-turn")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("in-turn")) {
             cluster.node(1).propose(bytes("kept")).get(10, TimeUnit.SECONDS);
             for (int id : cluster.ids()) {
                 cluster.close(id);
@@ -73,7 +73,7 @@ class ForgottenDirectoryTest {
     @Test
     void twoLostDirectoriesBlockClusterUntilOneIsRestored() throws Exception {
         Storage kept = Storage.inMemory();
-        try (TestCluster cluster = new TestCluster("two-at-once", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("two-at-once", 3)) {
             cluster.start(1);
             cluster.start(2, builder -> builder.storage(kept));
             cluster.start(3);
@@ -107,7 +107,7 @@ class ForgottenDirectoryTest {
     @Test
     void directoryOfEarlierClusterWithSameNameIsRejected() throws Exception {
         Storage old = Storage.inMemory();
-        try (TestCluster cluster = new TestCluster("formed-anew", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("formed-anew", 3)) {
             cluster.start(1);
             cluster.start(2);
             cluster.start(3, builder -> builder.storage(old));

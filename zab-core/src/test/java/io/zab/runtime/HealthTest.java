@@ -27,13 +27,13 @@ class HealthTest {
     private static final HealthChecks CHECKS = new HealthChecks(Timeouts.defaults(), true);
     private static final Members NO_OBSERVERS = Members.of(List.of(), List.of(), List.of(), 1);
 
-    private static void awaitSafe(TestCluster cluster, List<Integer> ids) {
+    private static void awaitSafe(RuntimeCluster cluster, List<Integer> ids) {
         ids.forEach(id -> cluster.await(
                 "peer " + id + " is safe to restart",
                 () -> cluster.node(id).health().safeToRestart().ok()));
     }
 
-    private static void awaitUnsafe(TestCluster cluster, int id, String reason) {
+    private static void awaitUnsafe(RuntimeCluster cluster, int id, String reason) {
         cluster.await("peer " + id + " reports: " + reason, () -> {
             NodeHealth.Check check = cluster.node(id).health().safeToRestart();
             return !check.ok() && check.reason().contains(reason);
@@ -42,7 +42,7 @@ class HealthTest {
 
     @Test
     void nodeThatWaitsForTheFirstStartIsLiveButNotReady() {
-        try (TestCluster cluster = new TestCluster("first", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("first", 3)) {
             NodeHealth health = cluster.start(1).health();
 
             assertThat(health.live().ok()).isTrue();
@@ -54,7 +54,7 @@ class HealthTest {
 
     @Test
     void noOtherNodeIsSafeToRestartUntilAStoppedOneHasReturned() {
-        try (TestCluster cluster = TestCluster.ready("rolling")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("rolling")) {
             awaitSafe(cluster, cluster.ids());
             cluster.close(2);
 
@@ -73,7 +73,7 @@ class HealthTest {
 
     @Test
     void followerDoesNotCountAConnectedPeerThatHasLostTheLeader() {
-        try (TestCluster cluster = TestCluster.ready("cut")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("cut")) {
             awaitSafe(cluster, cluster.ids());
             int leader = cluster.leader();
             List<Integer> others =
@@ -90,7 +90,7 @@ class HealthTest {
 
     @Test
     void onlyNodeThatConnectsTheOtherTwoIsNotSafeToRestart() {
-        try (TestCluster cluster = TestCluster.ready("bridge")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("bridge")) {
             awaitSafe(cluster, cluster.ids());
             int leader = cluster.leader();
             List<Integer> others =
@@ -125,7 +125,7 @@ class HealthTest {
 
     @Test
     void failedNodeIsNotLiveAndGivesTheCause() {
-        try (TestCluster cluster = new TestCluster("failed", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("failed", 1)) {
             Journal broken = new Journal() {
                 @Override
                 public synchronized byte[] apply(Transaction transaction) {

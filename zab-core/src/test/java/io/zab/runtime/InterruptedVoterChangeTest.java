@@ -27,7 +27,7 @@ class InterruptedVoterChangeTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final VoterChange GROWTH = VoterChange.create().add(2).settingsUpdated();
 
-    private final TestCluster cluster = new TestCluster("interrupted", 2);
+    private final RuntimeCluster cluster = new RuntimeCluster("interrupted", 2);
 
     /** Set when the leader sends the change. Until then, the new voter must acknowledge every record to catch up. */
     private volatile boolean losingAcks;

@@ -43,14 +43,14 @@ import org.junit.jupiter.api.Timeout;
 class LeaderTransferClusterTest {
     /** Writes continuously, one request at a time per writer, and moves to the next node when one rejects it. */
     private static final class Load {
-        final TestCluster cluster;
+        final RuntimeCluster cluster;
         final Queue<Throwable> failed = new ConcurrentLinkedQueue<>();
         final AtomicInteger refused = new AtomicInteger();
         final AtomicInteger acknowledged = new AtomicInteger();
         private final List<CompletableFuture<Void>> writers = new ArrayList<>();
         private volatile boolean stopped;
 
-        Load(TestCluster cluster, int perNode) {
+        Load(RuntimeCluster cluster, int perNode) {
             this.cluster = cluster;
             for (int id : cluster.ids()) {
                 for (int i = 0; i < perNode; i++) {
@@ -101,7 +101,7 @@ class LeaderTransferClusterTest {
 
     @Test
     void transferReachesTargetWithoutFailingRequests() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("transfer")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("transfer")) {
             cluster.awaitLeaderships(1);
             Load load = new Load(cluster, 4);
             for (int round = 0; round < 6; round++) {
@@ -125,7 +125,7 @@ class LeaderTransferClusterTest {
     @Test
     @Tag("long")
     void rollingRestartUnderLoadLosesNothingAndNeedsNoElection() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("rolling")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("rolling")) {
             cluster.awaitLeaderships(1);
             Load load = new Load(cluster, 4);
             int handedOver = 0;
@@ -158,7 +158,7 @@ class LeaderTransferClusterTest {
     }
 
     private static boolean handsOverAsItCloses() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("closing")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("closing")) {
             int leader = cluster.leader();
             CompletableFuture<Applied> last = cluster.node(leader).propose(bytes("last"));
             long begins = System.nanoTime();
@@ -188,7 +188,7 @@ class LeaderTransferClusterTest {
      */
     @Test
     void secondCloseDoesNotCutLeadershipTransferShort() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("both")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("both")) {
             ZabNode node = cluster.node(cluster.leader());
             cluster.network.delay(Duration.ofMillis(20));
             long begins = System.nanoTime();
@@ -211,7 +211,7 @@ class LeaderTransferClusterTest {
     void nodeWithoutQuorumClosesAndFailsAcceptedRequests() throws Exception {
         // Long timeouts keep the node leading, so that it accepts the request.
         Timeouts longTimeouts = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(60), Duration.ofSeconds(60));
-        try (TestCluster cluster = new TestCluster("alone", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("alone", 3)) {
             cluster.ids().forEach(id -> cluster.start(id, builder -> builder.timeouts(longTimeouts)));
             cluster.awaitAllReady();
             int leader = cluster.leader();
@@ -230,7 +230,7 @@ class LeaderTransferClusterTest {
 
     @Test
     void singleNodeClusterCloses() throws Exception {
-        try (TestCluster cluster = new TestCluster("single", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("single", 1)) {
             ZabNode node = cluster.start(1);
             node.awaitReady(Duration.ofSeconds(20));
 
@@ -242,7 +242,7 @@ class LeaderTransferClusterTest {
 
     @Test
     void failedTransferGivesReason() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("refused")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("refused")) {
             int leader = cluster.leader();
             int follower = cluster.follower();
             assertFails(
@@ -262,7 +262,7 @@ class LeaderTransferClusterTest {
 
     @Test
     void transferOnFailedNodeReportsTheFailure() throws Exception {
-        try (TestCluster cluster = new TestCluster("stopped", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("stopped", 1)) {
             ZabNode node = cluster.start(
                     1,
                     new Journal() {
@@ -282,7 +282,7 @@ class LeaderTransferClusterTest {
     /** The protocol only knows that it is stopping, so the runtime must add the cause. */
     @Test
     void failureDuringTransferIsIncludedInTheException() throws Exception {
-        try (TestCluster cluster = new TestCluster("failing", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("failing", 3)) {
             cluster.ids()
                     .forEach(id -> cluster.start(
                             id, builder -> builder.transport(new FailingTransport(cluster.network.transport(id)))));
@@ -335,7 +335,7 @@ class LeaderTransferClusterTest {
         Timeouts longTimeouts = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(60), Duration.ofSeconds(60));
         List<CompletableFuture<Void>> transfers = new ArrayList<>();
         int leader;
-        try (TestCluster cluster = new TestCluster("transfers", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("transfers", 3)) {
             cluster.ids().forEach(id -> cluster.start(id, builder -> builder.timeouts(longTimeouts)));
             cluster.awaitAllReady();
             leader = cluster.leader();
@@ -360,7 +360,7 @@ class LeaderTransferClusterTest {
      * An election would indicate a timeout or a broken link. {@code LeaderTransferPauseTest} measures how long a
      * transfer takes.
      */
-    private static void assertOnlyFirstLeaderWasElected(TestCluster cluster) {
+    private static void assertOnlyFirstLeaderWasElected(RuntimeCluster cluster) {
         List<Reason> reasons =
                 cluster.leaderships.stream().map(RoleChange::reason).toList();
         assertThat(reasons).first().isEqualTo(Reason.ELECTED);

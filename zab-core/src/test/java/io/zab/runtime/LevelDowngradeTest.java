@@ -22,7 +22,7 @@ class LevelDowngradeTest {
     private static final String NEW = "2=b:1,3=c:1,4=d:1";
     private static final List<Integer> VOTERS = List.of(2, 3, 4);
 
-    private final TestCluster cluster = new TestCluster("downgraded", 4);
+    private final RuntimeCluster cluster = new RuntimeCluster("downgraded", 4);
 
     private void replaceFirstVoter(long snapshotEvery) {
         for (int id : cluster.ids()) {

@@ -51,7 +51,7 @@ class ListenerTest {
 
     @Test
     void endEventsPrecedeStartEventsAndMatchStatus() throws Exception {
-        try (TestCluster cluster = new TestCluster("listeners", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("listeners", 3)) {
             Map<Integer, RecordingListener> listeners = new TreeMap<>();
             for (int id : cluster.ids()) {
                 RecordingListener listener = new RecordingListener();

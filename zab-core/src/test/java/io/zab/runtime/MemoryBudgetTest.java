@@ -76,7 +76,7 @@ class MemoryBudgetTest {
     @Test
     void smallestAndLargestBudgetsWorkInOneCluster() throws Exception {
         long minimum = MemoryBudget.fit(0, MIB, 3, null).worstCaseBytes();
-        try (TestCluster cluster = new TestCluster("budgets", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("budgets", 3)) {
             for (int id : cluster.ids()) {
                 cluster.start(
                         id,
@@ -106,7 +106,7 @@ class MemoryBudgetTest {
 
     @Test
     void leaderAdmitsOnlyTheObserversThatFitItsBudgetAndStillGrows() {
-        try (TestCluster cluster = new TestCluster("small", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("small", 3)) {
             cluster.start(
                     1, builder -> builder.dynamicMembership().peers("1=a:1").memoryBudget(48 * MIB));
             cluster.leader();

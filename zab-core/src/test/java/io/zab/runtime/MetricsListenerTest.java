@@ -60,7 +60,7 @@ class MetricsListenerTest {
 
     @Test
     void reportsEachProposalOnceUntilTheListenerIsRemoved() throws Exception {
-        try (TestCluster cluster = new TestCluster("proposals", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("proposals", 1)) {
             ZabNode node = cluster.start(1, builder -> builder.payloadBytesMax(1024));
             Recorder recorder = new Recorder();
             node.addMetricsListener(recorder);
@@ -85,7 +85,7 @@ class MetricsListenerTest {
 
     @Test
     void proposalThatTwoThreadsDeliverIsReportedOnce() {
-        NodeEvents events = new NodeLog("twice", PeerId.of(1)).events();
+        NodeMetrics events = new NodeLog("twice", PeerId.of(1)).metrics();
         Recorder recorder = new Recorder();
         events.add(recorder);
         PendingProposal proposal = new PendingProposal(bytes("x"), Duration.ofSeconds(1), 0);
@@ -99,7 +99,7 @@ class MetricsListenerTest {
 
     @Test
     void throwingListenerHarmsNeitherTheNodeNorOtherListeners() throws Exception {
-        try (TestCluster cluster = new TestCluster("throwing", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("throwing", 3)) {
             Recorder throwing = new Recorder() {
                 @Override
                 void record(String event) {
@@ -129,7 +129,7 @@ class MetricsListenerTest {
 
     @Test
     void reportsAFailedSnapshot() throws Exception {
-        try (TestCluster cluster = new TestCluster("snapshots", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("snapshots", 1)) {
             Journal failing = new Journal() {
                 @Override
                 public synchronized Snapshot snapshot() {

@@ -84,7 +84,7 @@ class MountTest {
         }
     }
 
-    private final TestCluster cluster = new TestCluster("mounts", 3);
+    private final RuntimeCluster cluster = new RuntimeCluster("mounts", 3);
     private final Map<Integer, Mount<Command, Long, Sum>> sums = new HashMap<>();
 
     @AfterEach

@@ -26,7 +26,7 @@ class NewVoterTest {
     private static final Duration SHORT = Duration.ofMillis(700);
     private static final VoterChange GROWTH = VoterChange.create().add(2, 3).settingsUpdated();
 
-    private final TestCluster cluster = new TestCluster("growing", 3);
+    private final RuntimeCluster cluster = new RuntimeCluster("growing", 3);
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
     @AfterEach

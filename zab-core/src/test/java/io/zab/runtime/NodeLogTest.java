@@ -59,7 +59,7 @@ class NodeLogTest {
 
     @Test
     void voterChangeWarnsOfAnEvenCountAndOfAnOutdatedList() {
-        try (TestCluster cluster = new TestCluster("growing", 2)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("growing", 2)) {
             cluster.start(1, builder -> builder.dynamicMembership().peers("1=a:7400"));
             cluster.leader();
             cluster.start(2, ZabNodeBuilder::dynamicMembership);
@@ -81,7 +81,7 @@ class NodeLogTest {
 
     @Test
     void voterIsToldToDropOnlyTheListedPeersThatWereRemoved() {
-        try (TestCluster cluster = new TestCluster("growing", 2)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("growing", 2)) {
             cluster.start(1, builder -> builder.dynamicMembership().peers("1=a:7400"));
             cluster.leader();
             cluster.close(1);
@@ -111,7 +111,7 @@ class NodeLogTest {
 
     @Test
     void unreadyNodeLogsReasonEverySecond() {
-        try (TestCluster cluster = new TestCluster("waiting", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("waiting", 3)) {
             cluster.start(2);
 
             cluster.await(
@@ -128,7 +128,7 @@ class NodeLogTest {
 
     @Test
     void eachRoleChangeLogsOneLineWithFixedKeys() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("roles")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("roles")) {
             int leader = cluster.leader();
             cluster.node(leader).propose(bytes("x")).get(20, TimeUnit.SECONDS);
 
@@ -144,7 +144,7 @@ class NodeLogTest {
 
     @Test
     void readyLineIncludesEpochAndDowntime() {
-        try (TestCluster cluster = TestCluster.ready("serves")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("serves")) {
             int leader = cluster.leader();
             long epoch = cluster.node(leader).status().epoch();
 
@@ -174,7 +174,7 @@ class NodeLogTest {
 
     @Test
     void secondProcessWithSameIdIsRejectedWithReason() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("second");
+        try (RuntimeCluster cluster = RuntimeCluster.ready("second");
                 ZabNode second = ZabNode.builder()
                         .cluster("second")
                         .id(1)
@@ -195,7 +195,7 @@ class NodeLogTest {
     /** The rejected node logs this too, but operators look at the leader first. */
     @Test
     void leaderLogsRejectionOfRolledBackFollower(@TempDir Path root) throws Exception {
-        try (TestCluster cluster = new TestCluster("put-back", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("put-back", 3)) {
             cluster.ids().forEach(id -> start(cluster, id, root));
             cluster.awaitAllReady();
             int follower = cluster.follower();
@@ -239,7 +239,7 @@ class NodeLogTest {
         }
     }
 
-    private static NodeStatus.Peer seenBy(TestCluster cluster, int leader, int follower) {
+    private static NodeStatus.Peer seenBy(RuntimeCluster cluster, int leader, int follower) {
         return cluster.node(leader).status().peers().stream()
                 .filter(peer -> peer.id().equals(PeerId.of(follower)))
                 .findFirst()
@@ -254,13 +254,13 @@ class NodeLogTest {
         }
     }
 
-    private static void start(TestCluster cluster, int id, Path root) {
+    private static void start(RuntimeCluster cluster, int id, Path root) {
         cluster.start(id, builder -> builder.storage(Storage.directory(root.resolve("node-" + id))));
     }
 
     @Test
     void peerOfAnotherClusterIsRejectedNamingBothClusters() {
-        try (TestCluster cluster = new TestCluster("here", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("here", 3)) {
             ZabNode here = cluster.start(1);
             cluster.start(2, builder -> builder.cluster("there"));
 

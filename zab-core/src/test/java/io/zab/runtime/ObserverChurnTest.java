@@ -37,7 +37,7 @@ class ObserverChurnTest {
 
     @Test
     void onlyTheExactlyOnceTableGrowsWithDepartedObservers() {
-        try (TestCluster cluster = new TestCluster("churn", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("churn", 3)) {
             cluster.ids().forEach(id -> cluster.start(id, ZabNodeBuilder::dynamicMembership));
             for (int i = 0; i < OBSERVERS; i++) {
                 try (ZabNode served = observer(cluster, FIRST_ID + i).start();
@@ -73,7 +73,7 @@ class ObserverChurnTest {
         }
     }
 
-    private static ZabNodeBuilder observer(TestCluster cluster, int id) {
+    private static ZabNodeBuilder observer(RuntimeCluster cluster, int id) {
         return ZabNode.builder()
                 .cluster("churn")
                 .observer()
@@ -112,7 +112,7 @@ class ObserverChurnTest {
             for (Object each : all) {
                 add(open, each, reference.field);
             }
-        } else if (!(target instanceof TestCluster.Recorder
+        } else if (!(target instanceof RuntimeCluster.Recorder
                 || target.getClass().getSimpleName().equals("MemorySwitch"))) {
             // Those two lead to the other nodes.
             for (Class<?> type = target.getClass(); type.getName().startsWith("io.zab."); type = type.getSuperclass()) {

@@ -38,7 +38,7 @@ class ObserverIdTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final int TAKEN = 40_000;
 
-    private final TestCluster cluster = new TestCluster("observed", 1);
+    private final RuntimeCluster cluster = new RuntimeCluster("observed", 1);
     private final List<ZabNode> others = new ArrayList<>();
 
     @BeforeEach

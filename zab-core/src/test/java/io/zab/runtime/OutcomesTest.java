@@ -56,7 +56,7 @@ class OutcomesTest {
 
     @Test
     void deadlineWithoutQuorumReportsNotApplied() throws Exception {
-        try (TestCluster cluster = new TestCluster("lonely", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("lonely", 3)) {
             ZabNode node = cluster.start(1);
 
             assertThat(failure(node.propose(bytes("x"), Duration.ofMillis(50))))
@@ -71,7 +71,7 @@ class OutcomesTest {
 
     @Test
     void awaitReadyTimesOutWithReason() {
-        try (TestCluster cluster = new TestCluster("lonely", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("lonely", 3)) {
             ZabNode node = cluster.start(1);
             cluster.await("trouble", () -> node.status().peers().stream().allMatch(peer -> peer.trouble() != null));
 
@@ -87,7 +87,7 @@ class OutcomesTest {
     @Test
     void requestSentToLeaderHasUnknownOutcomeAndIsAppliedAtMostOnce() throws Exception {
         Timeouts longTimeouts = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(60), Duration.ofSeconds(60));
-        try (TestCluster cluster = new TestCluster("unknown", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("unknown", 3)) {
             cluster.ids().forEach(id -> cluster.start(id, builder -> builder.timeouts(longTimeouts)));
             cluster.awaitAllReady();
             int leader = cluster.leader();
@@ -122,7 +122,7 @@ class OutcomesTest {
 
     @Test
     void proposalOverCountLimitFailsImmediatelyAndLaterOnesSucceed() throws Exception {
-        try (TestCluster cluster = new TestCluster("bound", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("bound", 1)) {
             Held held = new Held();
             ZabNode node = cluster.start(1, held, builder -> builder.outstandingMax(10, 1 << 20));
             node.awaitReady(Duration.ofSeconds(20));
@@ -151,7 +151,7 @@ class OutcomesTest {
     @Test
     @Takes(RuntimeMark.REJECTED_AS_OVERLOADED)
     void proposalOverByteLimitFailsImmediately() throws Exception {
-        try (TestCluster cluster = new TestCluster("bytes", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("bytes", 1)) {
             Held held = new Held();
             ZabNode node = cluster.start(1, held, b -> b.payloadBytesMax(1000).outstandingMax(10, 1500));
             node.awaitReady(Duration.ofSeconds(20));
@@ -167,7 +167,7 @@ class OutcomesTest {
     @Test
     @Takes(RuntimeMark.WAITED_FOR_CAPACITY)
     void waitForRoomBlocksUntilCapacityOrDeadline() throws Exception {
-        try (TestCluster cluster = new TestCluster("room", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("room", 1)) {
             Held held = new Held();
             ZabNode node =
                     cluster.start(1, held, b -> b.outstandingMax(2, 1 << 20).waitForRoom(true));
@@ -188,7 +188,7 @@ class OutcomesTest {
 
     @Test
     void interruptedWaitForRoomFailsFutureAndKeepsInterruptStatus() throws Exception {
-        try (TestCluster cluster = new TestCluster("interrupt", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("interrupt", 1)) {
             Held held = new Held();
             ZabNode node =
                     cluster.start(1, held, b -> b.outstandingMax(1, 1 << 20).waitForRoom(true));
@@ -206,7 +206,7 @@ class OutcomesTest {
 
     @Test
     void payloadAtLimitIsAcceptedAndLargerOneRejected() throws Exception {
-        try (TestCluster cluster = new TestCluster("large", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("large", 3)) {
             cluster.ids().forEach(id -> cluster.start(id, b -> b.payloadBytesMax(3 << 20)));
             cluster.awaitAllReady();
             for (int id : cluster.ids()) {
@@ -222,7 +222,7 @@ class OutcomesTest {
 
     @Test
     void nullArgumentsThrowNullPointerException() throws Exception {
-        try (TestCluster cluster = new TestCluster("null", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("null", 1)) {
             ZabNode node = cluster.start(1);
 
             assertThatThrownBy(() -> node.propose(null)).isInstanceOf(NullPointerException.class);
@@ -235,7 +235,7 @@ class OutcomesTest {
     @ValueSource(longs = {Long.MIN_VALUE, Long.MIN_VALUE / 1000, -1, 0})
     void nonPositiveDeadlineFailsFuture(long seconds) throws Exception {
         Duration past = Duration.ofSeconds(seconds);
-        try (TestCluster cluster = new TestCluster("past", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("past", 1)) {
             ZabNode node = cluster.start(1);
             node.awaitReady(Duration.ofSeconds(20));
 
@@ -251,7 +251,7 @@ class OutcomesTest {
             }
             node.awaitReady(past);
         }
-        try (TestCluster cluster = new TestCluster("lonely", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("lonely", 3)) {
             ZabNode node = cluster.start(1);
 
             assertThatThrownBy(() -> node.awaitReady(past)).isInstanceOf(TimeoutException.class);
@@ -261,7 +261,7 @@ class OutcomesTest {
     @Test
     void maximumDeadlineDoesNotOverflow() throws Exception {
         Duration ever = Duration.ofSeconds(Long.MAX_VALUE, 999_999_999);
-        try (TestCluster cluster = new TestCluster("ever", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("ever", 1)) {
             Held held = new Held();
             ZabNode node = cluster.start(
                     1, held, builder -> builder.proposeTimeout(ever).outstandingMax(2, 1 << 20));
@@ -285,7 +285,7 @@ class OutcomesTest {
 
     @Test
     void cancellingFutureDoesNotWithdrawProposal() throws Exception {
-        try (TestCluster cluster = new TestCluster("cancel", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("cancel", 1)) {
             Held held = new Held();
             ZabNode node = cluster.start(1, held, b -> {});
             node.awaitReady(Duration.ofSeconds(20));
@@ -303,7 +303,7 @@ class OutcomesTest {
 
     @Test
     void closeCompletesAllFuturesAndRejectsNewProposals() throws Exception {
-        try (TestCluster cluster = new TestCluster("closed", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("closed", 3)) {
             ZabNode node = cluster.start(1);
             CompletableFuture<Applied> waiting = node.propose(bytes("x"));
 

@@ -29,7 +29,7 @@ class ReadsShareTest {
     /** All reads that arrive while a read-index request is in flight share the next one. */
     @Test
     void readsArrivingDuringOneRoundTripShareTheNext() throws Exception {
-        try (TestCluster cluster = new TestCluster("share", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("share", 3)) {
             for (int id : cluster.ids()) {
                 CountingTransport counting = new CountingTransport(cluster.network.transport(id));
                 transports.put(id, counting);
@@ -63,7 +63,7 @@ class ReadsShareTest {
         }
     }
 
-    private static CompletableFuture<Zxid> read(TestCluster cluster, int node) {
+    private static CompletableFuture<Zxid> read(RuntimeCluster cluster, int node) {
         return cluster.node(node).readBarrier(Duration.ofSeconds(60));
     }
 

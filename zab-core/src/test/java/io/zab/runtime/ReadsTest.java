@@ -28,13 +28,13 @@ class ReadsTest {
         return future.get(20, TimeUnit.SECONDS);
     }
 
-    private static List<String> read(TestCluster cluster, int id) throws Exception {
+    private static List<String> read(RuntimeCluster cluster, int id) throws Exception {
         return get(cluster.node(id).read(cluster.journal(id)::texts));
     }
 
     @Test
     void readOnAnyNodeSeesAllAcknowledgedWrites() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("linear")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("linear")) {
             List<String> written = new ArrayList<>();
             for (int i = 0; i < 60; i++) {
                 String line = "line " + i;
@@ -52,7 +52,7 @@ class ReadsTest {
     @Test
     @Takes(RuntimeMark.READ_EXPIRED_IN_THE_QUEUE)
     void expiredReadsOfUnreachableZxidReleasePermits() throws Exception {
-        try (TestCluster cluster = new TestCluster("madeup", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("madeup", 1)) {
             ZabNode node = cluster.start(1, builder -> builder.outstandingMax(4, 1 << 20));
             node.awaitReady(Duration.ofSeconds(20));
             for (int round = 0; round < 3; round++) {
@@ -71,7 +71,7 @@ class ReadsTest {
 
     @Test
     void functionRunsOnApplyThreadAndStageOnCallbackThread() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("thread")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("thread")) {
             ZabNode node = cluster.node(cluster.follower());
             String prefix = "zab-thread-" + node.status().id();
 
@@ -94,7 +94,7 @@ class ReadsTest {
 
     @Test
     void throwingFunctionFailsOnlyItsFutureAndNullIsAValidResult() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("throws")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("throws")) {
             ZabNode node = cluster.node(1);
             AssertionError thrown = new AssertionError("thrown by a test");
 
@@ -113,7 +113,7 @@ class ReadsTest {
 
     @Test
     void nullArgumentsThrowAndZeroDeadlineFailsFuture() throws Exception {
-        try (TestCluster cluster = new TestCluster("null", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("null", 1)) {
             ZabNode node = cluster.start(1);
 
             assertThatThrownBy(() -> node.read(null)).isInstanceOf(NullPointerException.class);
@@ -129,7 +129,7 @@ class ReadsTest {
 
     @Test
     void onlyLocalReadsSucceedWithoutQuorum() throws Exception {
-        try (TestCluster cluster = new TestCluster("lonely", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("lonely", 3)) {
             ZabNode node = cluster.start(1);
 
             CompletableFuture<Integer> linear = node.read(() -> 1, Duration.ofMillis(50));
@@ -144,7 +144,7 @@ class ReadsTest {
 
     @Test
     void readAtLeastWaitsForZxid() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("place")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("place")) {
             int leader = cluster.leader();
             int follower = cluster.follower();
             cluster.network.cutOneWay(leader, follower);
@@ -167,7 +167,7 @@ class ReadsTest {
     /** Like a paused leader, it does not know that the others have moved on. */
     @Test
     void isolatedLeaderNeverServesStaleLinearizableRead() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("left")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("left")) {
             int old = cluster.leader();
             get(cluster.node(old).propose(bytes("before")));
             List<Integer> others = cluster.followers();
@@ -204,7 +204,7 @@ class ReadsTest {
 
     @Test
     void expiredReadsCountTowardsLimitWhileQueued() throws Exception {
-        try (TestCluster cluster = new TestCluster("bound", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("bound", 1)) {
             Held held = new Held();
             ZabNode node = cluster.start(1, held, builder -> builder.outstandingMax(10, 1 << 20));
             node.awaitReady(Duration.ofSeconds(20));
@@ -232,7 +232,7 @@ class ReadsTest {
     /** Without a quorum, requests hold their permits until their deadline and can exhaust them. */
     @Test
     void localReadSucceedsWhenOtherRequestsExhaustPermits() throws Exception {
-        try (TestCluster cluster = new TestCluster("full", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("full", 3)) {
             ZabNode node = cluster.start(1, builder -> builder.outstandingMax(4, 1 << 20));
             List<CompletableFuture<?>> waiting = new ArrayList<>();
             for (int i = 0; i < 2; i++) {
@@ -250,7 +250,7 @@ class ReadsTest {
 
     @Test
     void closeCompletesAllReadsAndRejectsNewOnes() throws Exception {
-        try (TestCluster cluster = new TestCluster("closed", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("closed", 3)) {
             ZabNode node = cluster.start(1);
             List<CompletableFuture<?>> reads =
                     List.of(node.readBarrier(), node.read(() -> 1), node.readAtLeast(Zxid.of(9, 9), () -> 1));
@@ -272,7 +272,7 @@ class ReadsTest {
 
     @Test
     void stateMachineFailureFailsQueuedReads() throws Exception {
-        try (TestCluster cluster = new TestCluster("fatal", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("fatal", 1)) {
             CountDownLatch asked = new CountDownLatch(1);
             AtomicReference<CompletableFuture<Integer>> read = new AtomicReference<>();
             ZabNode node = cluster.start(

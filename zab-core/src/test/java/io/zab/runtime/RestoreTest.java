@@ -164,7 +164,7 @@ class RestoreTest extends BackupFixture {
 
     @Test
     void nodeWithoutMountsOrDynamicMembershipIsRestoredUnderANewNameAndId() {
-        try (TestCluster old = TestCluster.ready("old")) {
+        try (RuntimeCluster old = RuntimeCluster.ready("old")) {
             old.node(1).propose(Journal.bytes("kept"), LONG).join();
             Zxid zxid = old.node(2).admin().backup(file, LONG).join();
             Backups.restore(file, root.resolve("7"), "new", 7, zxid, RestoreEpoch.MAX);

@@ -23,7 +23,7 @@ class RolledBackClusterTest {
     @TempDir
     Path root;
 
-    private void start(TestCluster cluster, int id) {
+    private void start(RuntimeCluster cluster, int id) {
         cluster.start(id, builder -> builder.storage(Storage.directory(directory(id))));
     }
 
@@ -44,14 +44,14 @@ class RolledBackClusterTest {
         copy(copy, directory(id));
     }
 
-    private static void write(TestCluster cluster, int id, String text, int times) throws Exception {
+    private static void write(RuntimeCluster cluster, int id, String text, int times) throws Exception {
         for (int i = 0; i < times; i++) {
             cluster.node(id).propose(bytes(text)).get(10, TimeUnit.SECONDS);
         }
     }
 
     /** Restores peers 1 and 2 to before epoch 2 and lets them reuse it, so their history diverges from peer 3's. */
-    private void splitHistory(TestCluster cluster) throws Exception {
+    private void splitHistory(RuntimeCluster cluster) throws Exception {
         cluster.ids().forEach(id -> start(cluster, id));
         cluster.awaitAllReady();
         write(cluster, 3, "common", 1);
@@ -71,7 +71,7 @@ class RolledBackClusterTest {
         leadInTurn(cluster, "second", 1, 2);
     }
 
-    private static void leadInTurn(TestCluster cluster, String text, Integer... ids) throws Exception {
+    private static void leadInTurn(RuntimeCluster cluster, String text, Integer... ids) throws Exception {
         for (int id : ids) {
             // Retry a transfer that timed out because of a slow disk.
             while (cluster.leader() != id) {
@@ -89,7 +89,7 @@ class RolledBackClusterTest {
         }
     }
 
-    private static void awaitRefused(TestCluster cluster, int id) {
+    private static void awaitRefused(RuntimeCluster cluster, int id) {
         cluster.await("peer " + id + " is rejected with a reason", () -> {
             String missing = cluster.node(id).status().missing();
             return missing != null && missing.contains("was started twice") && missing.contains("older copy");
@@ -100,7 +100,7 @@ class RolledBackClusterTest {
     /** Both histories use the same zxids. Comparing only zxids would truncate peer 3 but keep its diverged records. */
     @Test
     void peerWithDivergedHistoryIsRejectedWhileOthersServe() throws Exception {
-        try (TestCluster cluster = new TestCluster("put-back", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("put-back", 3)) {
             splitHistory(cluster);
             start(cluster, 3);
             awaitRefused(cluster, 3);
@@ -117,7 +117,7 @@ class RolledBackClusterTest {
     /** Peer 3 has the longest log and is elected, but it cannot lead the others and steps aside. */
     @Test
     void electedPeerWithDivergedHistoryStepsAsideAndOthersServe() throws Exception {
-        try (TestCluster cluster = new TestCluster("put-back-together", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("put-back-together", 3)) {
             splitHistory(cluster);
             cluster.close(1);
             cluster.close(2);

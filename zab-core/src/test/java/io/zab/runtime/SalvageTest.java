@@ -125,7 +125,7 @@ class SalvageTest extends BackupFixture {
     void includesAWriteThatWasStoredButNeverCommitted() {
         Duration patient = Duration.ofSeconds(30);
         int leader;
-        try (TestCluster cluster = new TestCluster("default", 2)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("default", 2)) {
             for (int id : cluster.ids()) {
                 cluster.start(
                         id,

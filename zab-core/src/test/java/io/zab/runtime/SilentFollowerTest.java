@@ -18,7 +18,7 @@ class SilentFollowerTest {
     @Test
     void silentFollowerGetsOneWindowAndCatchesUpLater() throws Exception {
         Timeouts longTimeouts = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(60), Duration.ofSeconds(60));
-        try (TestCluster cluster = new TestCluster("silent", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("silent", 3)) {
             TreeMap<Integer, CountingTransport> transports = new TreeMap<>();
             for (int id : cluster.ids()) {
                 transports.put(id, new CountingTransport(cluster.network.transport(id)));

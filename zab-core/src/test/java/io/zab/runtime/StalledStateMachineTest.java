@@ -42,7 +42,7 @@ class StalledStateMachineTest {
         public void restore(DataInputStream in) {}
     }
 
-    private final TestCluster cluster = new TestCluster("stalled", 3);
+    private final RuntimeCluster cluster = new RuntimeCluster("stalled", 3);
     private final Map<Integer, Blockable> machines = Map.of(1, new Blockable(), 2, new Blockable(), 3, new Blockable());
 
     @BeforeEach

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 class StartStatusTest {
     @Test
     void firstStatusListsEveryPeerAsNotConnected() {
-        try (TestCluster cluster = new TestCluster("first", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("first", 3)) {
             NodeStatus status = firstStatus(cluster, 2);
 
             assertThat(status.peers()).extracting(peer -> peer.id().value()).containsExactly(1, 3);
@@ -44,7 +44,7 @@ class StartStatusTest {
 
     @Test
     void closedNodeHasNoConnectionsAndRestartsWithItsLog() throws Exception {
-        try (TestCluster cluster = TestCluster.ready("closed")) {
+        try (RuntimeCluster cluster = RuntimeCluster.ready("closed")) {
             ZabNode node = cluster.node(1);
             Zxid written = node.propose(bytes("x")).get(60, TimeUnit.SECONDS).zxid();
             node.close();
@@ -83,7 +83,7 @@ class StartStatusTest {
                 List<PeerAddress> peers = IntStream.rangeClosed(1, size)
                         .mapToObj(id -> new PeerAddress(PeerId.of(id), "memory-" + id, 1))
                         .toList();
-                try (TestCluster cluster = new TestCluster("voters-" + size, 1)) {
+                try (RuntimeCluster cluster = new RuntimeCluster("voters-" + size, 1)) {
                     ZabNode node = cluster.start(1, builder -> builder.peers(peers));
                     assertThat(node.status().peers()).hasSize(size - 1);
                 }
@@ -99,7 +99,7 @@ class StartStatusTest {
     }
 
     /** A mount is started before the node's threads, so it sees the earliest status that start() can return with. */
-    private static NodeStatus firstStatus(TestCluster cluster, int id) {
+    private static NodeStatus firstStatus(RuntimeCluster cluster, int id) {
         CompletableFuture<NodeStatus> first = new CompletableFuture<>();
         MountListener listener = new MountListener() {
             @Override

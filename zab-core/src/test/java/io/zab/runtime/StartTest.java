@@ -127,8 +127,8 @@ class StartTest {
 
     @Test
     void twoClustersWithDifferentSettingsRunInOneProcess() throws Exception {
-        try (TestCluster first = TestCluster.ready("first");
-                TestCluster second = new TestCluster("second", 3)) {
+        try (RuntimeCluster first = RuntimeCluster.ready("first");
+                RuntimeCluster second = new RuntimeCluster("second", 3)) {
             second.ids()
                     .forEach(id ->
                             second.start(id, b -> b.timeouts(Timeouts.fast()).payloadBytesMax(10)));

@@ -45,7 +45,7 @@ class StateMachineTest {
     @Test
     @Takes(RuntimeMark.STATE_MACHINE_FAILED)
     void throwingStateMachineStopsOnlyItsNodeAndReportsOnce() throws Exception {
-        try (TestCluster cluster = new TestCluster("poison", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("poison", 3)) {
             cluster.start(1, new Poisoned(), builder -> {});
             cluster.start(2);
             cluster.start(3);
@@ -107,7 +107,7 @@ class StateMachineTest {
                     }
                 });
         for (Journal journal : broken) {
-            try (TestCluster cluster = new TestCluster("error", 1)) {
+            try (RuntimeCluster cluster = new RuntimeCluster("error", 1)) {
                 ZabNode node = cluster.start(1, journal, builder -> {});
                 CompletableFuture<Applied> future = node.propose(bytes("x"));
 
@@ -127,7 +127,7 @@ class StateMachineTest {
                 throw new OutOfMemoryError("thrown by a test");
             }
         };
-        try (TestCluster cluster = new TestCluster("memory", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("memory", 1)) {
             ZabNode node = cluster.start(1, journal, builder -> {});
             CompletableFuture<Applied> future = node.propose(bytes("x"));
 
@@ -159,7 +159,7 @@ class StateMachineTest {
                 throw new ExhaustedHeapError();
             }
         };
-        try (TestCluster cluster = new TestCluster("words", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("words", 1)) {
             ZabNode node = cluster.start(1, journal, builder -> {});
             CompletableFuture<Applied> future = node.propose(bytes("x"));
 
@@ -172,7 +172,7 @@ class StateMachineTest {
 
     @Test
     void slowStateMachineCausesNoElection() throws Exception {
-        try (TestCluster cluster = new TestCluster("slow", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("slow", 3)) {
             CountDownLatch go = new CountDownLatch(1);
             for (int id : cluster.ids()) {
                 Journal slow = new Journal() {
@@ -212,7 +212,7 @@ class StateMachineTest {
 
     @Test
     void restartRestoresSnapshotAndReplaysLog() throws Exception {
-        try (TestCluster cluster = new TestCluster("restart", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("restart", 3)) {
             cluster.ids().forEach(id -> cluster.start(id, builder -> builder.snapshotEvery(50, 1 << 30)));
             cluster.awaitAllReady();
             for (int i = 0; i < 220; i++) {
@@ -247,7 +247,7 @@ class StateMachineTest {
 
     @Test
     void laggingFollowerCatchesUpFromSnapshot() throws Exception {
-        try (TestCluster cluster = new TestCluster("snap", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("snap", 3)) {
             for (int id : cluster.ids()) {
                 cluster.start(id, builder -> builder.snapshotEvery(50, 1 << 30).segmentBytes(64 << 10));
             }
@@ -275,7 +275,7 @@ class StateMachineTest {
     }
 
     /** Returns the number of proposals made. */
-    private static int writeUntilLogIsRemoved(TestCluster cluster, int leader, int writer) throws Exception {
+    private static int writeUntilLogIsRemoved(RuntimeCluster cluster, int leader, int writer) throws Exception {
         byte[] large = new byte[4_000];
         int proposed = 0;
         // The fourth snapshot starts after the third is written. By then the second is published and the log before the
@@ -291,7 +291,7 @@ class StateMachineTest {
     void requestCoveredByInstalledSnapshotFailsWithResultLost() throws Exception {
         // Long timeouts keep the cut-off follower with its leader, so that it forwards the request.
         Timeouts longTimeouts = new Timeouts(Duration.ofMillis(100), Duration.ofSeconds(60), Duration.ofSeconds(60));
-        try (TestCluster cluster = new TestCluster("lost", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("lost", 3)) {
             for (int id : cluster.ids()) {
                 cluster.start(
                         id,
@@ -330,7 +330,7 @@ class StateMachineTest {
                 };
             }
         };
-        try (TestCluster cluster = new TestCluster("unwritten", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("unwritten", 1)) {
             ZabNode node = cluster.start(1, journal, builder -> builder.snapshotEvery(10, 1 << 30));
             for (int i = 0; i < 100; i++) {
                 node.propose(bytes("x")).get(20, TimeUnit.SECONDS);
@@ -353,7 +353,7 @@ class StateMachineTest {
                 throw new IllegalStateException("thrown by a test");
             }
         };
-        try (TestCluster cluster = new TestCluster("untaken", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("untaken", 1)) {
             ZabNode node = cluster.start(1, journal, builder -> builder.snapshotEvery(1, 1 << 30));
             CompletableFuture<Applied> future = node.propose(bytes("x"));
 
@@ -367,7 +367,7 @@ class StateMachineTest {
 
     @Test
     void failedRestoreStopsNodeAndKeepsData() throws Exception {
-        try (TestCluster cluster = new TestCluster("unrestored", 1)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("unrestored", 1)) {
             ZabNode node = cluster.start(1, builder -> builder.snapshotEvery(10, 1 << 30));
             int lines = 0;
             // The second snapshot starts only after the first is written. After one more request, the first is

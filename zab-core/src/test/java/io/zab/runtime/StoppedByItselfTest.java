@@ -74,7 +74,7 @@ class StoppedByItselfTest {
         }
     }
 
-    private static void awaitStopped(TestCluster cluster, ZabNode node, Reason reason) {
+    private static void awaitStopped(RuntimeCluster cluster, ZabNode node, Reason reason) {
         cluster.await("it has stopped", () -> node.status().failure() != null);
         cluster.await("it reports the reason", () -> {
             var changes = node.status().roleChanges();
@@ -86,7 +86,7 @@ class StoppedByItselfTest {
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "renames a folder that holds open files")
     void storageFailureOnLeaderFailsAllFutures() throws Exception {
         Timeouts longTimeouts = new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(60), Duration.ofSeconds(60));
-        try (TestCluster cluster = new TestCluster("storage", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("storage", 3)) {
             for (int id : cluster.ids()) {
                 cluster.start(
                         id,
@@ -129,7 +129,7 @@ class StoppedByItselfTest {
 
     @Test
     void rollbackDetectionFailsAllFutures() throws Exception {
-        try (TestCluster cluster = new TestCluster("rolled-back", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("rolled-back", 3)) {
             cluster.ids().forEach(id -> start(cluster, id, directory(id)));
             cluster.awaitAllReady();
             int id = cluster.follower();
@@ -156,13 +156,13 @@ class StoppedByItselfTest {
         }
     }
 
-    private static ZabNode start(TestCluster cluster, int id, Path directory) {
+    private static ZabNode start(RuntimeCluster cluster, int id, Path directory) {
         return cluster.start(id, builder -> builder.storage(Storage.directory(directory)));
     }
 
     @Test
     void beingSupersededFailsAllFutures() throws Exception {
-        try (TestCluster cluster = new TestCluster("superseded", 3)) {
+        try (RuntimeCluster cluster = new RuntimeCluster("superseded", 3)) {
             TreeMap<Integer, Cable> cables = new TreeMap<>();
             for (int id : cluster.ids()) {
                 cables.put(id, new Cable(cluster.network.transport(id)));

@@ -28,7 +28,7 @@ class WaitingCallersTest {
     private static final byte[] PAYLOAD = {1};
     private static final Duration LONG = Duration.ofMinutes(5);
 
-    private final TestCluster cluster = new TestCluster("waiting", 3);
+    private final RuntimeCluster cluster = new RuntimeCluster("waiting", 3);
     private final ForkJoinPool pool = new ForkJoinPool(1);
     private final Semaphore callbackGate = new Semaphore(0);
 

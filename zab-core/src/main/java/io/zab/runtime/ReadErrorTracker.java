@@ -7,7 +7,7 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /** Records disk errors while the state machine reads a snapshot, so that they are not blamed on the state machine. */
-final class ReadFailure {
+final class ReadErrorTracker {
     private @Nullable IOException first;
 
     /** Wraps a stream to record its first failure. */

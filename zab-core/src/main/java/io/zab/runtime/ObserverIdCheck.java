@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
  * Follows whether the voters accept the id that an observer chose at random. It does nothing for a configured id, which
  * only an operator can change. Thread-safe.
  */
-final class RandomId {
+final class ObserverIdCheck {
     private static final long FIRST_HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final boolean random;
@@ -18,7 +18,7 @@ final class RandomId {
     private final CountDownLatch answered = new CountDownLatch(1);
     private volatile boolean refused;
 
-    RandomId(boolean random, StopSignal stop) {
+    ObserverIdCheck(boolean random, StopSignal stop) {
         this.random = random;
         this.stop = stop;
     }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Reports a node's measurements to its {@link MetricsListener}s and to Flight Recorder, on the thread where they occur.
  * The protocol thread calls the {@link NodeListener} methods directly.
  */
-final class NodeEvents implements NodeListener {
+final class NodeMetrics implements NodeListener {
     /** An operation whose duration is being measured. */
     interface Span {
         Span NONE = failure -> {};
@@ -39,7 +39,7 @@ final class NodeEvents implements NodeListener {
     private boolean inFailover;
     private long failoverNanos;
 
-    NodeEvents(String cluster, PeerId self, NodeLog log) {
+    NodeMetrics(String cluster, PeerId self, NodeLog log) {
         this.log = log;
         this.recording = new FlightRecording(cluster, self, log);
     }

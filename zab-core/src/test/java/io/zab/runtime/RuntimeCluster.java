@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
  * A test cluster in one JVM, with an in-memory network, storage that survives restarts, and a {@link Journal} per node.
  * It waits for conditions instead of sleeping, and dumps the nodes' state on a timeout.
  */
-final class TestCluster implements AutoCloseable {
+final class RuntimeCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     final InMemoryNetwork network = new InMemoryNetwork();
@@ -78,14 +78,14 @@ final class TestCluster implements AutoCloseable {
         }
     }
 
-    TestCluster(String name, int size) {
+    RuntimeCluster(String name, int size) {
         this.name = name;
         this.size = size;
     }
 
     /** Three peers, started and ready. */
-    static TestCluster ready(String name) {
-        TestCluster cluster = new TestCluster(name, 3);
+    static RuntimeCluster ready(String name) {
+        RuntimeCluster cluster = new RuntimeCluster(name, 3);
         try {
             cluster.startAll();
             cluster.awaitAllReady();

@@ -11,10 +11,10 @@ import java.io.InputStream;
 import org.junit.jupiter.api.Test;
 
 /** The node detects a read error even if the state machine treats it as the end of the snapshot. */
-class ReadFailureTest {
+class ReadErrorTrackerTest {
     private static final Zxid ZXID = Zxid.of(1, 2);
 
-    private final ReadFailure failure = new ReadFailure();
+    private final ReadErrorTracker failure = new ReadErrorTracker();
 
     private static final class FailingDisk extends InputStream {
         @Override
@@ -38,7 +38,7 @@ class ReadFailureTest {
     }
 
     private void assertNoted(Reading reading) {
-        ReadFailure each = new ReadFailure();
+        ReadErrorTracker each = new ReadErrorTracker();
         try (DataInputStream in = new DataInputStream(each.wrap(new FailingDisk()))) {
             reading.from(in);
         } catch (IOException e) {
