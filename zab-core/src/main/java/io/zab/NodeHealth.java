@@ -69,9 +69,9 @@ public final class NodeHealth {
 
     private static Check readiness(NodeStatus status) {
         if (!status.ready()) {
-            return Check.failed(Objects.requireNonNullElse(status.missing(), "the node is not ready"));
+            return Check.failed(Objects.requireNonNullElse(status.notReadyReason(), "the node is not ready"));
         }
-        if (!status.counts()) {
+        if (!status.voter()) {
             return Check.failed("the node is a learner: the leader has not yet made it a voting member");
         }
         String role = status.role() == Role.LEADING ? "leads" : "follows peer " + status.leader();

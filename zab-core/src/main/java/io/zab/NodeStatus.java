@@ -20,13 +20,12 @@ import org.jspecify.annotations.Nullable;
  * @param appliedZxid the last record that this node has applied; during startup, the zxid of the snapshot being
  *     restored
  * @param ready whether this node is serving requests
- * @param counts whether this node is a voting member, that is, whether its data directory counts towards quorums;
- *     false on an observer
+ * @param counts see {@link #voter()}
  * @param quarantine the folder inside the data directory that holds this node's earlier files if they were found
  *     corrupt or rolled back, such as {@code quarantine/1}; otherwise null. The node fetches its state again from the
- *     others. The files may be deleted once {@code counts} is true; deleting them does not clear this value
- * @param formed whether the cluster has been bootstrapped, as far as this node knows
- * @param missing a sentence that explains why this node is not ready, or null if it is ready
+ *     others. The files may be deleted once {@link #voter()} is true; deleting them does not clear this value
+ * @param formed see {@link #bootstrapped()}
+ * @param missing see {@link #notReadyReason()}
  * @param outstandingRequests the number of proposals and reads that count towards
  *     {@link ZabNodeBuilder#outstandingMax}: those not yet completed, plus proposals that missed their deadline but may
  *     still be applied
@@ -73,6 +72,54 @@ public record NodeStatus(
         failoverSteps = List.copyOf(failoverSteps);
     }
 
+    /** Returns whether this node's data directory counts towards quorums. False on a learner and on an observer. */
+    public boolean voter() {
+        return counts;
+    }
+
+    /**
+     * Returns the same as {@link #voter()}.
+     *
+     * @deprecated use {@link #voter()}
+     */
+    @Deprecated
+    @Override
+    public boolean counts() {
+        return counts;
+    }
+
+    /** Returns whether the cluster has been bootstrapped, as far as this node knows. */
+    public boolean bootstrapped() {
+        return formed;
+    }
+
+    /**
+     * Returns the same as {@link #bootstrapped()}.
+     *
+     * @deprecated use {@link #bootstrapped()}
+     */
+    @Deprecated
+    @Override
+    public boolean formed() {
+        return formed;
+    }
+
+    /** Returns a sentence that explains why this node is not ready, or null if it is ready. */
+    public @Nullable String notReadyReason() {
+        return missing;
+    }
+
+    /**
+     * Returns the same as {@link #notReadyReason()}.
+     *
+     * @deprecated use {@link #notReadyReason()}
+     */
+    @Deprecated
+    @Override
+    public @Nullable String missing() {
+        return missing;
+    }
+
     /**
      * What this node knows about another node.
      *
@@ -80,12 +127,10 @@ public record NodeStatus(
      * @param connected whether this node has a connection to it; false once this node has stopped
      * @param lastContact the time since this node last heard from it, or null if it is not connected
      * @param acknowledged on the leader, the last zxid that the other node has stored durably; null on other nodes
-     * @param counts on the leader, whether the other node is a voting member as far as the leader knows; true on other
-     *     nodes
+     * @param counts see {@link #voter()}
      * @param diskWait how long the other node's oldest pending disk write had been waiting at its last report. Only the
      *     leader and its followers exchange these reports; null if the other node does not report to this one
-     * @param trouble why the other node is unreachable, or why it was rejected if it has not been accepted since;
-     *     otherwise null
+     * @param trouble see {@link #error()}
      */
     public record Peer(
             PeerId id,
@@ -94,5 +139,37 @@ public record NodeStatus(
             @Nullable Zxid acknowledged,
             boolean counts,
             @Nullable Duration diskWait,
-            @Nullable String trouble) {}
+            @Nullable String trouble) {
+        /** On the leader, returns whether the other node is a voting member. Always true on other nodes. */
+        public boolean voter() {
+            return counts;
+        }
+
+        /**
+         * Returns the same as {@link #voter()}.
+         *
+         * @deprecated use {@link #voter()}
+         */
+        @Deprecated
+        @Override
+        public boolean counts() {
+            return counts;
+        }
+
+        /** Returns why the other node is unreachable, or was rejected and has not been accepted since; otherwise null. */
+        public @Nullable String error() {
+            return trouble;
+        }
+
+        /**
+         * Returns the same as {@link #error()}.
+         *
+         * @deprecated use {@link #error()}
+         */
+        @Deprecated
+        @Override
+        public @Nullable String trouble() {
+            return trouble;
+        }
+    }
 }

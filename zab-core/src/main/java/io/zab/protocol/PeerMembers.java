@@ -20,7 +20,7 @@ public record PeerMembers(
     private static final SortedSet<PeerId> NO_PEERS = Collections.emptySortedSet();
 
     /** The view of a peer that has not started. */
-    static final PeerMembers UNKNOWN = new PeerMembers(NO_PEERS, NO_PEERS, NO_PEERS, 1);
+    public static final PeerMembers UNKNOWN = new PeerMembers(NO_PEERS, NO_PEERS, NO_PEERS, 1);
 
     static PeerMembers of(PeerContext context) {
         SortedSet<PeerId> voters = context.settings.voters();

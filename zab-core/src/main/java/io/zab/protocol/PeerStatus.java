@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
  * @param applied the last zxid that the application has applied
  * @param ready whether it serves requests: it is up to date and has applied the resend barrier and its registration
  *     record (rule A1)
- * @param counts whether it is a voting member according to its own log (rule B5)
- * @param formed whether the cluster is bootstrapped, that is, the log holds a seal
+ * @param voter whether it is a voting member according to its own log (rule B5)
+ * @param bootstrapped whether the cluster is bootstrapped, that is, the log holds a seal
  * @param formation the cluster identity in the log, or null
  * @param requests the number of unfinished application requests
  * @param reads the number of unfinished application reads
  * @param peers the other peers that an active configuration lists, or the other listed peers before bootstrap
- * @param missing why it is not ready, or null if it is ready
+ * @param notReadyReason why it is not ready, or null if it is ready
  * @param members the voters and observers
  */
 public record PeerStatus(
@@ -44,58 +44,18 @@ public record PeerStatus(
         Zxid committed,
         Zxid applied,
         boolean ready,
-        boolean counts,
-        boolean formed,
+        boolean voter,
+        boolean bootstrapped,
         @Nullable FormationId formation,
         int requests,
         int reads,
         List<Other> peers,
-        @Nullable String missing,
+        @Nullable String notReadyReason,
         PeerMembers members) {
-    /** Creates the status of a peer whose members are not known yet. */
-    public PeerStatus(
-            Role role,
-            @Nullable PeerId leader,
-            long epoch,
-            boolean established,
-            long promisedEpoch,
-            Zxid last,
-            Zxid durable,
-            Zxid committed,
-            Zxid applied,
-            boolean ready,
-            boolean counts,
-            boolean formed,
-            @Nullable FormationId formation,
-            int requests,
-            int reads,
-            List<Other> peers,
-            @Nullable String missing) {
-        this(
-                role,
-                leader,
-                epoch,
-                established,
-                promisedEpoch,
-                last,
-                durable,
-                committed,
-                applied,
-                ready,
-                counts,
-                formed,
-                formation,
-                requests,
-                reads,
-                peers,
-                missing,
-                PeerMembers.UNKNOWN);
-    }
-
     static PeerStatus of(PeerContext context, PeerRole role, boolean ready) {
         boolean established = role instanceof Leading leading && leading.established()
                 || role instanceof Following following && following.upToDate();
-        boolean formed = context.membership().formed();
+        boolean bootstrapped = context.membership().formed();
         return new PeerStatus(
                 role.role(),
                 role.leader(),
@@ -107,13 +67,13 @@ public record PeerStatus(
                 context.history.committed(),
                 context.feed.applied(),
                 ready,
-                formed ? context.isVoter() : context.settings.listens(),
-                formed,
+                bootstrapped ? context.isVoter() : context.settings.listens(),
+                bootstrapped,
                 context.formation(),
                 context.submissions.unsettled(),
                 context.barriers.unanswered(),
                 others(context.membership().ids(), context, role),
-                ready ? null : missing(context, role, established),
+                ready ? null : notReadyReason(context, role, established),
                 PeerMembers.of(context));
     }
 
@@ -150,8 +110,8 @@ public record PeerStatus(
                 committed,
                 applied,
                 false,
-                counts,
-                formed,
+                voter,
+                bootstrapped,
                 formation,
                 requests,
                 reads,
@@ -160,7 +120,7 @@ public record PeerStatus(
                 members);
     }
 
-    private static String missing(PeerContext context, PeerRole role, boolean established) {
+    private static String notReadyReason(PeerContext context, PeerRole role, boolean established) {
         return established && context.submissions.resendBarrierPassed()
                 ? "waiting for this process's registration record to be applied"
                 : role.notReadyReason();
@@ -173,7 +133,7 @@ public record PeerStatus(
      * @param connected whether a link to it is up
      * @param silentNanos the time since it was last heard from, or -1 if there is no link
      * @param acknowledged on a leader, the last zxid it has acknowledged as durable; null if it has no session
-     * @param counts on a leader, whether the directory of its session, or else of its link, is a voting member; true if
+     * @param voter on a leader, whether the directory of its session, or else of its link, is a voting member; true if
      *     it has neither
      * @param upToDate on a leader, whether it has been sent {@code UpToDate}
      * @param diskWaitNanos the age of its oldest pending disk operation as last reported in this session, or -1 if it
@@ -184,7 +144,7 @@ public record PeerStatus(
             boolean connected,
             long silentNanos,
             @Nullable Zxid acknowledged,
-            boolean counts,
+            boolean voter,
             boolean upToDate,
             long diskWaitNanos) {
         private static Other of(PeerId peer, PeerContext context, PeerRole role) {

@@ -53,8 +53,8 @@ final class HealthChecks {
     private Check observerRestart(NodeStatus status) {
         // A listening node without a leader may have been made a voter without knowing it.
         return listens && !status.ready()
-                ? Check.failed(
-                        "the node cannot tell whether it is a voter, because it is not ready: " + status.missing())
+                ? Check.failed("the node cannot tell whether it is a voter, because it is not ready: "
+                        + status.notReadyReason())
                 : Check.passed("the node is an observer, so no quorum depends on it");
     }
 
@@ -67,9 +67,9 @@ final class HealthChecks {
         if (quorum == voters) {
             return Check.failed("a cluster of " + voters + " needs every node for its quorum");
         }
-        if (!status.formed() || progress.epoch() == 0 || progress.epoch() != status.epoch()) {
+        if (!status.bootstrapped() || progress.epoch() == 0 || progress.epoch() != status.epoch()) {
             return Check.failed("the node cannot tell whether the others form a quorum, because it has no established"
-                    + " leader" + (status.missing() == null ? "" : ": " + status.missing()));
+                    + " leader" + (status.notReadyReason() == null ? "" : ": " + status.notReadyReason()));
         }
         List<PeerId> upToDate = new ArrayList<>();
         List<String> problems = new ArrayList<>();
@@ -112,7 +112,7 @@ final class HealthChecks {
             return "has been waiting for its disk for " + diskWait.toMillis() + " ms";
         }
         Zxid stored = progress.stored().get(peer.id());
-        if (stored == null || !peer.counts()) {
+        if (stored == null || !peer.voter()) {
             return "is not known to be a voting member in epoch " + progress.epoch();
         }
         return stored.isBefore(progress.required())

@@ -27,7 +27,7 @@ final class MembershipLog {
 
     void update(PeerStatus before, PeerStatus status) {
         PeerMembers members = status.members();
-        if (status.counts() != before.counts()) {
+        if (status.voter() != before.voter()) {
             log.info(describePart(status));
         }
         // A node that is catching up passes through old configurations, which say nothing about its settings.
@@ -41,7 +41,7 @@ final class MembershipLog {
     }
 
     private String describePart(PeerStatus status) {
-        if (status.counts()) {
+        if (status.voter()) {
             return "this node is a voting member as of " + status.committed();
         }
         Set<PeerId> pending = status.members().pendingVoters();

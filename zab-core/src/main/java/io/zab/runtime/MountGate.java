@@ -191,7 +191,7 @@ final class MountGate implements ApplyThread.Announcements {
         if (now - proposal.deadlineNanos() < 0) {
             return false;
         }
-        String notReady = board.missing();
+        String notReady = board.notReadyReason();
         String reason = notReady != null
                 ? board.nodeLabel() + " is not ready: " + notReady
                 : activation.describeMissing(proposal.mount(), isActive(proposal) ? neededByQueue : proposal.since());

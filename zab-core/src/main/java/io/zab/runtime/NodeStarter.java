@@ -14,6 +14,7 @@ import io.zab.message.Opening;
 import io.zab.message.Recovered;
 import io.zab.protocol.Applier;
 import io.zab.protocol.Peer;
+import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.SettingsCheck;
 import io.zab.storage.Store;
@@ -311,7 +312,8 @@ public final class NodeStarter {
                 0,
                 0,
                 List.of(),
-                "it has just started");
+                "it has just started",
+                PeerMembers.UNKNOWN);
     }
 
     private static void closeQuietly(Store store, Throwable because) {

@@ -157,7 +157,7 @@ final class ProtocolThread implements Runnable {
             missingNanos = now;
         } else if (now - missingNanos >= (now - unreadyNanos < MINUTE_NANOS ? MISSING_NANOS : MINUTE_NANOS)) {
             missingNanos = now;
-            log.info("not ready: " + board.missing());
+            log.info("not ready: " + board.notReadyReason());
         }
     }
 

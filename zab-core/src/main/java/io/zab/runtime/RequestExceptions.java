@@ -148,7 +148,7 @@ final class RequestExceptions {
     private String position(PeerStatus then) {
         return nodeLabel() + " (" + then.role() + ", epoch " + then.epoch()
                 + (then.leader() == null ? "" : ", leader " + then.leader())
-                + (then.missing() == null ? "" : ", " + then.missing()) + ")";
+                + (then.notReadyReason() == null ? "" : ", " + then.notReadyReason()) + ")";
     }
 
     /** The node's name for use in mid-sentence. */

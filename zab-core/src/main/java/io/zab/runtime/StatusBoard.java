@@ -203,7 +203,7 @@ final class StatusBoard {
 
     /** Returns why this node is not ready, including errors of other peers, or null if it is ready. */
     @Nullable
-    String missing() {
+    String notReadyReason() {
         return missing(published.peer);
     }
 
@@ -211,7 +211,8 @@ final class StatusBoard {
         if (peer.ready()) {
             return null;
         }
-        return (peer.missing() == null ? "it is not up to date yet" : peer.missing()) + peerErrors.describeAll();
+        return (peer.notReadyReason() == null ? "it is not up to date yet" : peer.notReadyReason())
+                + peerErrors.describeAll();
     }
 
     void awaitReady(Duration timeout) throws TimeoutException, InterruptedException {
@@ -272,9 +273,9 @@ final class StatusBoard {
                     committed,
                     isApplied,
                     peer.ready(),
-                    peer.counts(),
+                    peer.voter(),
                     quarantine,
-                    peer.formed(),
+                    peer.bootstrapped(),
                     missing,
                     permits.requests() + permits.localReads(),
                     permits.bytes(),
@@ -301,7 +302,7 @@ final class StatusBoard {
                     connected,
                     linked ? Duration.ofNanos(other.silentNanos() + ageNanos) : null,
                     other.acknowledged(),
-                    other.counts() && !peerErrors.wasRolledBack(other.peer()),
+                    other.voter() && !peerErrors.wasRolledBack(other.peer()),
                     other.diskWaitNanos() < 0 ? null : Duration.ofNanos(other.diskWaitNanos()),
                     peerErrors.of(other.peer())));
         }

@@ -73,7 +73,7 @@ class DataCompatibilityTest {
                 assertThat(cluster.transactions(id)).isEqualTo(applied);
                 NodeStatus status = cluster.node(id).status();
                 assertThat(status.quarantine()).as("quarantine of node %d", id).isNull();
-                assertThat(status.counts()).as("node %d is a voting member", id).isTrue();
+                assertThat(status.voter()).as("node %d is a voting member", id).isTrue();
             }
         }
     }

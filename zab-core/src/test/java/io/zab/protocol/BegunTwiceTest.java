@@ -198,7 +198,7 @@ class BegunTwiceTest {
         leader.receive(3, leader.notify(3, PeerState.LOOKING, "1:3", null, null, 0));
         leader.pass(1200, 2, 3);
         assertThat(leader.reasons).last().isEqualTo(Reason.DISCOVERY_TIMEOUT);
-        assertThat(leader.peer.status().missing()).contains("started twice");
+        assertThat(leader.peer.status().notReadyReason()).contains("started twice");
         leader.pass(5000, 2, 3);
         assertThat(leader.role()).isEqualTo(Role.LOOKING);
         assertThat(leader.sent(Message.Notify.class)).last().matches(notify -> !notify.candidate());
@@ -260,6 +260,6 @@ class BegunTwiceTest {
         long session = follower.followingIn(1, 2);
         follower.receive(
                 1, new Message.Reject(session, Message.Rejection.FOREIGN_HISTORY, "since it is Monday", promise(2, 1)));
-        assertThat(follower.peer.status().missing()).contains("rejected this peer: since it is Monday");
+        assertThat(follower.peer.status().notReadyReason()).contains("rejected this peer: since it is Monday");
     }
 }

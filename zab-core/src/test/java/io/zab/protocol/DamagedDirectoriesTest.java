@@ -49,7 +49,7 @@ class DamagedDirectoriesTest {
     private static void refuses(OnePeer leader, String whose) {
         assertThat(leader.reasons).last().isEqualTo(Reason.FORMING_REFUSED);
         assertThat(leader.ops).as("no epoch record").hasSize(1);
-        assertThat(leader.peer.status().missing())
+        assertThat(leader.peer.status().notReadyReason())
                 .contains("the data directories of peers " + whose + " were corrupt")
                 .contains("restore intact directories")
                 .contains("delete the data directories of peers " + whose);
@@ -118,8 +118,8 @@ class DamagedDirectoriesTest {
     @Test
     void statusExplainsOwnQuarantineWhileNoPeerHasData() {
         OnePeer alone = new OnePeer(1, 3, replacingCorrupt(1));
-        assertThat(alone.peer.status().missing()).contains("This peer's directory was corrupt", "quarantine");
+        assertThat(alone.peer.status().notReadyReason()).contains("This peer's directory was corrupt", "quarantine");
         alone.linkUp(PeerId.of(2).value());
-        assertThat(alone.peer.status().missing()).contains("This peer's directory was corrupt");
+        assertThat(alone.peer.status().notReadyReason()).contains("This peer's directory was corrupt");
     }
 }

@@ -168,7 +168,7 @@ class LeaderChangesTest {
         assertThat(writes).allMatch(write -> write.result instanceof Zxid);
         assertThat(leader.reasons).contains(Reason.HANDED_OVER);
         assertThat(leader.peer.status().role()).isEqualTo(Role.FOLLOWING);
-        assertThat(leader.peer.status().counts()).isFalse();
+        assertThat(leader.peer.status().voter()).isFalse();
 
         cluster.stop(size);
         write(1, "without the old leader");

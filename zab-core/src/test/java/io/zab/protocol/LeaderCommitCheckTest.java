@@ -137,7 +137,7 @@ class LeaderCommitCheckTest {
         receiveCommitReportAndStepDown();
         leadsAgain(12, 3);
         beginsNoEpoch(leader);
-        assertThat(leader.peer.status().missing())
+        assertThat(leader.peer.status().notReadyReason())
                 .contains("1:9 is known to be committed", "which ends at 1:5, lacks it")
                 .contains("Start the peers that are down", "Do not delete any data directory");
     }
@@ -343,7 +343,7 @@ class LeaderCommitCheckTest {
         leader.receive(4, ack(4, 3, range("1:9"), "1:9")).receive(2, ack(2, 3, range("1:6", "2:3"), "1:5"));
         assertThat(leader.sentTo(2, Message.Pull.class)).isEmpty();
         beginsNoEpoch(leader);
-        assertThat(leader.peer.status().missing())
+        assertThat(leader.peer.status().notReadyReason())
                 .contains("which ends at 2:3, lacks it", "Peers [4] hold it, and peers [2] have continued without it")
                 .contains("Start the peers that are down", "Do not delete any data directory");
     }
@@ -396,7 +396,7 @@ class LeaderCommitCheckTest {
         leader.receive(4, ack(4, 3, range("1:9"), "1:8")).receive(2, ack(2, 3, range("1:6", "2:3"), "2:3"));
         assertThat(leader.sentTo(2, Message.Pull.class)).isEmpty();
         beginsNoEpoch(leader);
-        assertThat(leader.peer.status().missing())
+        assertThat(leader.peer.status().notReadyReason())
                 .contains(
                         "1:8 is known to be committed",
                         "Peers [1, 4] hold it, and peers [2] have continued without it");
@@ -463,7 +463,7 @@ class LeaderCommitCheckTest {
         leader.receive(5, ack(5, 3, range("1:6", "2:6"), "2:5"));
         assertThat(leader.reasons).last().isEqualTo(Reason.FOLLOWER_AHEAD);
         assertThat(leader.ops).as("only the accepted epoch is stored").hasOnlyElementsOfType(StoreOp.SavePromise.class);
-        assertThat(leader.peer.status().missing()).doesNotContain("are not voting members");
+        assertThat(leader.peer.status().notReadyReason()).doesNotContain("are not voting members");
     }
 
     /** No remaining peer can supply the record. */
@@ -475,7 +475,7 @@ class LeaderCommitCheckTest {
         leader.receive(2, ack(12, 3, range("1:5"), "0:0")).receive(4, ack(12, 3, range("1:5"), "0:0"));
         leader.linkDown(3).round(1);
         assertThat(leader.reasons).last().isEqualTo(Reason.COMMIT_MISSING);
-        assertThat(leader.peer.status().missing()).contains("1:9 is known to be committed");
+        assertThat(leader.peer.status().notReadyReason()).contains("1:9 is known to be committed");
     }
 
     /** The local copy was truncated before the commit was reported. */
@@ -489,7 +489,7 @@ class LeaderCommitCheckTest {
         leader.receive(2, new Message.Records(2, 3, batch("2:0", "2:1", "a", "b", "c"), z("1:5"), 0));
         leader.durable().round(1);
         assertThat(leader.reasons).last().isEqualTo(Reason.COMMIT_MISSING);
-        assertThat(leader.peer.status().missing()).doesNotContain("[1]");
+        assertThat(leader.peer.status().notReadyReason()).doesNotContain("[1]");
     }
 
     // ---- how followers pass on commits

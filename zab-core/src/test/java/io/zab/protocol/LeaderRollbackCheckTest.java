@@ -123,19 +123,19 @@ class LeaderRollbackCheckTest {
     @Test
     void statusShowsRolledBackFollowerAsNonVoting() {
         hasAcknowledged();
-        assertThat(statusOf(2).counts()).isTrue();
+        assertThat(statusOf(2).voter()).isTrue();
         leader.receive(2, info(8, promise(1, 1), "1:5"));
         assertThat(statusOf(2).connected()).isTrue();
-        assertThat(statusOf(2).counts()).isFalse();
+        assertThat(statusOf(2).voter()).isFalse();
         leader.linkDown(2).linkUp(2);
-        assertThat(statusOf(2).counts()).as("before it opens a new session").isFalse();
+        assertThat(statusOf(2).voter()).as("before it opens a new session").isFalse();
     }
 
     @Test
     void statusShowsUnregisteredDirectoryAsNonVotingBeforeItJoins() {
         hasAcknowledged();
         leader.linkDown(2).linkUp(2, storage(22));
-        assertThat(statusOf(2).counts()).isFalse();
+        assertThat(statusOf(2).voter()).isFalse();
     }
 
     @Test

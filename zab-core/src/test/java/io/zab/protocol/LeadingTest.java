@@ -485,7 +485,7 @@ class LeadingTest {
         unconfigured.propose("too early");
         unconfigured.receive(1, ack(1, 1, "1:0")).durable().round(1);
         assertThat(unconfigured.peer.status().established()).isFalse();
-        assertThat(unconfigured.peer.status().formed()).isFalse();
+        assertThat(unconfigured.peer.status().bootstrapped()).isFalse();
         unconfigured.receive(2, ack(2, 1, "1:0"));
         assertThat(unconfigured.peer.status().established()).isTrue();
         StoreOp.Append append = (StoreOp.Append) unconfigured.ops.get(unconfigured.ops.size() - 1);
@@ -503,7 +503,8 @@ class LeadingTest {
     void refusesToResumeBootstrapWhenMostDirectoriesWereReplaced() {
         OnePeer left = leftForming(1, 22, 33);
         assertThat(left.reasons).last().isEqualTo(Reason.FORMING_REFUSED);
-        assertThat(left.peer.status().missing()).contains("If the cluster has served", "restore intact directories");
+        assertThat(left.peer.status().notReadyReason())
+                .contains("If the cluster has served", "restore intact directories");
     }
 
     /** This peer was down while the others sealed and served, and is restarted with a different peer list. */

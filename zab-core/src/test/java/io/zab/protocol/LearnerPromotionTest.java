@@ -65,7 +65,7 @@ class LearnerPromotionTest {
     private boolean isVoter(int peer) {
         return leader.peer.status().peers().stream()
                 .filter(other -> other.peer().equals(PeerId.of(peer)))
-                .allMatch(PeerStatus.Other::counts);
+                .allMatch(PeerStatus.Other::voter);
     }
 
     @Test

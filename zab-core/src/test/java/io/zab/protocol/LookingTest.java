@@ -156,7 +156,7 @@ class LookingTest {
     void statusExplainsReplacedDirectoriesThatPreventQuorum() {
         OnePeer left = new OnePeer(1, 3, formed(1, 3, promise(1, 3), "1:5"));
         left.linkUp(2, OnePeer.storage(22)).round(1);
-        assertThat(left.peer.status().missing())
+        assertThat(left.peer.status().notReadyReason())
                 .contains(
                         "The data directories of peers [2]",
                         "the remaining voting members [1] form no quorum",
@@ -164,7 +164,7 @@ class LookingTest {
                 .as("quarantined files are corrupt or rolled back, and rule B9 rejects an older copy")
                 .contains("A quarantined directory or an older copy does not help");
         left.linkUp(3).round(1);
-        assertThat(left.peer.status().missing())
+        assertThat(left.peer.status().notReadyReason())
                 .contains("The data directories of peers [2]")
                 .doesNotContain("no quorum");
     }
@@ -173,21 +173,21 @@ class LookingTest {
     void statusOfEmptyPeerNamesPeersWithData() {
         OnePeer empty = new OnePeer(2, 3, Recovered.empty(OnePeer.storage(22)));
         empty.linkUp(1).round(1);
-        assertThat(empty.peer.status().missing()).doesNotContain("have data");
+        assertThat(empty.peer.status().notReadyReason()).doesNotContain("have data");
         empty.receive(1, empty.notify(1, PeerState.LOOKING, "1:5", null, null, 0))
                 .round(1);
-        assertThat(empty.peer.status().missing()).contains("Peers [1] have data", "directory is empty");
+        assertThat(empty.peer.status().notReadyReason()).contains("Peers [1] have data", "directory is empty");
     }
 
     @Test
     void statusDetectsDataInLogEndingInEpochRecord() {
         OnePeer empty = new OnePeer(2, 3, Recovered.empty(OnePeer.storage(22)));
         empty.linkUp(1).receive(1, empty.notifyWithCommit(1, "2:0", "0:0")).round(1);
-        assertThat(empty.peer.status().missing())
+        assertThat(empty.peer.status().notReadyReason())
                 .as("a failed bootstrap may have left that epoch record")
                 .doesNotContain("have data");
         empty.receive(1, empty.notifyWithCommit(1, "2:0", "1:5")).round(1);
-        assertThat(empty.peer.status().missing()).contains("Peers [1] have data");
+        assertThat(empty.peer.status().notReadyReason()).contains("Peers [1] have data");
     }
 
     /** After a restart a peer knows only the commit that its log proves, which is the sealed configuration. */
@@ -196,7 +196,7 @@ class LookingTest {
         // Regression, found by the simulator: an empty peer's status did not report that restarted peers have data.
         OnePeer empty = new OnePeer(2, 3, Recovered.empty(OnePeer.storage(22)));
         empty.linkUp(1).receive(1, empty.notifyWithCommit(1, "3:0", "1:0")).round(1);
-        assertThat(empty.peer.status().missing()).contains("Peers [1] have data", "directory is empty");
+        assertThat(empty.peer.status().notReadyReason()).contains("Peers [1] have data", "directory is empty");
     }
 
     @Test
@@ -205,9 +205,9 @@ class LookingTest {
         // data.
         OnePeer behind = forming();
         behind.linkUp(2).receive(2, behind.notifyWithCommit(2, "1:0", "0:0")).round(1);
-        assertThat(behind.peer.status().missing()).doesNotContain("have data");
+        assertThat(behind.peer.status().notReadyReason()).doesNotContain("have data");
         behind.receive(2, behind.notifyWithCommit(2, "1:5", "1:4")).round(1);
-        assertThat(behind.peer.status().missing()).contains("Peers [2] have data", "directory has none yet");
+        assertThat(behind.peer.status().notReadyReason()).contains("Peers [2] have data", "directory has none yet");
     }
 
     /** Peer 1 of three, whose log holds a bootstrap record and no seal. */

@@ -38,7 +38,7 @@ class ObserversTest {
 
     private String refusalOf(Node node) {
         cluster.runUntil(() -> node.reasons.contains(Reason.REFUSED_BY_LEADER));
-        return node.peer.status().missing();
+        return node.peer.status().notReadyReason();
     }
 
     @ParameterizedTest
@@ -50,11 +50,11 @@ class ObserversTest {
         observer.peer.barrier(new OnePeer.Named("read", Long.MAX_VALUE));
         cluster.runUntil(() -> !observer.reads.isEmpty());
         assertThat(observer.state).containsExactly("earlier", "own");
-        assertThat(observer.peer.status().counts()).isFalse();
+        assertThat(observer.peer.status().voter()).isFalse();
         assertThat(observer.peer.status().members()).isEqualTo(new PeerMembers(ids(1, 2, 3), ids(), ids(40), 2));
         assertThat(leader.disk.count(RecordKind.CONFIGURATION)).isZero();
         assertThat(leader.peer.status().peers()).hasSize(2);
-        assertThat(leader.peer.observers()).singleElement().matches(other -> other.upToDate() && !other.counts());
+        assertThat(leader.peer.observers()).singleElement().matches(other -> other.upToDate() && !other.voter());
     }
 
     @ParameterizedTest
@@ -122,7 +122,7 @@ class ObserversTest {
     void refusesDialOnlyObserverWithIdOfVoter() {
         Node observer = cluster.start(1, 2, ids(2, 3), cluster.node(1).disk);
         assertThat(refusalOf(observer)).contains("the id 1, which belongs to a voter");
-        assertThat(observer.peer.status().counts()).isFalse();
+        assertThat(observer.peer.status().voter()).isFalse();
     }
 
     @Test
@@ -141,7 +141,7 @@ class ObserversTest {
         assertThat(cluster.leader().id).isEqualTo(PeerId.of(3));
         Node observer = observer(40, false);
         cluster.runRounds(10);
-        assertThat(observer.peer.status().missing()).contains("follows peer 3", "feature level 2");
+        assertThat(observer.peer.status().notReadyReason()).contains("follows peer 3", "feature level 2");
     }
 
     @Test
@@ -166,7 +166,8 @@ class ObserversTest {
         List.of(1, 2, 3).forEach(id -> cluster.start(id, 1, 2, 3));
         cluster.runRounds(2000);
         assertThat(cluster.node(3).peer.status().promisedEpoch()).isZero();
-        assertThat(cluster.node(3).peer.status().missing()).contains("peer 40 holds the data of an existing cluster");
+        assertThat(cluster.node(3).peer.status().notReadyReason())
+                .contains("peer 40 holds the data of an existing cluster");
 
         cluster.stop(40);
         cluster.runUntil(cluster::allReady);
@@ -189,6 +190,6 @@ class ObserversTest {
         fresh.start(2, 1, 2, 3);
         fresh.runRounds(2000);
         assertThat(first.peer.status().promisedEpoch()).isZero();
-        assertThat(first.peer.status().missing()).contains("peer 2 lists [1, 2, 3] in peers(...)");
+        assertThat(first.peer.status().notReadyReason()).contains("peer 2 lists [1, 2, 3] in peers(...)");
     }
 }

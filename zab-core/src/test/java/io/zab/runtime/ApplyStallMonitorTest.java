@@ -33,7 +33,7 @@ class ApplyStallMonitorTest {
                 .singleElement()
                 .asString()
                 .contains("state machine stalled", "\tat ", "ApplyStallMonitorTest");
-        assertThat(monitor.check(ApplyThreadTest.status()).missing()).contains("10000 ms");
+        assertThat(monitor.check(ApplyThreadTest.status()).notReadyReason()).contains("10000 ms");
         progress.onTransaction(1);
         assertThat(pass(1)).isZero();
         assertThat(monitor.check(ApplyThreadTest.status())).isEqualTo(ApplyThreadTest.status());

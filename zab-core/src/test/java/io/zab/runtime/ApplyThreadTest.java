@@ -21,6 +21,7 @@ import io.zab.message.RecordKind;
 import io.zab.message.RequestBlock;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
+import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -104,7 +105,24 @@ class ApplyThreadTest {
     static PeerStatus status() {
         Zxid none = Zxid.NONE;
         return new PeerStatus(
-                Role.LOOKING, null, 0, false, 0, none, none, none, none, false, true, false, null, 0, 0, List.of(), "");
+                Role.LOOKING,
+                null,
+                0,
+                false,
+                0,
+                none,
+                none,
+                none,
+                none,
+                false,
+                true,
+                false,
+                null,
+                0,
+                0,
+                List.of(),
+                "",
+                PeerMembers.UNKNOWN);
     }
 
     /** The epoch record and this process's registration record. */

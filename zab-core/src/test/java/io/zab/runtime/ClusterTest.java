@@ -74,15 +74,15 @@ class ClusterTest {
             assertThat(status.committedZxid()).isGreaterThanOrEqualTo(status.appliedZxid());
             assertThat(status.lastZxid()).isGreaterThanOrEqualTo(status.committedZxid());
             assertThat(status.ready()).isTrue();
-            assertThat(status.formed()).isTrue();
-            assertThat(status.counts()).isTrue();
-            assertThat(status.missing()).isNull();
+            assertThat(status.bootstrapped()).isTrue();
+            assertThat(status.voter()).isTrue();
+            assertThat(status.notReadyReason()).isNull();
             assertThat(status.failure()).isNull();
             assertThat(status.syncs()).isPositive();
             assertThat(status.peers()).hasSize(2).allSatisfy(peer -> {
                 assertThat(peer.connected()).isTrue();
                 assertThat(peer.lastContact()).isNotNull();
-                assertThat(peer.trouble()).isNull();
+                assertThat(peer.error()).isNull();
             });
             assertThat(status.roleChanges())
                     .first()

@@ -32,7 +32,7 @@ class CopiedDirectoryTest {
             try (ZabNode copy = startCopy(cluster, id, journal)) {
                 cluster.await(
                         "the copy is rejected with a reason",
-                        () -> String.valueOf(copy.status().missing())
+                        () -> String.valueOf(copy.status().notReadyReason())
                                 .contains("a second process with the id " + id
                                         + " is refused while the first one lives"));
                 cluster.awaitAcknowledged(id, write(cluster, id, "beside the copy"));

@@ -86,7 +86,7 @@ class DamagedDirectoryTest {
     private void awaitVoting(RuntimeCluster cluster, int id) {
         cluster.await("peer " + id + " is a voting member again", () -> {
             NodeStatus status = cluster.node(id).status();
-            return status.ready() && status.formed() && status.counts();
+            return status.ready() && status.bootstrapped() && status.voter();
         });
     }
 
@@ -137,7 +137,7 @@ class DamagedDirectoryTest {
             cluster.await(
                     "a refusal",
                     () -> cluster.ids().stream().anyMatch(id -> {
-                        String missing = cluster.node(id).status().missing();
+                        String missing = cluster.node(id).status().notReadyReason();
                         return missing != null
                                 && missing.contains("the data directories of peers [1, 2, 3] were corrupt");
                     }));

@@ -9,6 +9,7 @@ import io.zab.Role;
 import io.zab.StorageLowException;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import io.zab.storage.Disk;
 import io.zab.storage.disk.InMemoryDisk;
@@ -137,7 +138,24 @@ class DiskSpaceTest {
         PeerId self = PeerId.of(1);
         Zxid none = Zxid.NONE;
         PeerStatus status = new PeerStatus(
-                role, self, 1, true, 1, none, none, none, none, true, true, true, null, 0, 0, List.of(), "");
+                role,
+                self,
+                1,
+                true,
+                1,
+                none,
+                none,
+                none,
+                none,
+                true,
+                true,
+                true,
+                null,
+                0,
+                0,
+                List.of(),
+                "",
+                PeerMembers.UNKNOWN);
         StatusBoard board = new StatusBoard("low", self, new Permits(1, 1), null, status);
         return new DiskSpace(new FakeStore(), RESERVE, board, protocol, new NodeLog("low", self));
     }

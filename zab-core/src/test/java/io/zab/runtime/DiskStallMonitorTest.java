@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.Zxid;
+import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import java.time.Duration;
 import java.util.List;
@@ -35,7 +36,8 @@ class DiskStallMonitorTest {
                 0,
                 0,
                 List.of(),
-                null);
+                null,
+                PeerMembers.UNKNOWN);
     }
 
     private PeerStatus after(long seconds, PeerStatus status) {
@@ -51,7 +53,7 @@ class DiskStallMonitorTest {
 
         PeerStatus silent = after(5, follower(9, 5));
         assertThat(silent.ready()).isFalse();
-        assertThat(silent.missing()).contains("disk stalled: no pending write completed in 5 s");
+        assertThat(silent.notReadyReason()).contains("disk stalled: no pending write completed in 5 s");
 
         assertThat(after(6, follower(9, 6)).ready()).isTrue();
     }

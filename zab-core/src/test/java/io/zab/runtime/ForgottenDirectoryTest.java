@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 class ForgottenDirectoryTest {
     private static boolean isVotingMember(RuntimeCluster cluster, int id) {
         NodeStatus status = cluster.node(id).status();
-        return status.ready() && status.formed() && status.counts();
+        return status.ready() && status.bootstrapped() && status.voter();
     }
 
     @Test
@@ -84,12 +84,12 @@ class ForgottenDirectoryTest {
             cluster.start(2, builder -> builder.storage(Storage.inMemory()));
             cluster.start(3, builder -> builder.storage(Storage.inMemory()));
             cluster.await("an explanation", () -> {
-                String missing = cluster.node(1).status().missing();
+                String missing = cluster.node(1).status().notReadyReason();
                 return missing != null && missing.contains("The data directories of peers [2, 3] are not the ones");
             });
-            assertThat(cluster.node(1).status().missing()).contains("Never delete another directory");
+            assertThat(cluster.node(1).status().notReadyReason()).contains("Never delete another directory");
             cluster.await("an explanation on an empty node", () -> {
-                String missing = cluster.node(2).status().missing();
+                String missing = cluster.node(2).status().notReadyReason();
                 // The leader may have synchronised the empty nodes before it noticed that it has no quorum.
                 return missing != null
                         && (missing.contains("Peers [1] have data")
@@ -119,7 +119,7 @@ class ForgottenDirectoryTest {
             cluster.close(3);
             cluster.start(3, builder -> builder.storage(old));
             cluster.await("a refusal", () -> {
-                String missing = cluster.node(3).status().missing();
+                String missing = cluster.node(3).status().notReadyReason();
                 return missing != null && missing.contains("two clusters were formed under the name \"formed-anew\"");
             });
             assertThat(cluster.node(3).status().ready()).isFalse();

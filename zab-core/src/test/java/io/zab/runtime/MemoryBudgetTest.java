@@ -119,7 +119,7 @@ class MemoryBudgetTest {
                     () -> observers.stream()
                             .map(ZabNode::status)
                             .allMatch(status -> status.ready()
-                                    || String.valueOf(status.missing()).contains("memoryBudget")));
+                                    || String.valueOf(status.notReadyReason()).contains("memoryBudget")));
             assertThat(observers).filteredOn(node -> node.status().ready()).hasSizeBetween(1, 4);
 
             cluster.start(2, ZabNodeBuilder::dynamicMembership);

@@ -185,7 +185,7 @@ class NodeLogTest {
                         .start()) {
             cluster.await(
                     "the reason is reported",
-                    () -> String.valueOf(second.status().missing()).contains("a second process with the id 1"));
+                    () -> String.valueOf(second.status().notReadyReason()).contains("a second process with the id 1"));
 
             assertThat(second.status().ready()).isFalse();
             cluster.node(1).propose(bytes("x")).get(20, TimeUnit.SECONDS);
@@ -226,15 +226,15 @@ class NodeLogTest {
                     .asString()
                     .contains("It was restored from a copy", "Restart it", "delete it instead");
             NodeStatus.Peer refused = seenBy(cluster, leader, follower);
-            assertThat(refused.counts()).isFalse();
-            assertThat(refused.trouble()).startsWith("rejected: ").contains("It was restored from a copy");
+            assertThat(refused.voter()).isFalse();
+            assertThat(refused.error()).startsWith("rejected: ").contains("It was restored from a copy");
 
             cluster.close(follower);
             start(cluster, follower, root);
 
             cluster.await("it is accepted as a voting member", () -> {
                 NodeStatus.Peer taken = seenBy(cluster, leader, follower);
-                return taken.counts() && taken.acknowledged() != null && taken.trouble() == null;
+                return taken.voter() && taken.acknowledged() != null && taken.error() == null;
             });
         }
     }
@@ -266,7 +266,7 @@ class NodeLogTest {
 
             // Either node may be the one that rejects.
             cluster.await("the reason is reported", () -> {
-                String missing = String.valueOf(here.status().missing());
+                String missing = String.valueOf(here.status().notReadyReason());
                 return missing.contains("belongs to cluster")
                         && missing.contains("\"here\"")
                         && missing.contains("\"there\"");

@@ -47,7 +47,8 @@ class ObserverChurnTest {
                     served.propose(bytes("line"), Duration.ofSeconds(30)).join();
                     cluster.await(
                             "the refusal",
-                            () -> String.valueOf(refused.status().missing()).contains("payload"));
+                            () -> String.valueOf(refused.status().notReadyReason())
+                                    .contains("payload"));
                 }
             }
 

@@ -146,7 +146,8 @@ class ObserverIdTest {
         write(holder, "holder");
         ZabNode second = start(node(Storage.inMemory()).observer().id(TAKEN));
         cluster.await(
-                "the refusal", () -> String.valueOf(second.status().missing()).contains("a second process"));
+                "the refusal",
+                () -> String.valueOf(second.status().notReadyReason()).contains("a second process"));
 
         holder.close();
 

@@ -73,14 +73,14 @@ class OutcomesTest {
     void awaitReadyTimesOutWithReason() {
         try (RuntimeCluster cluster = new RuntimeCluster("lonely", 3)) {
             ZabNode node = cluster.start(1);
-            cluster.await("trouble", () -> node.status().peers().stream().allMatch(peer -> peer.trouble() != null));
+            cluster.await("trouble", () -> node.status().peers().stream().allMatch(peer -> peer.error() != null));
 
             assertThatThrownBy(() -> node.awaitReady(Duration.ofMillis(50)))
                     .isInstanceOf(TimeoutException.class)
                     .hasMessageContaining("Peer 1 of cluster \"lonely\" is not ready after 50 ms")
                     .hasMessageContaining("; peer 2 ")
                     .hasMessageContaining("; peer 3 ");
-            assertThat(node.status().missing()).contains("; peer 2 ");
+            assertThat(node.status().notReadyReason()).contains("; peer 2 ");
         }
     }
 

@@ -151,7 +151,7 @@ class RestoreTest extends BackupFixture {
         BackupNodes.await(
                 "the refusal",
                 () -> old.status().peers().stream()
-                        .anyMatch(peer -> String.valueOf(peer.trouble()).contains("two clusters were formed")));
+                        .anyMatch(peer -> String.valueOf(peer.error()).contains("two clusters were formed")));
         assertThatThrownBy(restored.node().admin().change(VoterChange.create().add(2), Duration.ofMillis(500))::join)
                 .hasMessageContaining("were not changed");
         assertThat(old.status().ready()).isFalse();

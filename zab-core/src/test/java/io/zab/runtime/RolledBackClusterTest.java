@@ -91,7 +91,7 @@ class RolledBackClusterTest {
 
     private static void awaitRefused(RuntimeCluster cluster, int id) {
         cluster.await("peer " + id + " is rejected with a reason", () -> {
-            String missing = cluster.node(id).status().missing();
+            String missing = cluster.node(id).status().notReadyReason();
             return missing != null && missing.contains("was started twice") && missing.contains("older copy");
         });
         assertThat(cluster.node(id).status().ready()).isFalse();

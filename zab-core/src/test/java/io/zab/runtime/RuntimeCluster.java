@@ -248,7 +248,8 @@ final class RuntimeCluster implements AutoCloseable {
                     + status.committedZxid() + " applied "
                     + status.appliedZxid() + " lines "
                     + journals.get(id).lines().size() + " outstanding "
-                    + status.outstandingRequests() + " missing " + status.missing() + " failure " + status.failure());
+                    + status.outstandingRequests() + " missing " + status.notReadyReason() + " failure "
+                    + status.failure());
             status.roleChanges().forEach(change -> seen.add("    " + change));
             status.failoverSteps().stream()
                     .skip(Math.max(0, status.failoverSteps().size() - 12))

@@ -124,7 +124,7 @@ class StalledDiskTest {
         CompletableFuture<Applied> applied = nodes.get(leader()).propose(bytes("x"));
         applied.get(20, TimeUnit.SECONDS);
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(40);
-        while (!String.valueOf(nodes.get(stalled).status().missing())
+        while (!String.valueOf(nodes.get(stalled).status().notReadyReason())
                 .contains("disk stalled: no pending write completed in")) {
             assertThat(System.nanoTime())
                     .as("timed out: %s", nodes.get(stalled).status())

@@ -70,7 +70,7 @@ class StalledStateMachineTest {
             cluster.node(healthy).propose(new byte[1 << 20], WAIT).get();
         }
         assertThat(cluster.leader()).isEqualTo(healthy);
-        assertThat(cluster.node(leader).status().missing()).contains("state machine stalled");
+        assertThat(cluster.node(leader).status().notReadyReason()).contains("state machine stalled");
 
         machines.get(leader).lock.release();
         cluster.node(leader).awaitReady(WAIT);

@@ -37,8 +37,8 @@ class StartStatusTest {
             assertThat(status.peers()).noneMatch(NodeStatus.Peer::connected);
             assertThat(status.role()).isEqualTo(Role.LOOKING);
             assertThat(status.ready()).isFalse();
-            assertThat(status.formed()).isFalse();
-            assertThat(status.missing()).contains("just started");
+            assertThat(status.bootstrapped()).isFalse();
+            assertThat(status.notReadyReason()).contains("just started");
         }
     }
 
@@ -60,7 +60,7 @@ class StartStatusTest {
 
             NodeStatus restarted = firstStatus(cluster, 1);
             assertThat(restarted.peers()).hasSize(2);
-            assertThat(restarted.formed()).isTrue();
+            assertThat(restarted.bootstrapped()).isTrue();
             assertThat(restarted.lastZxid()).isEqualTo(restarted.durableZxid());
             assertThat(restarted.appliedZxid()).isEqualTo(Zxid.NONE);
         }

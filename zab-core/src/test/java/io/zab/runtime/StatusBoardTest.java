@@ -8,6 +8,7 @@ import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.Zxid;
 import io.zab.message.Message;
+import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
 import java.time.Instant;
 import java.util.List;
@@ -38,7 +39,8 @@ class StatusBoardTest {
                 0,
                 0,
                 List.of(new PeerStatus.Other(OTHER, true, 0, acknowledged, true, false, -1)),
-                "leads");
+                "leads",
+                PeerMembers.UNKNOWN);
     }
 
     private void refuse(Message.Rejection reason) {
@@ -79,24 +81,24 @@ class StatusBoardTest {
     void rejectionIsReportedUntilPeerHasSession() {
         refuse(Message.Rejection.FOREIGN_HISTORY);
         publish(Role.LEADING, null);
-        assertThat(other().trouble()).isEqualTo("rejected: of this and that");
-        assertThat(other().counts()).isTrue();
-        assertThat(board.missing()).isEqualTo("leads; peer 2: rejected: of this and that");
+        assertThat(other().error()).isEqualTo("rejected: of this and that");
+        assertThat(other().voter()).isTrue();
+        assertThat(board.notReadyReason()).isEqualTo("leads; peer 2: rejected: of this and that");
 
         publish(Role.LEADING, Zxid.of(1, 1));
-        assertThat(other().trouble()).isNull();
+        assertThat(other().error()).isNull();
         publish(Role.LEADING, null);
-        assertThat(other().trouble()).isNull();
+        assertThat(other().error()).isNull();
     }
 
     @Test
     void rejectionAndLinkFailureAreBothReported() {
         refuse(Message.Rejection.FOREIGN_HISTORY);
         board.peerErrors().recordLinkDown(OTHER, "the link broke");
-        assertThat(other().trouble()).isEqualTo("rejected: of this and that; the link broke");
+        assertThat(other().error()).isEqualTo("rejected: of this and that; the link broke");
 
         board.peerErrors().recordLinkUp(OTHER);
-        assertThat(other().trouble()).as("a link alone is not a session").isEqualTo("rejected: of this and that");
+        assertThat(other().error()).as("a link alone is not a session").isEqualTo("rejected: of this and that");
     }
 
     /** For example, a process of another cluster may be configured with this cluster's addresses. */
@@ -104,28 +106,28 @@ class StatusBoardTest {
     void errorFromImpostorIsNotAttributedToConnectedPeer() {
         board.peerErrors().recordLinkUp(OTHER);
         board.peerErrors().recordUnreachable(OTHER, "another cluster");
-        assertThat(other().trouble()).isNull();
+        assertThat(other().error()).isNull();
 
         board.peerErrors().recordLinkDown(OTHER, "the link broke");
         board.peerErrors().recordUnreachable(OTHER, "connection refused");
-        assertThat(other().trouble()).isEqualTo("connection refused");
+        assertThat(other().error()).isEqualTo("connection refused");
     }
 
     @Test
     void rolledBackPeerIsReportedAsNonVoting() {
         refuse(Message.Rejection.ROLLED_BACK);
         publish(Role.LEADING, null);
-        assertThat(other().counts()).isFalse();
+        assertThat(other().voter()).isFalse();
 
         publish(Role.LEADING, Zxid.of(1, 1));
-        assertThat(other().counts()).isTrue();
+        assertThat(other().voter()).isTrue();
     }
 
     @Test
     void rejectionsAreClearedWhenLeadershipEnds() {
         refuse(Message.Rejection.ROLLED_BACK);
         publish(Role.LOOKING, null);
-        assertThat(other().trouble()).isNull();
-        assertThat(other().counts()).isTrue();
+        assertThat(other().error()).isNull();
+        assertThat(other().voter()).isTrue();
     }
 }

@@ -46,7 +46,7 @@ class TlsTest {
             node(2, peers, directory).run(plaintext -> {
                 Contexts.await(
                         "the plaintext node is refused",
-                        () -> String.valueOf(node.status().peers().get(0).trouble())
+                        () -> String.valueOf(node.status().peers().get(0).error())
                                 .contains("TLS"));
                 assertThat(node.status().peers().get(0).connected()).isFalse();
             });

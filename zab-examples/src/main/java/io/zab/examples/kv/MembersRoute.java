@@ -148,7 +148,7 @@ public final class MembersRoute implements Routes {
 
     /** A leader that has removed itself is about to transfer its leadership. */
     private static boolean leads(NodeStatus status) {
-        return status.role() == Role.LEADING && status.ready() && status.counts();
+        return status.role() == Role.LEADING && status.ready() && status.voter();
     }
 
     private KvReply view(Members members) {

@@ -25,10 +25,10 @@ final class StatusJson {
                 "committedZxid", status.committedZxid(),
                 "appliedZxid", status.appliedZxid(),
                 "ready", status.ready(),
-                "counts", status.counts(),
+                "counts", status.voter(),
                 "quarantine", status.quarantine(),
-                "formed", status.formed(),
-                "missing", status.missing(),
+                "formed", status.bootstrapped(),
+                "missing", status.notReadyReason(),
                 "outstandingRequests", status.outstandingRequests(),
                 "outstandingBytes", status.outstandingBytes(),
                 "syncs", status.syncs(),
@@ -51,10 +51,10 @@ final class StatusJson {
                 "lastContactMillis",
                         peer.lastContact() == null ? null : peer.lastContact().toMillis(),
                 "acknowledged", peer.acknowledged(),
-                "counts", peer.counts(),
+                "counts", peer.voter(),
                 "diskWaitMillis",
                         peer.diskWait() == null ? null : peer.diskWait().toMillis(),
-                "trouble", peer.trouble());
+                "trouble", peer.error());
     }
 
     private static Map<String, @Nullable Object> roleChange(RoleChange change) {

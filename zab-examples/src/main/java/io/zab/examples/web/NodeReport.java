@@ -40,7 +40,7 @@ public record NodeReport(
                     peer.id().value(),
                     peer.connected(),
                     acknowledged == null ? null : acknowledged.value(),
-                    peer.trouble());
+                    peer.error());
         }
     }
 
@@ -54,7 +54,7 @@ public record NodeReport(
                 leader == null ? null : leader.value(),
                 status.epoch(),
                 status.ready(),
-                status.missing(),
+                status.notReadyReason(),
                 status.committedZxid().value(),
                 status.appliedZxid().value(),
                 status.peers().stream().map(Peer::of).toList(),

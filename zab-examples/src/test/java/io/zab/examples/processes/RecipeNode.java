@@ -117,7 +117,7 @@ final class RecipeNode {
         if (status.failure() != null || status.quarantine() != null) {
             Event.emit(Kind.ERROR, status);
         }
-        int leader = status.ready() && status.counts() && status.leader() != null
+        int leader = status.ready() && status.voter() && status.leader() != null
                 ? status.leader().value()
                 : 0;
         Event.emit(Kind.STATUS, leader, status.lastZxid().value(), members.keys());

@@ -134,7 +134,7 @@ final class Incarnation<T extends @Nullable Object> {
         return (isPaused() ? "paused, " : "") + status.role() + ", leader=" + status.leader() + ", epoch="
                 + status.epoch() + ", last=" + status.lastZxid() + ", committed=" + status.committedZxid()
                 + ", applied=" + status.appliedZxid() + ", outstanding=" + status.outstandingRequests()
-                + (status.ready() ? ", ready" : ", not ready: " + status.missing())
+                + (status.ready() ? ", ready" : ", not ready: " + status.notReadyReason())
                 + (failure == null ? "" : ", failure: " + failure.getMessage());
     }
 }

@@ -81,7 +81,7 @@ final class Roster {
         Members members = node.admin().members();
         // Without a pending change, the members reflect the whole durable log. They may lag behind the commit point,
         // which the apply thread also publishes.
-        if (status.formed() && members.pendingVoters().isEmpty()) {
+        if (status.bootstrapped() && members.pendingVoters().isEmpty()) {
             learnVoters(members, status.durableZxid());
         }
     }

@@ -33,7 +33,7 @@ final class BindingUsedOnlyOnceCommitted extends Predicate {
     @Override
     public void status(ModelPeer peer, PeerStatus status) {
         StorageId storage = peer.storage();
-        if (storage == null || !status.formed() || !status.counts()) {
+        if (storage == null || !status.bootstrapped() || !status.voter()) {
             return;
         }
         ModelBatch before = peer.asked().tip().beforePendingChange();

@@ -55,7 +55,7 @@ final class Sight {
         return role(actor) + "   promised "
                 + process.model().promised() + "   last "
                 + status.last() + "   durable " + status.durable() + "   committed " + status.committed()
-                + "   applied " + status.applied() + (status.counts() ? "" : "   does not count")
-                + (status.formed() ? "" : "   not formed");
+                + "   applied " + status.applied() + (status.voter() ? "" : "   does not count")
+                + (status.bootstrapped() ? "" : "   not formed");
     }
 }

@@ -54,7 +54,7 @@ enum Goal {
     ITS_DIRECTORY_COUNTS("ItsDirectoryCounts", "B7") {
         @Override
         boolean isReached(SimProcess process, PeerStatus status, PeerStatus leader, Model model) {
-            return status.counts()
+            return status.voter()
                     == model.voterSets().committed().contains(process.model().peerId());
         }
     },

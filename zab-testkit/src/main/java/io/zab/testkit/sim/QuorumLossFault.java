@@ -140,7 +140,7 @@ final class QuorumLossFault {
     private void listen() {
         for (int id = 1; id <= options.peers; id++) {
             SimProcess process = simulation.process(id);
-            String missing = process == null ? null : process.status().missing();
+            String missing = process == null ? null : process.status().notReadyReason();
             if (missing != null && missing.contains("director")) {
                 saysSo.add(id);
             }
@@ -171,7 +171,7 @@ final class QuorumLossFault {
                         "Refusal",
                         "peer %d does not report the lost directories: %s",
                         id,
-                        String.valueOf(status.missing()));
+                        String.valueOf(status.notReadyReason()));
             }
         }
     }

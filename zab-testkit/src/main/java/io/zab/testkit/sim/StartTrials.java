@@ -89,7 +89,7 @@ final class StartTrials {
         Peer twin = new Peer(wrong, found, new UnheededEffects(), random);
         twin.start(0);
         twin.endOfInput();
-        if (twin.status().formed() && twin.status().role() != Role.STOPPED) {
+        if (twin.status().bootstrapped() && twin.status().role() != Role.STOPPED) {
             throw Violation.of(
                     "Refusal",
                     "peer %s would join with a payload limit of %d bytes, but the cluster's is %d",

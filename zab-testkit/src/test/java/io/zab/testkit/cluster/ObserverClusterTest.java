@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 class ObserverClusterTest {
     private static boolean lacksBecause(ZabNode node, String reason) {
-        return String.valueOf(node.status().missing()).contains(reason);
+        return String.valueOf(node.status().notReadyReason()).contains(reason);
     }
 
     @Test
@@ -30,7 +30,7 @@ class ObserverClusterTest {
 
         assertThat(cluster.get(4).add(2)).isEqualTo(3);
         assertThat(cluster.get(5).mount().read(sum -> sum.total).join()).isEqualTo(3);
-        assertThat(cluster.node(5).status().counts()).isFalse();
+        assertThat(cluster.node(5).status().voter()).isFalse();
         assertThat(cluster.node(5).status().roleChanges()).noneMatch(change -> change.to() == Role.LEADING);
         assertThat(cluster.node(5).admin().members().observers()).containsExactly(PeerId.of(5));
         ZabNode leader = cluster.node(cluster.awaitLeader());

@@ -135,7 +135,7 @@ class VoterChangeClusterTest {
         cluster.await(() -> removed.health().ready().ok()
                 && removed.health().safeToRestart().ok());
         cluster.changeVoters(NONE.add(leader));
-        cluster.await(() -> removed.status().counts());
+        cluster.await(() -> removed.status().voter());
     }
 
     @Test

@@ -155,7 +155,7 @@ final class OldCopies {
         }
         boolean said = false;
         for (int id = 1; id <= size; id++) {
-            String missing = machine(id).peer().status().missing();
+            String missing = machine(id).peer().status().notReadyReason();
             said |= missing != null && missing.contains("data directory");
         }
         return serves || said ? null : "no peer serves, and none reports why";

@@ -152,7 +152,7 @@ class LinkGraphRunsTest {
     private static boolean isFormed(Simulation simulation) {
         return IntStream.rangeClosed(1, simulation.peers()).allMatch(id -> {
             SimProcess process = simulation.process(id);
-            return process != null && process.status().formed();
+            return process != null && process.status().bootstrapped();
         });
     }
 

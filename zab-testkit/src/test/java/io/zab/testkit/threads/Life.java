@@ -164,7 +164,7 @@ final class Life implements NodeListener {
     public String toString() {
         NodeStatus status = node.status();
         return "peer " + status.id() + " " + status.role() + " applied " + status.appliedZxid() + ", " + open
-                + " futures open, " + status.outstandingRequests() + " outstanding, missing: " + status.missing()
+                + " futures open, " + status.outstandingRequests() + " outstanding, missing: " + status.notReadyReason()
                 + ", failure: " + status.failure();
     }
 }
