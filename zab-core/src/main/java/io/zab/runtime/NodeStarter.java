@@ -15,12 +15,14 @@ import io.zab.message.Recovered;
 import io.zab.protocol.Applier;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerMembers;
+import io.zab.protocol.PeerSettings;
 import io.zab.protocol.PeerStatus;
 import io.zab.protocol.SettingsCheck;
 import io.zab.storage.Store;
 import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -197,31 +199,8 @@ public final class NodeStarter {
             applyThread.close();
             logThread.close();
         };
-        ProtocolThread protocol = new ProtocolThread(
-                peer,
-                mailbox,
-                rounds,
-                effects,
-                inflight,
-                reads,
-                board,
-                callbacks,
-                endpoint,
-                closeOthers,
-                stop,
-                log,
-                new DiskStallMonitor(
-                        config.peerSettings(boot).timings().diskStall(),
-                        config.timeouts().heartbeat()),
-                new ApplyStallMonitor(
-                        applyThread.progress(),
-                        config.peerSettings(boot).timings().applyStall(),
-                        config.timeouts().heartbeat(),
-                        warning -> log.warnRateLimited("apply stall", warning)),
-                mounts,
-                mountEvents,
-                new MembershipLog(config, endpoint, log),
-                config.timeouts().heartbeat().toNanos());
+        ProtocolThread protocol =
+                protocolThread(peer, effects, endpoint, callbacks, applyThread.progress(), closeOthers);
         NodeThreads threads =
                 new NodeThreads(protocol, logThread, applyThread, own, callbacks, snapshots, backups, stop, log);
         RequestAdmission admission =
@@ -263,6 +242,27 @@ public final class NodeStarter {
             throw new StartException("Cannot start the threads of " + board.nodeLabel() + ": " + t, t);
         }
         return node;
+    }
+
+    private ProtocolThread protocolThread(
+            Peer peer,
+            NodeEffects effects,
+            Endpoint endpoint,
+            Callbacks callbacks,
+            ApplyProgress progress,
+            Runnable closeOthers) {
+        PeerSettings.Timings timings = config.peerSettings(boot).timings();
+        Duration heartbeat = config.timeouts().heartbeat();
+        DiskStallMonitor disk = new DiskStallMonitor(timings.diskStall(), heartbeat);
+        ApplyStallMonitor stalls = new ApplyStallMonitor(
+                progress, timings.applyStall(), heartbeat, warning -> log.warnRateLimited("apply stall", warning));
+        MembershipLog membership = new MembershipLog(config, endpoint, log);
+        StatusPublisher status =
+                new StatusPublisher(peer, effects, board, disk, stalls, membership, callbacks, mountEvents, log);
+        OpenRequests requests = new OpenRequests(inflight, reads, effects);
+        ShutdownSequence shutdown = new ShutdownSequence(
+                peer, mailbox, requests, effects, status, mounts, endpoint, closeOthers, stop, log);
+        return new ProtocolThread(peer, rounds, requests, mounts, effects, status, shutdown, stop, heartbeat.toNanos());
     }
 
     private void startMounts(Node node) {

@@ -4,12 +4,36 @@ import io.zab.protocol.Outcome;
 import io.zab.protocol.ReadRequest;
 import java.util.List;
 
-/** Fails the requests and reads that the protocol has not settled when the node stops. */
-final class RequestShutdown {
+/**
+ * Registers each request before the peer sees it, and fails those that the protocol has not settled when the node
+ * stops. Confined to the protocol thread.
+ */
+final class OpenRequests {
     private static final Outcome NOT_APPLIED = new Outcome.NotApplied(Outcome.Cause.CLOSED);
     private static final Outcome UNKNOWN = new Outcome.Unknown(Outcome.Cause.CLOSED);
 
-    private RequestShutdown() {}
+    private final InflightProposals inflight;
+    private final OpenReads reads;
+    private final NodeEffects effects;
+
+    OpenRequests(InflightProposals inflight, OpenReads reads, NodeEffects effects) {
+        this.inflight = inflight;
+        this.reads = reads;
+        this.effects = effects;
+    }
+
+    /** Registers the input if it is a request. */
+    void register(Input input) {
+        if (input instanceof PendingProposal request) {
+            inflight.add(request);
+        } else if (input instanceof PendingTransfer transfer) {
+            effects.registerTransfer(transfer);
+        } else if (input instanceof PendingChange change) {
+            effects.changes().register(change);
+        } else if (input instanceof PendingRead<?> read) {
+            reads.add(read);
+        }
+    }
 
     /**
      * Settles the requests that never reached the peer, and any that a failed peer left behind. A request without a
@@ -17,16 +41,12 @@ final class RequestShutdown {
      *
      * @param late the inputs that were still in the mailbox
      */
-    static void settle(List<Input> late, InflightProposals inflight, OpenReads reads, NodeEffects effects) {
+    void settleAtShutdown(List<Input> late) {
         for (Input input : late) {
             if (input instanceof PendingProposal request) {
                 effects.settle(request, NOT_APPLIED);
-            } else if (input instanceof PendingTransfer transfer) {
-                effects.registerTransfer(transfer);
-            } else if (input instanceof PendingChange change) {
-                effects.changes().register(change);
-            } else if (input instanceof PendingRead<?> read) {
-                reads.add(read);
+            } else {
+                register(input);
             }
         }
         List<PendingProposal> rest = inflight.drain();

@@ -1,0 +1,88 @@
+package io.zab.runtime;
+
+import io.zab.Reason;
+import io.zab.protocol.Peer;
+import io.zab.transport.Endpoint;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Shuts a node down in order: the role and all requests, then the links, then the log and apply threads. Every step
+ * runs even if an earlier one fails, so that no future or thread is left hanging. Runs once, on the protocol thread.
+ */
+final class ShutdownSequence {
+
+    private final Peer peer;
+    private final Mailbox<Input> mailbox;
+    private final OpenRequests requests;
+    private final NodeEffects effects;
+    private final StatusPublisher status;
+    private final MountGate mounts;
+    private final Endpoint endpoint;
+    private final Runnable closeOthers;
+    private final StopSignal stop;
+    private final NodeLog log;
+
+    ShutdownSequence(
+            Peer peer,
+            Mailbox<Input> mailbox,
+            OpenRequests requests,
+            NodeEffects effects,
+            StatusPublisher status,
+            MountGate mounts,
+            Endpoint endpoint,
+            Runnable closeOthers,
+            StopSignal stop,
+            NodeLog log) {
+        this.peer = peer;
+        this.mailbox = mailbox;
+        this.requests = requests;
+        this.effects = effects;
+        this.status = status;
+        this.mounts = mounts;
+        this.endpoint = endpoint;
+        this.closeOthers = closeOthers;
+        this.stop = stop;
+        this.log = log;
+    }
+
+    void run() {
+        stop.onThreadExit();
+        StopSignal.Stop request = stop.get();
+        Reason reason = request == null ? Reason.CLOSED : request.reason();
+        Throwable failure = stop.failure();
+        if (failure != null) {
+            status.publishFailure(failure);
+        }
+        List<Input> late = new ArrayList<>();
+        attempt("drain the mailbox", () -> {
+            mailbox.close();
+            late.addAll(mailbox.poll());
+        });
+        attempt("end the role", () -> peer.close(reason));
+        attempt("settle requests", () -> requests.settleAtShutdown(late));
+        attempt("fail transfer requests", effects::failTransfers);
+        attempt("fail voter changes", effects.changes()::failAll);
+        attempt("publish the final status", status::publishFinalStatus);
+        attempt("notify the listeners", status::publishEvents);
+        attempt("flush pending work", effects::flush);
+        if (failure != null) {
+            attempt("report the fatal error", () -> status.notifyListeners(listener -> listener.onFatalError(failure)));
+        }
+        attempt("end waits for mounts", mounts::stop);
+        attempt("close the endpoint", endpoint::close);
+        attempt("stop the other threads", closeOthers);
+    }
+
+    private void attempt(String what, Runnable action) {
+        try {
+            action.run();
+        } catch (Throwable t) {
+            try {
+                log.warn("could not " + what + " during shutdown", t);
+            } catch (Throwable loggingFailure) {
+                // Out of memory while logging. Continue with the next step.
+            }
+        }
+    }
+}

@@ -1,0 +1,150 @@
+package io.zab.runtime;
+
+import io.zab.NodeListener;
+import io.zab.Role;
+import io.zab.protocol.Peer;
+import io.zab.protocol.PeerStatus;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * Publishes the peer's status after a round, marks it as not ready while the disk or the state machine is stalled, and
+ * reports changes to the listeners and the log. Confined to the protocol thread.
+ */
+final class StatusPublisher {
+    private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** The reason for not being ready is logged every second for a minute, then every minute. */
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private final Peer peer;
+    private final NodeEffects effects;
+    private final StatusBoard board;
+    private final DiskStallMonitor disk;
+    private final ApplyStallMonitor stalls;
+    private final MembershipLog membership;
+    private final Callbacks callbacks;
+    private final MountEvents mountEvents;
+    private final NodeLog log;
+
+    private long statusNanos;
+    private long reasonLoggedNanos;
+    private long unreadyNanos;
+    /** The epoch that this node leads, or 0. */
+    private long ledEpoch;
+
+    StatusPublisher(
+            Peer peer,
+            NodeEffects effects,
+            StatusBoard board,
+            DiskStallMonitor disk,
+            ApplyStallMonitor stalls,
+            MembershipLog membership,
+            Callbacks callbacks,
+            MountEvents mountEvents,
+            NodeLog log) {
+        this.peer = peer;
+        this.effects = effects;
+        this.board = board;
+        this.disk = disk;
+        this.stalls = stalls;
+        this.membership = membership;
+        this.callbacks = callbacks;
+        this.mountEvents = mountEvents;
+        this.log = log;
+    }
+
+    /** Publishes the first status of a peer that was started at {@code now}. */
+    void start(long now) {
+        unreadyNanos = now;
+        reasonLoggedNanos = now;
+        publishAndNotify(peer.status(), now);
+    }
+
+    /** Tells the peer how long its state machine has been stalled. */
+    void measureApplyStall(long now) {
+        peer.applyStalled(stalls.measure(now));
+    }
+
+    /**
+     * Building a status is costly relative to a short round, so it is published at most every 5 ms under load. Role
+     * changes and failover steps are published immediately.
+     *
+     * @param idle whether the round had no input
+     */
+    void afterRound(boolean idle, long now) {
+        if (effects.hasEvents() || idle || now - statusNanos >= STATUS_NANOS) {
+            statusNanos = now;
+            publish(stalls.check(disk.check(peer.status(), now)), now);
+            board.replicas().update(peer, board.peer(), board.isObserver(), now);
+            log.metrics().checkStalls(disk.isStalled(), stalls.isStalled());
+        }
+    }
+
+    void publishFailure(Throwable failure) {
+        board.publishFailure(failure);
+    }
+
+    /** Publishes the status of the closed peer. */
+    void publishFinalStatus() {
+        publishAndNotify(peer.status(), System.nanoTime());
+    }
+
+    /** Reports the role changes and failover steps that the listeners have not received yet. */
+    void publishEvents() {
+        effects.publishEvents(this::notifyListeners);
+    }
+
+    void notifyListeners(Consumer<NodeListener> event) {
+        mountEvents.publish(event);
+        callbacks.notifyListener(event);
+        event.accept(log.metrics());
+    }
+
+    private void publish(PeerStatus status, long now) {
+        membership.update(board.peer(), status);
+        boolean observed =
+                status.role() == Role.LEADING && !status.members().observers().isEmpty();
+        board.publishObservers(observed ? peer.observers() : List.of(), now);
+        publishAndNotify(status, now);
+        if (status.ready()) {
+            reasonLoggedNanos = now;
+        } else if (now - reasonLoggedNanos >= (now - unreadyNanos < MINUTE_NANOS ? SECOND_NANOS : MINUTE_NANOS)) {
+            reasonLoggedNanos = now;
+            log.info("not ready: " + board.notReadyReason());
+        }
+    }
+
+    /** Publishes the status, then notifies the listener, reporting what ended before what began. */
+    private void publishAndNotify(PeerStatus status, long now) {
+        boolean ready = status.ready();
+        boolean turned = board.peer().ready() != ready;
+        if (turned && ready) {
+            log.logReady(status, (now - unreadyNanos) / 1_000_000);
+        }
+        PeerStatus before = board.peer();
+        board.publish(status, now);
+        log.metrics().checkPeers(before.peers(), status.peers());
+        // A leader that is stalled for a while keeps its term, so that onLeading never repeats an epoch.
+        long leads = status.role() == Role.LEADING && (ready || status.epoch() == ledEpoch) ? status.epoch() : 0;
+        boolean led = ledEpoch != 0;
+        boolean leadershipChanged = leads != ledEpoch;
+        ledEpoch = leads;
+        if (leadershipChanged && led) {
+            notifyListeners(NodeListener::onNotLeading);
+        }
+        if (turned && !ready) {
+            unreadyNanos = now;
+            notifyListeners(listener -> listener.onReady(false));
+        }
+        publishEvents();
+        if (turned && ready) {
+            notifyListeners(listener -> listener.onReady(true));
+        }
+        if (leadershipChanged && leads != 0) {
+            notifyListeners(listener -> listener.onLeading(leads));
+        }
+    }
+}
