@@ -1,8 +1,6 @@
 package io.zab.runtime;
 
-import io.zab.FailoverStep;
 import io.zab.PeerId;
-import io.zab.Reason;
 import io.zab.Role;
 import io.zab.Transaction;
 import io.zab.Zxid;
@@ -10,21 +8,13 @@ import io.zab.message.Batch;
 import io.zab.message.BootId;
 import io.zab.message.Message;
 import io.zab.message.Opening;
-import io.zab.message.ReadOp;
 import io.zab.message.Recovered;
-import io.zab.message.SnapshotHeader;
 import io.zab.message.StorageId;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Applier;
-import io.zab.protocol.Dropped;
-import io.zab.protocol.Effects;
-import io.zab.protocol.Mark;
-import io.zab.protocol.Outcome;
+import io.zab.protocol.NoOpEffects;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
-import io.zab.protocol.ReadRequest;
-import io.zab.protocol.TransferRequest;
-import io.zab.protocol.WriteRequest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;
@@ -119,7 +109,7 @@ final class JvmWarmup {
     }
 
     /** A simulated peer with a stateless application and a disk that completes all writes by the next round. */
-    private final class Actor implements Effects, Applier.Sink {
+    private final class Actor extends NoOpEffects implements Applier.Sink {
         final PeerId id;
         final Opening opening;
         final Peer peer;
@@ -172,46 +162,7 @@ final class JvmWarmup {
             return new byte[0];
         }
 
-        // The remaining effects are not needed.
-
         @Override
         public void completed(long sequence, Zxid zxid, byte[] result) {}
-
-        @Override
-        public void disconnect(PeerId peer, long link, String reason) {}
-
-        @Override
-        public void read(long id, ReadOp op) {}
-
-        @Override
-        public void restore(SnapshotHeader header) {}
-
-        @Override
-        public void numbered(WriteRequest request, Zxid incarnation, long sequence) {}
-
-        @Override
-        public void settle(WriteRequest request, Outcome outcome) {}
-
-        @Override
-        public void transferred(TransferRequest transfer, @Nullable String reason) {}
-
-        @Override
-        public void barrierReached(ReadRequest barrier, Zxid point) {}
-
-        @Override
-        public void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase) {}
-
-        @Override
-        public void roleChanged(
-                Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {}
-
-        @Override
-        public void step(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {}
-
-        @Override
-        public void dropped(PeerId from, Message message, Dropped reason) {}
-
-        @Override
-        public void mark(Mark mark) {}
     }
 }

@@ -15,6 +15,7 @@ import io.zab.message.ReadOp;
 import io.zab.message.SnapshotHeader;
 import io.zab.message.StoreOp;
 import io.zab.protocol.Applier;
+import io.zab.protocol.NoOpEffects;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
 import io.zab.protocol.SettingsCheck;
@@ -24,7 +25,6 @@ import io.zab.testkit.duty.WatchedPeer;
 import io.zab.testkit.model.Mix;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Options;
-import io.zab.testkit.sim.UnheededEffects;
 import io.zab.transport.Hello;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  * One machine: a disk and, if running, a process. In each round the process handles its inputs, then executes its
  * storage and apply work immediately.
  */
-final class StoredPeer extends UnheededEffects implements Applier.Sink {
+final class StoredPeer extends NoOpEffects implements Applier.Sink {
     record Sending(PeerId to, long link, Message message) {}
 
     private sealed interface LogWork {

@@ -4,6 +4,7 @@ import io.zab.DataDirectoryException;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.message.Recovered;
+import io.zab.protocol.NoOpEffects;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
 import io.zab.storage.DiskFile;
@@ -86,7 +87,7 @@ final class StartTrials {
                 right.timings(),
                 right.limits(),
                 right.level());
-        Peer twin = new Peer(wrong, found, new UnheededEffects(), random);
+        Peer twin = new Peer(wrong, found, new NoOpEffects(), random);
         twin.start(0);
         twin.endOfInput();
         if (twin.status().bootstrapped() && twin.status().role() != Role.STOPPED) {
