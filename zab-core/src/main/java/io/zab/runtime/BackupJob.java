@@ -66,8 +66,8 @@ final class BackupJob {
         this.future = new ZabFuture<>(callbacks.stages());
         this.log = log;
         this.span = log.metrics().beginBackup();
-        this.writer = NodeThreads.create(log.threadName("backup"), this::run);
-        this.timer = NodeThreads.create(log.threadName("backup-deadline"), this::enforceDeadline);
+        this.writer = Threads.daemon(log.threadName("backup"), this::run);
+        this.timer = Threads.daemon(log.threadName("backup-deadline"), this::enforceDeadline);
     }
 
     void start() {

@@ -49,7 +49,7 @@ final class CallbackStages extends StageExecutor {
     void watch(ZabFuture<?> future) {
         watched.add(future);
         if (watchedCount.getAndIncrement() == 0) {
-            NodeThreads.create(spareThreadName(), this::awaitWatched).start();
+            Threads.daemon(spareThreadName(), this::awaitWatched).start();
         }
     }
 

@@ -64,12 +64,7 @@ final class Callbacks {
 
     /** Uses a new thread for any turn that {@code executor} rejects. */
     Callbacks(Executor executor, NodeListener listener, Permits permits, NodeLog log) {
-        this(
-                executor,
-                turn -> NodeThreads.create(log.threadName("callback"), turn).start(),
-                listener,
-                permits,
-                log);
+        this(executor, turn -> Threads.daemon(log.threadName("callback"), turn).start(), listener, permits, log);
     }
 
     Callbacks(Executor executor, Executor fallbackExecutor, NodeListener listener, Permits permits, NodeLog log) {

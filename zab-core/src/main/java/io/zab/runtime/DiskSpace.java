@@ -12,19 +12,12 @@ import java.io.IOException;
  * <p>The log thread measures, because the call may block. Any thread may read the result.
  */
 final class DiskSpace {
-    /**
-     * The latest measurement.
-     *
-     * @param low whether this node rejects proposals
-     */
-    record Measurement(long usableBytes, boolean low) {}
-
     private final Store store;
     private final long reserveBytes;
     private final StatusBoard board;
     private final Mailbox<Input> protocol;
     private final NodeLog log;
-    private volatile Measurement latest = new Measurement(Long.MAX_VALUE, false);
+    private volatile DiskMeasurement latest = new DiskMeasurement(Long.MAX_VALUE, false);
 
     /** Confined to the log thread. */
     private boolean transferRequested;
@@ -37,7 +30,7 @@ final class DiskSpace {
         this.log = log;
     }
 
-    Measurement latest() {
+    DiskMeasurement latest() {
         return latest;
     }
 
@@ -97,7 +90,7 @@ final class DiskSpace {
     void update(long usable) {
         boolean was = latest.low();
         boolean low = usable < (was ? resumeBytes() : reserveBytes);
-        latest = new Measurement(usable, low);
+        latest = new DiskMeasurement(usable, low);
         if (low) {
             RuntimeMark.DISK_LOW.hit();
             log.warnRateLimited(

@@ -43,7 +43,7 @@ final class FlightRecording {
         if (!loadStarted && isInUse()) {
             loadStarted = true;
             try {
-                NodeThreads.create(log.threadName("jfr"), this::load).start();
+                Threads.daemon(log.threadName("jfr"), this::load).start();
             } catch (OutOfMemoryError e) {
                 log.warn("cannot start a thread to load the JFR events, so this node records none", e);
             }

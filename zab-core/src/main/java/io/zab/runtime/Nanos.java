@@ -1,6 +1,7 @@
 package io.zab.runtime;
 
 import java.time.Duration;
+import java.util.Objects;
 
 /** Converts application-supplied durations without overflow. */
 final class Nanos {
@@ -14,6 +15,11 @@ final class Nanos {
             return 0;
         }
         return duration.compareTo(MAX) > 0 ? MAX.toNanos() : duration.toNanos();
+    }
+
+    /** Returns the {@link System#nanoTime} at which a deadline that starts now passes. */
+    static long until(Duration deadline) {
+        return System.nanoTime() + of(Objects.requireNonNull(deadline, "deadline"));
     }
 
     /** Converts to milliseconds for a message, saturating on overflow. */

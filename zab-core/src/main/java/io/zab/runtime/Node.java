@@ -118,7 +118,7 @@ final class Node implements ZabNode, DriverControl {
     }
 
     PendingProposal newProposal(byte[] payload, Duration deadline) {
-        return new PendingProposal(payload, deadline, until(deadline), stages);
+        return new PendingProposal(payload, deadline, Nanos.until(deadline), stages);
     }
 
     CompletableFuture<Applied> submit(PendingProposal proposal) {
@@ -138,7 +138,7 @@ final class Node implements ZabNode, DriverControl {
         if (proposal.size() > payloadBytesMax) {
             return ZabFuture.failed(exceptions.tooLarge(proposal.size()));
         }
-        DiskSpace.Measurement free = space.latest();
+        DiskMeasurement free = space.latest();
         if (free.low() && proposal.lane() != Lane.CONTROL) {
             return ZabFuture.failed(
                     exceptions.storageLow(free.usableBytes(), space.reserveBytes(), space.resumeBytes()));
@@ -163,7 +163,7 @@ final class Node implements ZabNode, DriverControl {
     }
 
     CompletableFuture<Zxid> readBarrier(Duration deadline, Lane lane) {
-        PendingRead<Zxid> barrier = new PendingRead<>(null, point -> point, deadline, until(deadline), stages);
+        PendingRead<Zxid> barrier = new PendingRead<>(null, point -> point, deadline, Nanos.until(deadline), stages);
         barrier.useLane(lane);
         return admission.admit(barrier, RequestExceptions.NOT_READ);
     }
@@ -204,12 +204,8 @@ final class Node implements ZabNode, DriverControl {
             @Nullable Zxid point, Supplier<? extends T> function, Duration deadline) {
         Objects.requireNonNull(function, "function");
         return admission.admit(
-                new PendingRead<T>(point, reached -> function.get(), deadline, until(deadline), stages),
+                new PendingRead<T>(point, reached -> function.get(), deadline, Nanos.until(deadline), stages),
                 RequestExceptions.NOT_READ);
-    }
-
-    static long until(Duration deadline) {
-        return System.nanoTime() + Nanos.of(Objects.requireNonNull(deadline, "deadline"));
     }
 
     // ---- Status and lifecycle

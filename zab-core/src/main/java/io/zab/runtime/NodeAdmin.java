@@ -43,6 +43,6 @@ final class NodeAdmin implements ClusterAdmin {
     @Override
     public CompletableFuture<Zxid> backup(Path file, Duration deadline) {
         return backups.start(
-                Objects.requireNonNull(file, "file"), Objects.requireNonNull(deadline, "deadline"), admission);
+                Objects.requireNonNull(file, "file"), Objects.requireNonNull(deadline, "deadline"), admission::admit);
     }
 }

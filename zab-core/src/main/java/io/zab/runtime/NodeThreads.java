@@ -6,10 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Starts a node's threads and waits up to 5 s for them to end, even when called from one of them. They are daemons, so
- * a node that is never closed does not keep the process alive.
- */
+/** Starts a node's threads and waits up to 5 s for them to end, even when called from one of them. */
 final class NodeThreads {
     private static final long END_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -36,10 +33,10 @@ final class NodeThreads {
             OnlineBackups backups,
             StopSignal stop,
             NodeLog nodeLog) {
-        this.protocol = create(nodeLog.threadName("protocol"), protocol);
-        this.log = create(nodeLog.threadName("log"), () -> run(log, stop));
-        this.apply = create(nodeLog.threadName("apply"), () -> run(apply, stop));
-        this.callback = callbackThread == null ? null : create(nodeLog.threadName("callback"), callbackThread);
+        this.protocol = Threads.daemon(nodeLog.threadName("protocol"), protocol);
+        this.log = Threads.daemon(nodeLog.threadName("log"), () -> run(log, stop));
+        this.apply = Threads.daemon(nodeLog.threadName("apply"), () -> run(apply, stop));
+        this.callback = callbackThread == null ? null : Threads.daemon(nodeLog.threadName("callback"), callbackThread);
         this.callbackThread = callbackThread;
         this.callbacks = callbacks;
         this.snapshots = snapshots;
@@ -53,12 +50,6 @@ final class NodeThreads {
         } finally {
             stop.onThreadExit();
         }
-    }
-
-    static Thread create(String name, Runnable body) {
-        Thread thread = new Thread(body, name);
-        thread.setDaemon(true);
-        return thread;
     }
 
     void start() {

@@ -28,6 +28,12 @@ final class OnlineBackups {
     /** The state of all state machines at one zxid. */
     record View(SnapshotHeader header, int format, Snapshot state) {}
 
+    /** Admits the read that captures the view, like any other read. */
+    interface Admission {
+        /** Returns the read's future. The message of a rejection starts with {@code prefix}. */
+        CompletableFuture<@Nullable View> admit(PendingRead<@Nullable View> read, String prefix);
+    }
+
     private final Applier applier;
     private final StateMachineRunner runner;
     private final Callbacks callbacks;
@@ -54,14 +60,14 @@ final class OnlineBackups {
         this.reserveBytes = reserveBytes;
     }
 
-    synchronized CompletableFuture<Zxid> start(Path file, Duration deadline, RequestAdmission admission) {
+    synchronized CompletableFuture<Zxid> start(Path file, Duration deadline, Admission admission) {
         jobs.removeIf(job -> job.threads().stream().noneMatch(Thread::isAlive));
         ZabException refusal = refusal(deadline);
         if (refusal != null) {
             log.metrics().beginBackup().end(refusal);
             return ZabFuture.failed(refusal);
         }
-        long until = Node.until(deadline);
+        long until = Nanos.until(deadline);
         BackupJob job = new BackupJob(
                 file,
                 deadline,

@@ -4,8 +4,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Coverage marks: runtime code paths that the tests with real threads must reach. Each hit is logged at TRACE by this
- * class's logger, with the mark as the only argument. Thread-safe.
+ * Coverage marks: runtime code paths that the tests with real threads must reach. Each hit is logged at TRACE by
+ * {@link #LOGGER}, with the mark as the only argument. Thread-safe.
  */
 public enum RuntimeMark {
     /** A caller waited for a permit. */
@@ -49,7 +49,10 @@ public enum RuntimeMark {
     /** A thread was interrupted because it stayed in application code while the node closed. */
     THREAD_INTERRUPTED;
 
-    private static final Logger LOG = LoggerFactory.getLogger(RuntimeMark.class);
+    /** The name of the logger that receives the hits. */
+    public static final String LOGGER = "io.zab.runtime.RuntimeMark";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
 
     /** Loads this class early, because many marks are hit when memory is exhausted. */
     static void load() {}

@@ -130,7 +130,7 @@ final class SnapshotWriter {
         transactions = 0;
         bytes = 0;
         takenNanos = System.nanoTime();
-        Thread thread = NodeThreads.create(log.threadName("snapshot"), () -> write(header, format, view));
+        Thread thread = Threads.daemon(log.threadName("snapshot"), () -> write(header, format, view));
         writing = thread;
         try {
             thread.start();

@@ -253,7 +253,7 @@ final class StatusBoard {
         return "Peer " + self + " of cluster \"" + cluster + "\"";
     }
 
-    NodeStatus status(long syncs, DiskSpace.Measurement measurement) {
+    NodeStatus status(long syncs, DiskMeasurement measurement) {
         Published now = published;
         PeerStatus peer = now.peer;
         // The apply and protocol threads publish at different times. Anything applied is also committed and logged.

@@ -59,8 +59,8 @@ final class VoterChanges {
             return ZabFuture.failed(new OverloadedException(
                     unchanged(PENDING_MAX + " requests are already pending. Retry when they have completed")));
         }
-        PendingChange request =
-                new PendingChange(change, Node.until(deadline), candidates, count::decrementAndGet, callbacks.stages());
+        PendingChange request = new PendingChange(
+                change, Nanos.until(deadline), candidates, count::decrementAndGet, callbacks.stages());
         if (!mailbox.put(request)) {
             count.decrementAndGet();
             return ZabFuture.failed(new NodeClosedException(unchanged(describeEnd())));

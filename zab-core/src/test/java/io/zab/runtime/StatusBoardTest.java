@@ -52,7 +52,7 @@ class StatusBoardTest {
     }
 
     private NodeStatus status() {
-        return board.status(0, new DiskSpace.Measurement(Long.MAX_VALUE, false));
+        return board.status(0, new DiskMeasurement(Long.MAX_VALUE, false));
     }
 
     private NodeStatus.Peer other() {

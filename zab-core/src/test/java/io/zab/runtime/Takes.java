@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
     RuntimeMark[] value();
 
     final class Check extends AppenderBase<ILoggingEvent> implements BeforeEachCallback, AfterEachCallback {
-        private final Logger logger = (Logger) LoggerFactory.getLogger(RuntimeMark.class);
+        private final Logger logger = (Logger) LoggerFactory.getLogger(RuntimeMark.LOGGER);
         private final Set<RuntimeMark> taken = ConcurrentHashMap.newKeySet();
 
         @Override

@@ -48,7 +48,7 @@ public final class ThreadedRuns extends AppenderBase<ILoggingEvent> {
     /** Reports each failure in seed order and returns their number. */
     int run(long from, long to, Consumer<String> failures) throws InterruptedException, ExecutionException {
         Logger nodes = (Logger) LoggerFactory.getLogger("io.zab");
-        Logger marks = (Logger) LoggerFactory.getLogger(RuntimeMark.class);
+        Logger marks = (Logger) LoggerFactory.getLogger(RuntimeMark.LOGGER);
         start();
         nodes.setLevel(Level.OFF);
         marks.setAdditive(false);
