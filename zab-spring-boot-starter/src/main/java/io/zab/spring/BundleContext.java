@@ -1,7 +1,10 @@
 package io.zab.spring;
 
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.util.List;
 import java.util.function.Supplier;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
@@ -50,16 +53,34 @@ final class BundleContext implements Supplier<SSLContext> {
 
     private SSLContext create() {
         try {
-            if (bundle.getStores().getKeyStore() == null) {
+            KeyStore keys = bundle.getStores().getKeyStore();
+            if (keys == null) {
                 throw new IllegalStateException("it has no keystore. Add this node's certificate and private key");
             }
             // Spring Boot would fall back to the JVM's trust store, and so admit certificates of any public CA.
             if (bundle.getStores().getTrustStore() == null) {
                 throw new IllegalStateException("it has no truststore. Add the certificate of the cluster's CA");
             }
-            return bundle.createSslContext();
-        } catch (RuntimeException e) {
+            // The bundle's protocol is for its other users, and may rule out TLS 1.3.
+            SSLContext created = SSLContext.getInstance("TLSv1.3");
+            created.init(keyManagers(keys), bundle.getManagers().getTrustManagers(), null);
+            return created;
+        } catch (GeneralSecurityException | RuntimeException e) {
             throw new PropertyException("zab.tls.bundle \"" + name + "\" cannot be used: " + e.getMessage(), e);
         }
+    }
+
+    private KeyManager[] keyManagers(KeyStore keys) throws GeneralSecurityException {
+        String alias = bundle.getKey().getAlias();
+        if (alias == null) {
+            return bundle.getManagers().getKeyManagers();
+        }
+        String password = bundle.getKey().getPassword();
+        return new KeyManager[] {
+            AliasKeyManager.of(
+                    keys,
+                    alias,
+                    password != null ? password : bundle.getStores().getKeyStorePassword())
+        };
     }
 }

@@ -110,6 +110,22 @@ class TlsTest {
     }
 
     @Test
+    void bundlesProtocolDoesNotApplyToTheLinks() {
+        withKeystore()
+                .withPropertyValues(BUNDLE + "truststore.certificate=" + identity.certificate())
+                .withPropertyValues("zab.cluster=billing", BUNDLE + "protocol=TLSv1.2")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
+    void pemBundleMayHaveAnAliasAndAKeyPassword() {
+        withKeystore()
+                .withPropertyValues(BUNDLE + "truststore.certificate=" + identity.certificate())
+                .withPropertyValues("zab.cluster=billing", BUNDLE + "key.alias=zab", BUNDLE + "key.password=secret")
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    @Test
     void bundleWithoutATruststoreDoesNotFallBackToTheJvms() {
         assertThat(failureOf(withKeystore())).contains("zab.tls.bundle", "no truststore");
     }
