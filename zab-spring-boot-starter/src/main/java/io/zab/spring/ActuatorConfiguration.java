@@ -8,65 +8,16 @@ import io.zab.micrometer.ZabMetrics;
 import io.zab.recipes.Coordination;
 import io.zab.transport.netty.NettyTransport;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.actuate.health.Health;
-import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnExpression;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 
-/** Adds health indicators and metrics. Spring Boot 4 moved the health types, so each version has its own beans. */
+/** Adds the health indicators and metrics of a running node. */
 @Configuration(proxyBeanMethods = false)
+@Import(HealthConfiguration.class)
 final class ActuatorConfiguration {
-    /** Actuator's own annotation for this condition moved too. */
-    private static final String HEALTH_ENABLED =
-            "${management.health.zab.enabled:${management.health.defaults.enabled:true}}";
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(HealthIndicator.class)
-    @ConditionalOnExpression(HEALTH_ENABLED)
-    static class Boot3Health {
-        @Bean
-        @ConditionalOnMissingBean(name = "zabHealthIndicator")
-        HealthIndicator zabHealthIndicator(ZabNode node) {
-            return () -> convert(HealthReport.readiness(node));
-        }
-
-        @Bean
-        @ConditionalOnMissingBean(name = "zabLivenessHealthIndicator")
-        HealthIndicator zabLivenessHealthIndicator(ZabNode node) {
-            return () -> convert(HealthReport.liveness(node));
-        }
-
-        private static Health convert(HealthReport report) {
-            return Health.status(report.status()).withDetails(report.details()).build();
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(org.springframework.boot.health.contributor.HealthIndicator.class)
-    @ConditionalOnExpression(HEALTH_ENABLED)
-    static class Boot4Health {
-        @Bean
-        @ConditionalOnMissingBean(name = "zabHealthIndicator")
-        org.springframework.boot.health.contributor.HealthIndicator zabHealthIndicator(ZabNode node) {
-            return () -> convert(HealthReport.readiness(node));
-        }
-
-        @Bean
-        @ConditionalOnMissingBean(name = "zabLivenessHealthIndicator")
-        org.springframework.boot.health.contributor.HealthIndicator zabLivenessHealthIndicator(ZabNode node) {
-            return () -> convert(HealthReport.liveness(node));
-        }
-
-        private static org.springframework.boot.health.contributor.Health convert(HealthReport report) {
-            return org.springframework.boot.health.contributor.Health.status(report.status())
-                    .withDetails(report.details())
-                    .build();
-        }
-    }
-
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterBinder.class)
     static class Metrics {

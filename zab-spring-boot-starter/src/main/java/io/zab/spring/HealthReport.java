@@ -43,6 +43,11 @@ record HealthReport(String status, Map<String, Object> details) {
         return ids.stream().map(PeerId::value).toList();
     }
 
+    /** Returns UNKNOWN, which leaves the status of a health group to its other members. */
+    static HealthReport disabled() {
+        return new HealthReport("UNKNOWN", Map.of("reason", "zab.enabled is false"));
+    }
+
     /** Returns DOWN only if the process needs a restart. */
     static HealthReport liveness(ZabNode node) {
         NodeHealth.Check live = node.health().live();

@@ -1,0 +1,70 @@
+package io.zab.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.ZabNode;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.actuate.autoconfigure.availability.AvailabilityHealthContributorAutoConfiguration;
+import org.springframework.boot.actuate.autoconfigure.availability.AvailabilityProbesAutoConfiguration;
+import org.springframework.boot.actuate.autoconfigure.health.HealthEndpointAutoConfiguration;
+import org.springframework.boot.actuate.health.HealthEndpoint;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.AvailabilityChangeEvent;
+import org.springframework.boot.availability.LivenessState;
+import org.springframework.boot.availability.ReadinessState;
+import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
+import org.springframework.util.ClassUtils;
+
+/** Runs Actuator with the probe groups of the Spring Boot page. */
+class ProbeGroupsTest {
+    @Test
+    void probesAreUpIfZabIsDisabled() {
+        withProbes(Contexts.unconfigured())
+                .withPropertyValues("zab.enabled=false")
+                .run(context -> {
+                    assertThat(context).hasNotFailed().doesNotHaveBean(ZabNode.class);
+                    assertThat(probe(context, "liveness")).isEqualTo(Status.UP);
+                    assertThat(probe(context, "readiness")).isEqualTo(Status.UP);
+                    assertThat(ActuatorTest.health(context, "zab").getStatus()).isEqualTo(Status.UNKNOWN);
+                });
+    }
+
+    @Test
+    void nodeWithoutAQuorumFailsOnlyTheReadinessProbe(@TempDir Path directory) {
+        withProbes(Contexts.node(1, Contexts.peers(3), directory)).run(context -> {
+            assertThat(probe(context, "liveness")).isEqualTo(Status.UP);
+            assertThat(probe(context, "readiness")).isEqualTo(Status.OUT_OF_SERVICE);
+        });
+    }
+
+    private static ApplicationContextRunner withProbes(ApplicationContextRunner runner) {
+        Class<?>[] registered = ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                .filter(name -> name.startsWith("io.zab."))
+                .map(name -> ClassUtils.resolveClassName(name, null))
+                .toArray(Class<?>[]::new);
+        return runner.withConfiguration(AutoConfigurations.of(registered))
+                .withConfiguration(AutoConfigurations.of(
+                        ApplicationAvailabilityAutoConfiguration.class,
+                        AvailabilityHealthContributorAutoConfiguration.class,
+                        AvailabilityProbesAutoConfiguration.class,
+                        HealthEndpointAutoConfiguration.class))
+                .withPropertyValues(
+                        "management.endpoint.health.probes.enabled=true",
+                        "management.endpoint.health.group.liveness.include=livenessState,zabLiveness",
+                        "management.endpoint.health.group.readiness.include=readinessState,zab");
+    }
+
+    /** Returns the status of a group once the application has started. */
+    private static Status probe(ApplicationContext context, String group) {
+        AvailabilityChangeEvent.publish(context, LivenessState.CORRECT);
+        AvailabilityChangeEvent.publish(context, ReadinessState.ACCEPTING_TRAFFIC);
+        return context.getBean(HealthEndpoint.class).healthForPath(group).getStatus();
+    }
+}
