@@ -47,10 +47,19 @@ final class DemoWorkers {
                 renewOrJoin(node);
             }
         }
-        // The items are added after all workers, so that they start out balanced.
+        // The items are added after the workers, so that they start out balanced.
+        if (nodes.stream().filter(available).allMatch(node -> workers.containsKey(node.id()))) {
+            for (NodeProcess node : nodes) {
+                addItemsThrough(node);
+            }
+        }
+    }
+
+    /** Adds the missing items until a request fails. Adding an item twice has no effect. */
+    private void addItemsThrough(NodeProcess node) throws InterruptedException {
         while (added < items()
-                && workers.size() >= founders
-                && requests.send(nodes.get(0), "PUT", PATH + "/items/shard-" + (added + 1))
+                && available.test(node)
+                && requests.send(node, "PUT", PATH + "/items/shard-" + (added + 1))
                                 .status()
                         == 200) {
             added++;
