@@ -27,7 +27,7 @@ final class Jetty {
     private static final int BACKLOG = 1_024;
     private static final int HEADER_BYTES_MAX = 16 * 1024;
     private static final int SEND_BUFFER_BYTES = 256 * 1024;
-    private static final long IDLE_MILLIS = 30_000;
+    static final long IDLE_MILLIS = 30_000;
 
     private final Server server;
     private final ServerConnector connector;

@@ -2,35 +2,24 @@ package io.zab.examples.kv;
 
 import io.zab.examples.json.JsonReader;
 import java.io.IOException;
-import java.net.ConnectException;
+import java.io.OutputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpConnectTimeoutException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodySubscribers;
-import java.nio.channels.UnresolvedAddressException;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import org.eclipse.jetty.client.BytesRequestContent;
+import org.eclipse.jetty.client.Request;
 import org.jspecify.annotations.Nullable;
 
-/** An HTTP client for the store, usable with any number of nodes. Thread-safe. */
+/** An HTTP client for the store, usable with any number of nodes. It never repeats a request. Thread-safe. */
 public final class KvClient {
-    /** How much longer than the request's timeout to wait for the node's response. */
-    private static final Duration GRACE = Duration.ofSeconds(2);
-
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(Duration.ofSeconds(2))
-            .build();
+    private static final byte[] NO_BODY = {};
 
     /**
      * An HTTP response.
@@ -83,18 +72,18 @@ public final class KvClient {
         }
 
         private static String why(IOException cause) {
-            for (Throwable each = cause; each != null; each = each.getCause()) {
-                if (each instanceof UnresolvedAddressException) {
-                    return "unknown host";
-                }
+            if (cause instanceof UnknownHostException) {
+                return "unknown host";
             }
-            return cause.getMessage() == null ? "connection refused" : cause.getMessage();
+            return cause.getMessage() == null
+                    ? "connection closed"
+                    : cause.getMessage().toLowerCase(Locale.ROOT);
         }
     }
 
     /** Sends a GET request. */
     public Answer get(URI server, String path, Duration timeout) throws IOException, InterruptedException {
-        return send(server, HttpRequest.newBuilder(server.resolve(path)).GET(), timeout);
+        return send(server, "GET", path, NO_BODY, timeout);
     }
 
     /**
@@ -104,14 +93,17 @@ public final class KvClient {
      */
     public Answer put(URI server, String key, byte[] value, Duration timeout, String... headers)
             throws IOException, InterruptedException {
-        HttpRequest.Builder request =
-                HttpRequest.newBuilder(uri(server, key, timeout)).PUT(HttpRequest.BodyPublishers.ofByteArray(value));
-        return send(server, headers.length == 0 ? request : request.headers(headers), timeout);
+        Request request = request(server, "PUT", path(key, timeout), value).headers(fields -> {
+            for (int i = 0; i < headers.length; i += 2) {
+                fields.add(headers[i], headers[i + 1]);
+            }
+        });
+        return HttpCall.send(server, request, timeout, null);
     }
 
     /** Removes a key. */
     public Answer delete(URI server, String key, Duration timeout) throws IOException, InterruptedException {
-        return send(server, HttpRequest.newBuilder(uri(server, key, timeout)).DELETE(), timeout);
+        return send(server, "DELETE", path(key, timeout), NO_BODY, timeout);
     }
 
     /**
@@ -122,9 +114,7 @@ public final class KvClient {
      */
     public Answer send(URI server, String method, String path, byte[] body, Duration timeout)
             throws IOException, InterruptedException {
-        HttpRequest.BodyPublisher content =
-                body.length == 0 ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofByteArray(body);
-        return send(server, HttpRequest.newBuilder(server.resolve(path)).method(method, content), timeout);
+        return HttpCall.send(server, request(server, method, path, body), timeout, null);
     }
 
     /**
@@ -134,50 +124,18 @@ public final class KvClient {
      */
     public Answer download(URI server, String path, Path file, Duration timeout)
             throws IOException, InterruptedException {
-        HttpRequest request = HttpRequest.newBuilder(server.resolve(path))
-                .POST(HttpRequest.BodyPublishers.noBody())
-                .timeout(timeout.plus(GRACE))
-                .build();
-        CompletableFuture<HttpResponse<byte[]>> pending = http.sendAsync(
-                request,
-                head -> head.statusCode() != 200
-                        ? BodySubscribers.ofByteArray()
-                        : BodySubscribers.mapping(
-                                BodySubscribers.ofFile(
-                                        file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
-                                written -> new byte[0]));
-        try {
-            HttpResponse<byte[]> response =
-                    pending.get(timeout.multipliedBy(2).plus(GRACE).toMillis(), TimeUnit.MILLISECONDS);
-            return new Answer(response.statusCode(), null, response.body());
-        } catch (TimeoutException e) {
-            throw new IOException("the download did not finish in time", e);
-        } catch (ExecutionException e) {
-            IOException cause = e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
-            throw cause instanceof ConnectException || cause instanceof HttpConnectTimeoutException
-                    ? new NotConnectedException(server, cause)
-                    : cause;
-        } finally {
-            pending.cancel(true);
+        try (OutputStream out =
+                Files.newOutputStream(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+            return HttpCall.send(server, request(server, "POST", path, NO_BODY), timeout, out);
         }
     }
 
-    private static URI uri(URI server, String key, Duration timeout) {
-        return server.resolve("/kv/" + Keys.encode(key) + "?timeout=" + timeout.toMillis());
+    private static String path(String key, Duration timeout) {
+        return "/kv/" + Keys.encode(key) + "?timeout=" + timeout.toMillis();
     }
 
-    private Answer send(URI server, HttpRequest.Builder request, Duration timeout)
-            throws IOException, InterruptedException {
-        HttpResponse<byte[]> response;
-        try {
-            response = http.send(request.timeout(timeout.plus(GRACE)).build(), HttpResponse.BodyHandlers.ofByteArray());
-        } catch (ConnectException | HttpConnectTimeoutException e) {
-            throw new NotConnectedException(server, e);
-        }
-        String etag = response.headers()
-                .firstValue("ETag")
-                .map(quoted -> quoted.replace("\"", ""))
-                .orElse(null);
-        return new Answer(response.statusCode(), etag, response.body());
+    private static Request request(URI server, String method, String path, byte[] body) {
+        Request request = ClientConnections.newRequest(method, server.resolve(path));
+        return body.length == 0 ? request : request.body(new BytesRequestContent(body));
     }
 }

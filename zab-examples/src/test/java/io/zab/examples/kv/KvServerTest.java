@@ -33,7 +33,6 @@ import org.junit.jupiter.api.condition.OS;
 
 /** Tests each route of the HTTP server against a fake node. */
 class KvServerTest {
-    private final HttpClient http = HttpClient.newHttpClient();
     private final KvStore store = new KvStore();
     private final FakeNode node = new FakeNode(store);
     private KvServer server;
@@ -297,9 +296,11 @@ class KvServerTest {
                         URI.create("http://127.0.0.1:" + server.address().getPort() + path))
                 .timeout(Duration.ofSeconds(20))
                 .method(method, HttpRequest.BodyPublishers.ofString(body));
-        return http.send(
-                (headers.length == 0 ? request : request.headers(headers)).build(),
-                HttpResponse.BodyHandlers.ofString());
+        // A new client never reuses a connection, on which the JDK could drop the response (JDK-8338569).
+        return HttpClient.newHttpClient()
+                .send(
+                        (headers.length == 0 ? request : request.headers(headers)).build(),
+                        HttpResponse.BodyHandlers.ofString());
     }
 
     @Test

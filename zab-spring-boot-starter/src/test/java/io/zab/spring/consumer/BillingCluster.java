@@ -55,6 +55,8 @@ final class BillingCluster implements AutoCloseable {
                 "--zab.recipes.lease=1m",
                 "--server.address=127.0.0.1",
                 "--server.port=0",
+                // The JDK's client can drop a response on a reused connection (JDK-8338569).
+                "--server.tomcat.max-keep-alive-requests=1",
                 "--spring.lifecycle.timeout-per-shutdown-phase=2m",
                 "--spring.ssl.bundle.watch.file.quiet-period=500ms",
                 "--management.endpoint.health.show-details=always",
