@@ -97,7 +97,7 @@ class WaitingCallersTest {
             return 0;
         });
         var unused = alone.propose(PAYLOAD, LONG);
-        assertQueuedTaskRunsOnAnotherWorker(() -> alone.propose(PAYLOAD, LONG));
+        assertQueuedTaskRunsOnAnotherWorker(() -> alone.propose(PAYLOAD, LONG).isDone());
     }
 
     @Test
