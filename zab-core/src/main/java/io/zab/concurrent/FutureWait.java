@@ -1,11 +1,16 @@
 package io.zab.concurrent;
 
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 
 /**
  * One thread's wait for a {@link ZabFuture}. The thread never runs the application's stages. It completes a future that
@@ -36,9 +41,10 @@ final class FutureWait {
         future.addWaiter(Thread.currentThread());
         try {
             Blocking.await(this::park);
-            if (!interrupted && request.withdrawable && !future.isComplete()) {
+            if (!interrupted && request.withdrawable && !future.isDerived() && !future.isComplete()) {
                 // Set before the waiter leaves, so that a grant always finds the waiter or this flag.
                 request.timedOut = true;
+                Optional.ofNullable(request.onExpiredWait).ifPresent(Runnable::run);
             }
         } finally {
             future.removeWaiter(Thread.currentThread());
@@ -46,7 +52,7 @@ final class FutureWait {
         // A completion that was stored while this thread was registered has been left to it, so each branch passes it
         // on.
         if (interrupted && interruptible) {
-            boolean withdrawn = withdraw();
+            boolean withdrawn = withdraw(future);
             request.submitCompletion();
             if (withdrawn || !future.isComplete()) {
                 throw new InterruptedException();
@@ -98,7 +104,7 @@ final class FutureWait {
     /** Runs the completions that their executors need not or cannot run; returns whether any is left queued. */
     private boolean advance() {
         boolean queued = false;
-        for (Request each : awaitedRequests()) {
+        for (Request each : requestsBehind(future, input -> {})) {
             StageExecutor executor = each.executor;
             if (executor == null || !each.hasCompletion()) {
                 continue;
@@ -118,29 +124,36 @@ final class FutureWait {
         return queued;
     }
 
-    /** Cancels the withdrawable requests; returns whether there was one. */
-    private boolean withdraw() {
+    /** Cancels the withdrawable requests behind a future, also those that its stages make later; true if any exists. */
+    static boolean withdraw(ZabFuture<?> future) {
         boolean withdrawn = false;
-        for (Request each : awaitedRequests()) {
+        for (Request each : requestsBehind(future, input -> input.withdrawn = true)) {
             withdrawn |= each.withdrawable && each.future.cancel(false);
         }
         return withdrawn;
     }
 
-    /** Returns the future's own request and, for a derived future, the others that its stages wait for. */
-    private List<Request> awaitedRequests() {
+    /** Returns the requests that a future depends on. The visitor sees each input before its future is read. */
+    private static Collection<Request> requestsBehind(ZabFuture<?> future, Consumer<LinkingFuture.Input> visitor) {
         if (!future.isDerived()) {
-            return List.of(request);
+            return List.of(future.request());
         }
-        List<Request> found = new ArrayList<>(List.of(request));
-        Set<Request> seen = new HashSet<>(found);
-        for (int i = 0; i < found.size(); i++) {
-            for (ZabFuture<?> input : found.get(i).incompleteInputs()) {
-                if (seen.add(input.request())) {
-                    found.add(input.request());
-                }
+        Set<Request> requests = new LinkedHashSet<>();
+        Set<ZabFuture<?>> seen = new HashSet<>();
+        Deque<ZabFuture<?>> open = new ArrayDeque<>(List.of(future));
+        while (!open.isEmpty()) {
+            ZabFuture<?> each = open.remove();
+            if (each.isComplete() || !seen.add(each)) {
+                continue;
+            }
+            requests.add(each.request());
+            Optional.ofNullable(each.derivedParent()).ifPresent(open::add);
+            LinkingFuture.Input input = each.input();
+            if (input != null) {
+                visitor.accept(input);
+                Optional.ofNullable(input.future).ifPresent(open::add);
             }
         }
-        return found;
+        return requests;
     }
 }

@@ -1,18 +1,15 @@
 package io.zab.concurrent;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that a request's future shares with the futures derived from it: the completion that has not run yet, and
- * the other futures that their stages wait for. Thread-safe.
+ * The state that a request's future shares with the futures derived from it: above all, the completion that has not run
+ * yet. Thread-safe.
  */
 final class Request {
     private static final AtomicReferenceFieldUpdater<Request, Runnable> COMPLETION =
             AtomicReferenceFieldUpdater.newUpdater(Request.class, Runnable.class, "completion");
-    private static final int PRUNE_MIN = 8;
 
     final ZabFuture<?> future;
 
@@ -25,13 +22,11 @@ final class Request {
     /** Set when a timed wait for a withdrawable request has expired, so its caller may never return. */
     volatile boolean timedOut;
 
+    volatile @Nullable Runnable onExpiredWait;
+
     private volatile @Nullable Runnable completion;
     private volatile boolean submitted;
     private volatile boolean decided;
-
-    // Guarded by this.
-    private @Nullable List<ZabFuture<?>> inputs;
-    private int pruneAt = PRUNE_MIN;
 
     Request(ZabFuture<?> future, @Nullable StageExecutor executor, boolean withdrawable) {
         this.future = future;
@@ -81,21 +76,5 @@ final class Request {
             submitted = true;
             executor.execute(this::runCompletion);
         }
-    }
-
-    synchronized void addInput(ZabFuture<?> input) {
-        if (inputs == null) {
-            inputs = new ArrayList<>(2);
-        } else if (inputs.size() >= pruneAt) {
-            inputs.removeIf(ZabFuture::isComplete);
-            pruneAt = Math.max(PRUNE_MIN, 2 * inputs.size());
-        }
-        inputs.add(input);
-    }
-
-    synchronized List<ZabFuture<?>> incompleteInputs() {
-        return inputs == null
-                ? List.of()
-                : inputs.stream().filter(input -> !input.isComplete()).toList();
     }
 }

@@ -3,6 +3,8 @@ package io.zab.concurrent;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Completes {@link ZabFuture}s, and so runs the application's dependent stages. Application code can block it, so it
@@ -15,6 +17,7 @@ public abstract class StageExecutor implements Executor {
     private static final long STALL_NANOS = 10 * PROBE_NANOS;
 
     private final AtomicLong progress = new AtomicLong();
+    private final ThreadLocal<@Nullable Boolean> onSpareThread = new ThreadLocal<>();
     private volatile long stalledAtProgress = -1;
 
     // Guarded by this.
@@ -67,9 +70,35 @@ public abstract class StageExecutor implements Executor {
         }
     }
 
-    /** Runs one completion on a new thread. Only waiting threads call this, which bounds the number of threads. */
+    /** Returns whether the calling thread runs stages in place of this executor. */
+    public final boolean isSpareThread() {
+        return onSpareThread.get() != null;
+    }
+
+    /** Waits until the future's stored completion has been taken, and runs it on this thread if the executor stalls. */
+    protected final void completeOnStall(ZabFuture<?> future) {
+        while (future.request().hasCompletion()) {
+            if (probeStall()) {
+                runAsSpare(future::runCompletion);
+            } else {
+                Thread.interrupted(); // An earlier stage may have set it, and parking would then return at once.
+                LockSupport.parkNanos(this, PROBE_NANOS);
+            }
+        }
+    }
+
+    private void runAsSpare(Runnable completion) {
+        onSpareThread.set(true);
+        try {
+            completion.run();
+        } finally {
+            onSpareThread.remove();
+        }
+    }
+
+    /** Runs one completion on a new thread, which ends with the future's stages. Only a waiting thread calls this. */
     final void executeOnSpareThread(Runnable completion) {
-        Thread spare = new Thread(completion, spareThreadName());
+        Thread spare = new Thread(() -> runAsSpare(completion), spareThreadName());
         spare.setDaemon(true);
         try {
             spare.start();

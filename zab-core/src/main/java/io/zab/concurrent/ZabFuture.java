@@ -1,17 +1,14 @@
 package io.zab.concurrent;
 
+import java.lang.ref.WeakReference;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,8 +22,11 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <T> the result type
  */
-public final class ZabFuture<T extends @Nullable Object> extends CompletableFuture<T> {
+public final class ZabFuture<T extends @Nullable Object> extends LinkingFuture<T> {
     private final Request request;
+    /** Null unless it was derived from another derived future. While that is incomplete, its own source keeps it alive. */
+    private final @Nullable WeakReference<ZabFuture<?>> parent;
+
     private volatile @Nullable Queue<Thread> waiters;
     private volatile @Nullable Runnable beforeStage;
     /** The number of stages that zab has added. Written under the request's monitor. */
@@ -43,10 +43,12 @@ public final class ZabFuture<T extends @Nullable Object> extends CompletableFutu
 
     private ZabFuture(@Nullable StageExecutor executor, boolean withdrawable) {
         this.request = new Request(this, executor, withdrawable);
+        this.parent = null;
     }
 
-    private ZabFuture(Request request) {
-        this.request = request;
+    private ZabFuture(ZabFuture<?> source) {
+        this.request = source.request;
+        this.parent = source.isDerived() && !source.isComplete() ? new WeakReference<>(source) : null;
     }
 
     /** Creates a future that is cancelled if a thread is interrupted while it waits for it or for a derived future. */
@@ -102,8 +104,10 @@ public final class ZabFuture<T extends @Nullable Object> extends CompletableFutu
     /**
      * Ends the time that {@link #decideIfWanted} has given the caller. Stages that were added meanwhile receive the
      * result. Without any, the executor fails the future and then runs the stored completion.
+     *
+     * @return whether the future fails
      */
-    public void expireUnlessWanted(Throwable failure) {
+    public boolean expireUnlessWanted(Throwable failure) {
         Runnable completion = isAbandoned() ? request.claimCompletion() : null;
         if (completion == null) {
             request.submitCompletion();
@@ -113,6 +117,7 @@ public final class ZabFuture<T extends @Nullable Object> extends CompletableFutu
                 completion.run();
             });
         }
+        return completion != null;
     }
 
     /** Runs the stored completion on this thread, unless another thread has claimed it. */
@@ -136,6 +141,11 @@ public final class ZabFuture<T extends @Nullable Object> extends CompletableFutu
         }
     }
 
+    /** Sets an action that a thread runs when its timed wait for this withdrawable future has expired. */
+    public void onExpiredWait(Runnable action) {
+        request.onExpiredWait = action;
+    }
+
     /** Sets an action that runs before a stage is added, also by another future that composes with this one. */
     public void beforeNextStage(Runnable action) {
         beforeStage = action;
@@ -151,8 +161,10 @@ public final class ZabFuture<T extends @Nullable Object> extends CompletableFutu
         return !hasApplicationStages();
     }
 
-    private boolean isAbandoned() {
-        return request.timedOut && !isComplete() && !hasApplicationStages();
+    /** Returns whether a timed wait has expired, and neither a thread nor a stage waits for the result now. */
+    public boolean isAbandoned() {
+        Queue<Thread> waiting = waiters;
+        return request.timedOut && !isComplete() && !hasApplicationStages() && (waiting == null || waiting.isEmpty());
     }
 
     // ---- Waiting
@@ -215,6 +227,11 @@ public final class ZabFuture<T extends @Nullable Object> extends CompletableFutu
         return request;
     }
 
+    @Nullable
+    ZabFuture<?> derivedParent() {
+        return parent == null ? null : parent.get();
+    }
+
     boolean isComplete() {
         return super.isDone();
     }
@@ -250,7 +267,7 @@ public final class ZabFuture<T extends @Nullable Object> extends CompletableFutu
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
         noteNewStage();
-        return new ZabFuture<>(request);
+        return new ZabFuture<>(this);
     }
 
     @Override
@@ -267,46 +284,5 @@ public final class ZabFuture<T extends @Nullable Object> extends CompletableFutu
         if (request.timedOut) {
             request.submitCompletion();
         }
-    }
-
-    /** Records that a stage also waits for {@code stage}, so that a waiting thread can see its outcome too. */
-    private <S extends CompletionStage<?>> S awaiting(S stage) {
-        if (stage instanceof ZabFuture<?> input && !input.isComplete()) {
-            request.addInput(input);
-        }
-        return stage;
-    }
-
-    private <A, U> Function<A, CompletionStage<U>> awaitingResultOf(
-            Function<? super A, ? extends CompletionStage<U>> function) {
-        Objects.requireNonNull(function, "function");
-        return value -> awaiting(function.apply(value));
-    }
-
-    @Override
-    public <U> CompletableFuture<U> thenCompose(Function<? super T, ? extends CompletionStage<U>> function) {
-        return super.thenCompose(this.<T, U>awaitingResultOf(function));
-    }
-
-    @Override
-    public <U> CompletableFuture<U> thenComposeAsync(Function<? super T, ? extends CompletionStage<U>> function) {
-        return super.thenComposeAsync(this.<T, U>awaitingResultOf(function));
-    }
-
-    @Override
-    public <U> CompletableFuture<U> thenComposeAsync(
-            Function<? super T, ? extends CompletionStage<U>> function, Executor executor) {
-        return super.thenComposeAsync(this.<T, U>awaitingResultOf(function), executor);
-    }
-
-    @Override
-    public CompletableFuture<T> exceptionallyCompose(Function<Throwable, ? extends CompletionStage<T>> function) {
-        return super.exceptionallyCompose(this.<Throwable, T>awaitingResultOf(function));
-    }
-
-    @Override
-    public <U, V> CompletableFuture<V> thenCombine(
-            CompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> function) {
-        return super.thenCombine(awaiting(other), function);
     }
 }

@@ -3,8 +3,6 @@ package io.zab.runtime;
 import io.zab.concurrent.StageExecutor;
 import io.zab.concurrent.ZabFuture;
 import java.util.Queue;
-import java.util.concurrent.CancellationException;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -34,7 +32,7 @@ final class CallbackStages extends StageExecutor {
 
     @Override
     protected boolean isOccupiedByCaller() {
-        return callbacks.isCurrent();
+        return callbacks.isCurrent() || isSpareThread();
     }
 
     @Override
@@ -43,8 +41,8 @@ final class CallbackStages extends StageExecutor {
     }
 
     /**
-     * Waits on another thread for a future whose request was made by the callback that is still running. That callback
-     * may wait for it in a way that zab cannot see, such as {@code allOf} or a latch. Waiting detects the stall.
+     * Watches a future whose request was made by the callback that is still running. That callback may wait for it in
+     * a way that zab cannot see, such as {@code allOf} or a latch. One spare thread then completes such futures in order.
      */
     void watch(ZabFuture<?> future) {
         watched.add(future);
@@ -55,11 +53,7 @@ final class CallbackStages extends StageExecutor {
 
     private void awaitWatched() {
         do {
-            try {
-                watched.remove().join();
-            } catch (CompletionException | CancellationException e) {
-                // The failure is the application's to handle.
-            }
+            completeOnStall(watched.remove());
         } while (watchedCount.decrementAndGet() > 0);
     }
 }

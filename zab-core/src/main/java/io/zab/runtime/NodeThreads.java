@@ -67,7 +67,9 @@ final class NodeThreads {
 
     /** Whether the current thread is running the state machine or a callback. */
     boolean isApplicationThread() {
-        return Thread.currentThread() == apply || callbacks.isCurrent();
+        return Thread.currentThread() == apply
+                || callbacks.isCurrent()
+                || callbacks.stages().isSpareThread();
     }
 
     /** Whether the current thread is the apply thread. */

@@ -109,11 +109,27 @@ class WaitingCallersTest {
                     .thenCompose(reached -> node.propose(PAYLOAD))
                     .join();
             CompletableFuture<Applied> third = node.propose(PAYLOAD);
-            CompletableFuture.allOf(third, node.readBarrier()).join();
+            CompletableFuture.allOf(third, node.readBarrier().thenCompose(reached -> node.readBarrier()))
+                    .join();
             return first.zxid().compareTo(second.zxid()) < 0
                     && second.zxid().compareTo(third.join().zxid()) < 0;
         });
         assertThat(ordered.get()).isTrue();
+    }
+
+    @Test
+    void requestsOfABlockedCallbackCompleteInOrder() throws Exception {
+        ZabNode node = startAll();
+        List<Integer> order = new CopyOnWriteArrayList<>();
+        CompletableFuture<Boolean> done = inCallback(
+                node,
+                () -> CompletableFuture.allOf(IntStream.range(0, 100)
+                                .mapToObj(i -> node.propose(PAYLOAD).thenRun(() -> order.add(i)))
+                                .toArray(CompletableFuture[]::new))
+                        .thenApply(none -> true)
+                        .join());
+        assertThat(done.get()).isTrue();
+        assertThat(order).hasSize(100).isSorted();
     }
 
     @Test

@@ -48,8 +48,8 @@ import java.util.Set;
  *
  * <p>A future's {@code get} and {@code join} never run other tasks and do not depend on that executor, so any thread
  * and any callback may wait. An interrupt in {@code get} withdraws an acquire, take or arrival. A {@code get(timeout)}
- * that expires leaves it pending; if the future is not used again within five seconds of the grant, the hold or
- * message is given back and the future is cancelled.
+ * that expires leaves it pending; if the future is not used again soon after the grant, the hold or message is given
+ * back and the future is cancelled.
  */
 public final class Coordination {
     private final Engine engine;

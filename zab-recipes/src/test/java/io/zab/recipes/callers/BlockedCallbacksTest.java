@@ -76,6 +76,7 @@ class BlockedCallbacksTest {
                             .as(Codec.strings())
                             .get(item)
                             .thenCompose(entry -> zab.counter("c").addAndGet(1))
+                            .runAfterBoth(zab.counter("d").get(), () -> {})
                             .join());
         } finally {
             single.shutdownNow();

@@ -71,9 +71,33 @@ class ExpiredGetTest {
     }
 
     @Test
+    void callerThatRetriesDoesNotQueueBehindItsExpiredRequests() {
+        Hold holder = cluster.await(cluster.zab(1).lock("a").acquire());
+        for (int i = 0; i < 20; i++) {
+            var unused = expireGet(cluster.zab(2).lock("a").acquire());
+        }
+        CompletableFuture<Hold> latest = cluster.zab(2).lock("a").acquire();
+        holder.close();
+        assertThat(cluster.advanceUntil(latest)).isLessThan(Duration.ofMillis(500));
+        assertThat(latest.join().isValid()).isTrue();
+    }
+
+    @Test
+    void callerThatPollsKeepsItsGrantWhileItsNodeMakesAnotherRequest() {
+        Hold holder = cluster.await(cluster.zab(1).lock("a").acquire());
+        CompletableFuture<Hold> polled =
+                expireGet(expireGet(cluster.zab(2).lock("a").acquire()));
+        CompletableFuture<Hold> other = cluster.zab(2).lock("a").acquire();
+        holder.close();
+        cluster.advance(Duration.ofSeconds(4));
+        assertThat(polled.getNow(null).isValid()).isTrue();
+        assertThat(other).isNotDone();
+    }
+
+    @Test
     void uncollectedMessageReturnsWithoutLosingAnAttempt() {
         WorkQueue<String> queue = cluster.zab(1).queue("q", Codec.strings(), QueueOptions.defaults());
-        var unused = expireGet(queue.take(LONG, LONG));
+        var unused = expireGet(queue.take(Duration.ofSeconds(1), LONG));
         cluster.await(queue.offer("m"));
         assertThat(cluster.await(queue.take(LONG, LONG))).map(Delivery::attempt).hasValue(1);
     }

@@ -56,6 +56,20 @@ class InterruptedWaitTest {
     }
 
     @Test
+    void interruptWithdrawsARequestThatAStageMakesLaterButNotThatOfAnotherStage() throws Exception {
+        Hold holder = zab.lock("a").acquireBlocking();
+        CompletableFuture<Void> gate = holder.lost();
+        CompletableFuture<Hold> abandoned =
+                gate.thenCompose(any -> zab.lock("a").acquire());
+        CompletableFuture<Hold> sibling = gate.thenCompose(any -> zab.lock("b").acquire());
+        interrupt(abandoned::get);
+        gate.complete(null);
+        holder.close();
+        assertThat(zab.lock("a").tryAcquireBlocking(Duration.ZERO)).isPresent();
+        assertThat(sibling.get().isValid()).isTrue();
+    }
+
+    @Test
     void interruptedTakeSwallowsNoMessage() throws Exception {
         WorkQueue<String> queue = zab.queue("q", Codec.strings());
         queue.offer("opens the session").get();

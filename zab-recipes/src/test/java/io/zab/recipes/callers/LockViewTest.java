@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code asLock()} against the contract of {@link Lock}. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@SuppressWarnings("LockNotBeforeTry") // The tests call lock and unlock for their own sake.
 class LockViewTest {
     @Test
     void lockIsFreeOnEveryNodeOnceUnlockHasReturned() throws Exception {
@@ -98,6 +99,21 @@ class LockViewTest {
             assertThat(lock.tryLock(30, SECONDS))
                     .as("the attempt was withdrawn")
                     .isTrue();
+        }
+    }
+
+    @Test
+    void lockIsUnavailableWhileTheNodeIsOverloaded() throws Exception {
+        try (TestCluster<Coordination> cluster =
+                Callers.cluster(3, Callers.LONG_LEASE, builder -> builder.outstandingMax(1, 64 << 20))) {
+            Lock lock = cluster.get(1).lock("a").asLock();
+            lock.lock();
+            lock.unlock();
+            cluster.isolate(1);
+            assertThat(cluster.node(1).readBarrier(Callers.LONG)).isNotDone();
+            assertThat(lock.tryLock(300, MILLISECONDS)).isFalse();
+            cluster.heal();
+            assertThat(lock.tryLock(30, SECONDS)).isTrue();
         }
     }
 

@@ -65,10 +65,11 @@ class WaitForRoomTest {
             cluster.isolate(1);
             IntStream.range(0, 8)
                     .forEach(i -> assertThat(zab.counter("c").addAndGet(1)).isNotDone());
-            var blocked = Callers.startBlocked(cluster, () -> zab.counter("c").addAndGet(1));
+            var blocked = Callers.startBlocked(
+                    cluster, () -> zab.counter("c").addAndGet(1).join());
             assertThat(zab.config().getLocal("k").get()).isEmpty();
             blocked.thread().interrupt();
-            assertThatThrownBy(blocked.result().get()::get).hasCauseInstanceOf(OverloadedException.class);
+            assertThatThrownBy(blocked.result()::get).hasRootCauseInstanceOf(OverloadedException.class);
         }
     }
 

@@ -156,7 +156,7 @@ class LockTest {
     void lockViewIsReentrantAndOwnedByAThread() throws Exception {
         Lock lock = cluster.get(1).lock("view").asLock();
         Lock sameName = cluster.get(1).lock("view").asLock();
-        lock.lock();
+        assertThat(lock.tryLock(1, TimeUnit.MINUTES)).isTrue();
         assertThat(sameName.tryLock()).isTrue();
         assertThatThrownBy(() -> CompletableFuture.runAsync(lock::unlock, task -> new Thread(task).start())
                         .get())

@@ -37,7 +37,7 @@ public final class BarrierHandle implements Barrier {
         private boolean leaving;
 
         Arrival(long waitNanos) {
-            super(BarrierHandle.this.client, waitNanos);
+            super(BarrierHandle.this.client, BarrierHandle.this.name, waitNanos);
         }
 
         @Override

@@ -52,11 +52,6 @@ public final class Claims {
         }
     }
 
-    /** Returns whether a claim or task is waiting for a session or for room. */
-    public boolean hasUnsent() {
-        return !unsent.isEmpty();
-    }
-
     /** Returns this process's claim with that id; null if it has none. */
     public @Nullable Claim find(ClaimId id) {
         return sent.get(id);

@@ -45,6 +45,7 @@ public final class Client {
     private final SessionKeeper session = new SessionKeeper(this);
     private final Claims claims = new Claims(this);
     private final Outbox outbox = new Outbox(this);
+    private final ExpiredWaits expiredWaits = new ExpiredWaits(this);
     private final LeaderDuties leader = new LeaderDuties(this);
     private final List<Observer> observers = new ArrayList<>();
     private final AtomicInteger operations = new AtomicInteger();
@@ -302,6 +303,10 @@ public final class Client {
 
     public Outbox outbox() {
         return outbox;
+    }
+
+    ExpiredWaits expiredWaits() {
+        return expiredWaits;
     }
 
     public boolean isLeading() {

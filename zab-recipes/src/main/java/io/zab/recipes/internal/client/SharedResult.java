@@ -32,12 +32,12 @@ public final class SharedResult<T extends @Nullable Object> {
             if (future == null || future.isDone()) {
                 return true;
             }
-            if (retained != null && !future.hasApplicationStages()) {
+            if (retained != null) {
                 retained = null;
                 future.beforeNextStage(() -> retained = get());
-                if (future.hasApplicationStages()) {
-                    retained = future;
-                }
+            }
+            if (future.hasApplicationStages()) {
+                retained = future;
             }
             return false;
         }

@@ -23,28 +23,29 @@ public abstract class Wait<T> extends Claim {
      */
     public static final long FIRST_ANSWER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How long a grant is kept for a caller whose {@code get(timeout)} expired before the grant. */
-    private static final long UNCOLLECTED_SECONDS = 5;
-
     protected final ZabFuture<T> future;
+    final String name;
     private final long waitNanos;
     private final boolean prompt;
     private long startedAt;
     private Scheduler.@Nullable Alarm alarm;
     private boolean overdue;
     private volatile boolean decided;
+    private volatile boolean getHasExpired;
+    private volatile boolean ended;
 
     /** @param waitNanos zero or less for a single attempt, or {@link #FOREVER} */
-    protected Wait(Client client, long waitNanos) {
-        this(client, waitNanos, false);
+    protected Wait(Client client, String name, long waitNanos) {
+        this(client, name, waitNanos, false);
     }
 
     /** @param prompt whether a single attempt gives up after {@link #FIRST_ANSWER_NANOS} too */
-    protected Wait(Client client, long waitNanos, boolean prompt) {
+    protected Wait(Client client, String name, long waitNanos, boolean prompt) {
         super(client);
         this.future = ZabFuture.withdrawable(client.port().stageExecutor());
         this.waitNanos = waitNanos;
         this.prompt = prompt;
+        this.name = name;
     }
 
     /** Submits the claim. The caller need not hold the monitor. */
@@ -54,8 +55,15 @@ public abstract class Wait<T> extends Claim {
         if (overloaded != null) {
             return ZabFuture.failed(overloaded);
         }
+        future.onExpiredWait(this::onExpiredGet);
         future.onCompletion(() -> {
             client.uncountOperation();
+            ended = true;
+            if (getHasExpired) {
+                synchronized (client) {
+                    client.expiredWaits().remove(this);
+                }
+            }
             if (!decided) {
                 abandon();
             }
@@ -64,6 +72,7 @@ public abstract class Wait<T> extends Claim {
         });
         synchronized (client) {
             startedAt = client.scheduler().now();
+            client.expiredWaits().onRequest(name);
             submit();
         }
         return future;
@@ -166,13 +175,47 @@ public abstract class Wait<T> extends Claim {
     /** Has the caller receive a grant. The action must give the grant back if the future is complete already. */
     protected final void deliverGrant(Runnable completion) {
         if (!future.decideIfWanted(completion)) {
-            client.scheduler()
-                    .after(
-                            TimeUnit.SECONDS.toNanos(UNCOLLECTED_SECONDS),
-                            () -> future.expireUnlessWanted(new CancellationException(
-                                    "The request was withdrawn: get(timeout) had expired, and the future was not used within "
-                                            + UNCOLLECTED_SECONDS + " s of the grant. Make a new request")));
+            client.expiredWaits().onUncollectedGrant(this);
         }
+    }
+
+    /** Returns how long a grant stays usable if its caller does not collect it. */
+    protected long keepGrantNanosMax() {
+        return Long.MAX_VALUE;
+    }
+
+    private void onExpiredGet() {
+        synchronized (client) {
+            if (getHasExpired) {
+                client.expiredWaits().remove(this);
+                return;
+            }
+            getHasExpired = true;
+            if (!ended) {
+                client.expiredWaits().add(this);
+            }
+        }
+    }
+
+    final boolean isDecided() {
+        return decided;
+    }
+
+    /** Gives an uncollected grant back; returns false if the caller has returned for it. */
+    final boolean expireGrant() {
+        return future.expireUnlessWanted(abandoned());
+    }
+
+    final void withdrawIfAbandoned() {
+        if (!decided && future.isAbandoned()) {
+            client.claims().withdraw(this, Outbox.Waiter.NONE);
+            fail(abandoned());
+        }
+    }
+
+    private static CancellationException abandoned() {
+        return new CancellationException(
+                "The request was withdrawn, because get(timeout) had expired and the future was not used again in time. Make a new request");
     }
 
     /** Returns the exception for a grant whose session was lost before the caller received the grant. */

@@ -34,6 +34,8 @@ public final class ConfigHandle implements ConfigStore {
     private final ConfigState store;
     private final Watches watches;
     private final Registrations registrations;
+    /** Later ephemeral writes must not overtake these. Guarded by the client's monitor. */
+    private int commitsAwaitingSession;
 
     public ConfigHandle(Client client, ConfigState store) {
         this.client = client;
@@ -115,12 +117,20 @@ public final class ConfigHandle implements ConfigStore {
         LongFunction<byte[]> record = session -> store.encode(new ConfigCommand.Commit(session, operations));
         Lease lease;
         synchronized (client) {
-            lease = client.claims().hasUnsent() ? null : client.session().usableLease();
+            lease = commitsAwaitingSession > 0 ? null : client.session().usableLease();
             if (lease == null) {
+                commitsAwaitingSession++;
                 SessionTask.run(
                         client,
-                        session -> client.tryPropose(record.apply(session), completion),
-                        failure -> completion.complete(null, failure));
+                        session -> {
+                            boolean proposed = client.tryPropose(record.apply(session), completion);
+                            commitsAwaitingSession -= proposed ? 1 : 0;
+                            return proposed;
+                        },
+                        failure -> {
+                            commitsAwaitingSession--;
+                            completion.complete(null, failure);
+                        });
                 return;
             }
         }

@@ -75,7 +75,7 @@ public final class LockRequests implements FencedSemaphore {
         private @Nullable SessionHold hold;
 
         Request(int permits, long waitNanos, boolean prompt, Function<Optional<Hold>, T> result) {
-            super(LockRequests.this.client, waitNanos, prompt);
+            super(LockRequests.this.client, LockRequests.this.name, waitNanos, prompt);
             this.permits = permits;
             this.result = result;
         }

@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.lock;
 
 import io.zab.DeadlinePassedException;
+import io.zab.OverloadedException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.SessionLostException;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ThreadOwnedLock implements Lock {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final long OVERLOAD_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** The holds of one node's threads. An entry exists only while its thread owns the lock. */
     public static final class Owners {
@@ -96,7 +98,7 @@ public final class ThreadOwnedLock implements Lock {
         return acquire(waitNanos, left -> BlockingCalls.call(() -> requests.requestPromptly(weight, left)));
     }
 
-    /** To a caller of {@link Lock}, an outage only means that the lock is not available, so the wait continues. */
+    /** To a caller of {@link Lock}, an outage or overload only means that the lock is not available, so the wait continues. */
     private <E extends Exception> boolean acquire(long waitNanos, Attempt<E> attempt) throws E {
         Ownership ownership = owners.all.get(owner());
         if (ownership != null) {
@@ -111,10 +113,19 @@ public final class ThreadOwnedLock implements Lock {
                 return hold.isPresent();
             } catch (SessionLostException | DeadlinePassedException e) {
                 LOG.warn("A thread could not get {} yet: {}", this, e.getMessage());
+            } catch (OverloadedException e) {
+                pause(Math.min(left, OVERLOAD_PAUSE_NANOS));
             }
             left = waitNanos == Wait.FOREVER ? waitNanos : waitNanos - (System.nanoTime() - start);
         } while (left > 0);
         return false;
+    }
+
+    private static void pause(long nanos) {
+        Waiting.uninterruptibly(System.nanoTime() + Math.max(0, nanos), left -> {
+            TimeUnit.NANOSECONDS.sleep(left);
+            return true;
+        });
     }
 
     private boolean reenter(Ownership ownership, long waitNanos) {

@@ -119,7 +119,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         private final long leaseNanos;
 
         Take(long leaseNanos, long waitNanos) {
-            super(QueueHandle.this.client, waitNanos);
+            super(QueueHandle.this.client, QueueHandle.this.name, waitNanos);
             this.leaseNanos = leaseNanos;
         }
 
@@ -170,6 +170,12 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                 return;
             }
             giveBack(claim);
+        }
+
+        /** If the lease expired meanwhile, the message would lose an attempt. */
+        @Override
+        protected long keepGrantNanosMax() {
+            return leaseNanos / 2;
         }
 
         private void giveBack(ClaimId claim) {
