@@ -1,0 +1,5 @@
+/** A runnable example of a leader election. */
+@NullMarked
+package io.zab.examples.election;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** A runnable example of a work queue. */
+@NullMarked
+package io.zab.examples.queue;
+
+import org.jspecify.annotations.NullMarked;
