@@ -23,12 +23,12 @@ final class GuardedMachine<M extends StateMachine> implements Application {
                     + " static fields, and state that the snapshot omits";
 
     /** Small enough that every run replaces the shadow, large enough that the state changes in between. */
-    private static final int FRESH_TWIN_EVERY = 7;
+    private static final int FRESH_SHADOW_EVERY = 7;
 
     private final MachineWorkload<M> workload;
     private final PeerId peer;
     private final M machine;
-    private M twin;
+    private M shadow;
     private Zxid at = Zxid.NONE;
     private int applied;
 
@@ -36,7 +36,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
         this.workload = workload;
         this.peer = peer;
         this.machine = workload.fresh();
-        this.twin = workload.fresh();
+        this.shadow = workload.fresh();
     }
 
     M machine() {
@@ -49,7 +49,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
     }
 
     /** Copies the transaction so that each reader has its own buffer position. */
-    static Transaction own(Transaction transaction) {
+    static Transaction copyOf(Transaction transaction) {
         return new Transaction(
                 transaction.zxid(),
                 transaction.proposer(),
@@ -68,16 +68,16 @@ final class GuardedMachine<M extends StateMachine> implements Application {
                 payload.slice(Long.BYTES, payload.remaining() - Long.BYTES));
         workload.applied(theirs);
         byte[] result = apply(machine, theirs);
-        byte[] other = apply(twin, theirs);
+        byte[] other = apply(shadow, theirs);
         at = transaction.zxid();
         if (!Arrays.equals(result, other)) {
-            throw undetermined(
+            throw nondeterminism(
                     "twin",
                     "apply of " + at + " returned " + Arrays.toString(result) + " on one instance and "
                             + Arrays.toString(other) + " on another with the same history");
         }
-        if (++applied % FRESH_TWIN_EVERY == 0) {
-            freshTwin(snapshotOf(machine));
+        if (++applied % FRESH_SHADOW_EVERY == 0) {
+            freshShadow(snapshotOf(machine));
         }
         workload.check(peer, machine, at);
         return result;
@@ -87,7 +87,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
     private byte[] apply(M to, Transaction transaction) {
         byte[] result;
         try {
-            result = to.apply(own(transaction));
+            result = to.apply(copyOf(transaction));
         } catch (RuntimeException | Error e) {
             throw MachineWorkload.thrown(where() + " apply of " + transaction.zxid(), e);
         }
@@ -100,12 +100,12 @@ final class GuardedMachine<M extends StateMachine> implements Application {
         return result;
     }
 
-    private void freshTwin(byte[] snapshot) {
-        twin = workload.fresh();
-        restore(twin, snapshot);
-        byte[] again = snapshotOf(twin);
+    private void freshShadow(byte[] snapshot) {
+        shadow = workload.fresh();
+        restore(shadow, snapshot);
+        byte[] again = snapshotOf(shadow);
         if (workload.snapshotsAreDigests() && !Arrays.equals(snapshot, again)) {
-            throw undetermined(
+            throw nondeterminism(
                     "snapshot",
                     "an instance restored from the snapshot at " + at + " writes a different snapshot: "
                             + Bytes.difference(snapshot, again));
@@ -116,9 +116,9 @@ final class GuardedMachine<M extends StateMachine> implements Application {
     public long digest(Zxid now) {
         at = now;
         byte[] state = workload.digest(machine);
-        byte[] other = workload.digest(twin);
+        byte[] other = workload.digest(shadow);
         if (!Arrays.equals(state, other)) {
-            throw undetermined(
+            throw nondeterminism(
                     "twin",
                     "at " + at + " two instances with the same history have different states: "
                             + Bytes.difference(state, other));
@@ -130,10 +130,10 @@ final class GuardedMachine<M extends StateMachine> implements Application {
     @Override
     public Snapshot snapshot() {
         byte[] now = snapshotOf(machine);
-        Snapshot view = MachineWorkload.asked("snapshot()", machine::snapshot);
+        Snapshot view = MachineWorkload.callApplication("snapshot()", machine::snapshot);
         Zxid taken = at;
         return out -> {
-            byte[] later = MachineWorkload.asked("writeTo of a snapshot", () -> Bytes.written(view));
+            byte[] later = MachineWorkload.callApplication("writeTo of a snapshot", () -> Bytes.written(view));
             if (!isSame(now, later)) {
                 throw new Violation(
                         "StateMachine",
@@ -160,16 +160,16 @@ final class GuardedMachine<M extends StateMachine> implements Application {
     }
 
     private static byte[] snapshotOf(StateMachine machine) {
-        return MachineWorkload.asked("snapshot()", () -> Bytes.ofSnapshot(machine));
+        return MachineWorkload.callApplication("snapshot()", () -> Bytes.ofSnapshot(machine));
     }
 
     @Override
     public void restore(DataInputStream in) throws IOException {
         byte[] snapshot = in.readAllBytes();
         restore(machine, snapshot);
-        freshTwin(snapshot);
-        if (!Arrays.equals(workload.digest(machine), workload.digest(twin))) {
-            throw undetermined(
+        freshShadow(snapshot);
+        if (!Arrays.equals(workload.digest(machine), workload.digest(shadow))) {
+            throw nondeterminism(
                     "restore",
                     "a used and a fresh instance differ after restoring the same snapshot: restore() must"
                             + " replace the whole state");
@@ -190,7 +190,7 @@ final class GuardedMachine<M extends StateMachine> implements Application {
         return "peer " + peer + ":";
     }
 
-    private Violation undetermined(String how, String what) {
+    private Violation nondeterminism(String how, String what) {
         return new Violation("Determinism", how, where() + " " + what + ". " + ADVICE);
     }
 }

@@ -76,7 +76,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
 
     @Override
     public byte[] request(RandomGenerator random, int bytesMax) {
-        byte[] request = some("requests(...)", () -> requests.apply(random));
+        byte[] request = callNonNull("requests(...)", () -> requests.apply(random));
         if (request.length > payloadBytesMax) {
             throw new Violation(
                     "Requests",
@@ -88,7 +88,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
     }
 
     /** Calls application code and attributes any exception to the application rather than the library. */
-    static <T> T asked(String what, Supplier<T> call) {
+    static <T> T callApplication(String what, Supplier<T> call) {
         try {
             return call.get();
         } catch (Violation e) {
@@ -98,10 +98,10 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         }
     }
 
-    /** Like {@link #asked}, but also rejects a null result. */
+    /** Like {@link #callApplication}, but also rejects a null result. */
     @SuppressWarnings("ConstantConditions") // application code may return null
-    private static <T> T some(String what, Supplier<T> call) {
-        T answer = asked(what, call);
+    private static <T> T callNonNull(String what, Supplier<T> call) {
+        T answer = callApplication(what, call);
         if (answer == null) {
             throw new Violation("StateMachine", "null", what + " returned null");
         }
@@ -117,11 +117,11 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
     // ---- Used by GuardedMachine
 
     M fresh() {
-        return some("stateMachine(...)", fresh::get);
+        return callNonNull("stateMachine(...)", fresh::get);
     }
 
     byte[] digest(M machine) {
-        return some(snapshotsAreDigests ? "snapshot()" : "digest(...)", () -> digest.apply(machine));
+        return callNonNull(snapshotsAreDigests ? "snapshot()" : "digest(...)", () -> digest.apply(machine));
     }
 
     /** Whether states are compared by snapshot bytes, in which case a restored instance must write identical bytes. */
@@ -131,11 +131,11 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
 
     void check(PeerId peer, M machine, Zxid after) {
         for (Consumer<? super M> check : each) {
-            carryOut(() -> check.accept(machine), "peer " + peer + " after " + after);
+            runCheck(() -> check.accept(machine), "peer " + peer + " after " + after);
         }
     }
 
-    private static void carryOut(Runnable check, String where) {
+    private static void runCheck(Runnable check, String where) {
         try {
             check.run();
         } catch (RuntimeException | Error e) {
@@ -189,7 +189,7 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
         List<M> rested = new ArrayList<>();
         machines.values().forEach(each -> rested.add(each.machine()));
         for (Consumer<? super List<M>> check : atEnd) {
-            carryOut(() -> check.accept(rested), "at the end of the run");
+            runCheck(() -> check.accept(rested), "at the end of the run");
         }
     }
 
@@ -199,8 +199,8 @@ final class MachineWorkload<M extends StateMachine> implements Workload {
      */
     private void applyOnceMore(Zxid last) {
         M again = fresh();
-        history.forEach(transaction ->
-                asked("apply, during the replay after the run,", () -> again.apply(GuardedMachine.own(transaction))));
+        history.forEach(transaction -> callApplication(
+                "apply, during the replay after the run,", () -> again.apply(GuardedMachine.copyOf(transaction))));
         byte[] state = digest(again);
         machines.forEach((peer, machine) -> {
             byte[] theirs = digest(machine.machine());

@@ -71,7 +71,7 @@ public final class Simulate {
     private double minutes;
     private Worlds worlds = Worlds.OWN;
     private String worldsOption = "";
-    private boolean mishandled;
+    private boolean operatorErrors;
     private boolean trace;
     private boolean hashes;
     private Lengths lengths = new Lengths(Plan.STEPS, Plan.STEPS);
@@ -118,14 +118,14 @@ public final class Simulate {
             plan = plan.seed(1);
             to = 100;
         }
-        if (mishandled) {
-            return mishandle();
+        if (operatorErrors) {
+            return runOperatorErrors();
         }
         if (plan.seed() == to) {
             plan = lengths.of(plan);
-            return one();
+            return runOne();
         }
-        return many();
+        return runMany();
     }
 
     private void parse(String arg) {
@@ -148,7 +148,7 @@ public final class Simulate {
             case "--beyond-budget" -> choose(Worlds.BEYOND_BUDGET, name);
             case "--default-timeouts" -> choose(Worlds.DEFAULT_TIMEOUTS, name);
             case "--membership" -> choose(Worlds.MEMBERSHIP, name);
-            case "--mishandled" -> mishandled = true;
+            case "--mishandled" -> operatorErrors = true;
             case "--trace" -> trace = true;
             case "--hashes" -> hashes = true;
             case "--marks" -> marks = true;
@@ -178,7 +178,7 @@ public final class Simulate {
         worldsOption = " " + option;
     }
 
-    private int mishandle() {
+    private int runOperatorErrors() {
         long began = System.nanoTime();
         long runs = 0;
         long failed = 0;
@@ -202,7 +202,7 @@ public final class Simulate {
         return failed == 0 ? 0 : 1;
     }
 
-    private int one() {
+    private int runOne() {
         Simulation simulation = worlds.make(plan, trace ? out : null, 1024);
         Failure failure = Failure.of(simulation, plan);
         if (failure != null) {
@@ -214,7 +214,7 @@ public final class Simulate {
         }
         out.printf(
                 "seed %d: %d steps, trace hash %016x%n%s",
-                plan.seed(), simulation.steps(), simulation.traceHash(), simulation.story(0));
+                plan.seed(), simulation.steps(), simulation.traceHash(), simulation.trace(0));
         return 0;
     }
 
@@ -222,7 +222,7 @@ public final class Simulate {
         if (shrinking != null) {
             out.print(Shrinker.shrink(worlds, failure, shrinking).told(worlds, this::replayHere));
         } else {
-            out.print(simulation.story(count) + failure.message() + " at event " + failure.events() + "\nreplay with: "
+            out.print(simulation.trace(count) + failure.message() + " at event " + failure.events() + "\nreplay with: "
                     + replayHere(failure.exactly()) + "\n");
         }
     }
@@ -252,7 +252,7 @@ public final class Simulate {
                 + "$(find ~/.m2 -name 'slf4j-api-2*.jar' | head -1)\" " + Simulate.class.getName() + " " + plan.words();
     }
 
-    private int many() throws InterruptedException {
+    private int runMany() throws InterruptedException {
         Coverage coverage = new Coverage();
         HealTimes healTimes = new HealTimes();
         int[] reported = {0};

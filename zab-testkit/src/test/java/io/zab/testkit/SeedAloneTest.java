@@ -54,7 +54,7 @@ class SeedAloneTest {
     /** Sources of nondeterminism, each with patterns that match the full name of a call target. */
     enum Ban {
         CLOCK("System.(nanoTime|currentTimeMillis)", "java.time.\\w+.now", "java.time.Clock", "java.util.Date"),
-        CHANCE(
+        RANDOMNESS(
                 "Math.random",
                 "Random.<init>\\(\\)",
                 "ThreadLocalRandom",

@@ -87,7 +87,7 @@ class SimulationTest {
 
     @Test
     void detectsSnapshotThatOmitsState() {
-        class Forgetful extends Sum {
+        class PartialSnapshot extends Sum {
             @Override
             public Snapshot snapshot() {
                 long sumNow = sum;
@@ -100,7 +100,7 @@ class SimulationTest {
                 return new byte[] {(byte) count};
             }
         }
-        assertThat(failure(Forgetful::new).broken())
+        assertThat(failure(PartialSnapshot::new).broken())
                 .startsWith("Determinism (twin)")
                 .contains("on one instance and");
     }
@@ -231,7 +231,7 @@ class SimulationTest {
     /** With the small chunks that zab's own runs use, the transfer would exceed the liveness time limit. */
     @Test
     void largeSnapshotTransfersInTime() {
-        byte[] ballast = new byte[1 << 20];
+        byte[] paddingBytes = new byte[1 << 20];
         class Large extends Sum {
             @Override
             public Snapshot snapshot() {
@@ -239,14 +239,14 @@ class SimulationTest {
                 long countNow = count;
                 return out -> {
                     write(out, sumNow, countNow);
-                    out.write(ballast);
+                    out.write(paddingBytes);
                 };
             }
 
             @Override
             public void restore(DataInputStream in) throws IOException {
                 super.restore(in);
-                in.skipNBytes(ballast.length);
+                in.skipNBytes(paddingBytes.length);
             }
         }
         sum(Large::new)

@@ -140,7 +140,7 @@ public final class RecipeCampaign {
             return;
         }
         if (failuresToPrint-- > 0) {
-            out.println(simulation.story(lines));
+            out.println(simulation.trace(lines));
             if (failure.thrown().getCause() != null && lines > 0) {
                 failure.thrown().getCause().printStackTrace(out);
             }

@@ -22,17 +22,17 @@ import org.jspecify.annotations.Nullable;
 public final class Mishandled {
     private static final int ROUNDS = 1000;
     /** Most runs inject no errors for this many rounds, because a cluster that never bootstraps tests little. */
-    private static final int FORMING_ROUNDS = 120;
+    private static final int BOOTSTRAP_ROUNDS = 120;
     /** Ten follower timeouts. */
-    private static final int CALM_ROUNDS = 500;
+    private static final int QUIET_ROUNDS = 500;
     /** The number of quiet periods that may still see a new epoch. */
-    private static final int CALMS_MAX = 12;
+    private static final int QUIET_PERIODS_MAX = 12;
 
     /**
      * An operator error or fault. It has a maximum rate per 1,000 rounds, and is enabled in one of {@code seeds} seeds
      * (by default two).
      */
-    enum Deed {
+    enum FaultKind {
         CRASH(20),
         PUT_BACK(30),
         PUT_ALL_BACK(8),
@@ -55,15 +55,15 @@ public final class Mishandled {
         LYING_DRIVE(40, 8),
         OTHER_PEER_LIST(20, 8);
 
-        final int most;
+        final int countMax;
         final int seeds;
 
-        Deed(int most) {
-            this(most, 2);
+        FaultKind(int countMax) {
+            this(countMax, 2);
         }
 
-        Deed(int most, int seeds) {
-            this.most = most;
+        FaultKind(int countMax, int seeds) {
+            this.countMax = countMax;
             this.seeds = seeds;
         }
 
@@ -75,9 +75,9 @@ public final class Mishandled {
 
     private final SplittableRandom random;
     private final RunTrace runTrace;
-    private final Rounds rounds;
+    private final RoundCluster rounds;
     private final int size;
-    private final Map<Deed, Integer> permille = new EnumMap<>(Deed.class);
+    private final Map<FaultKind, Integer> permille = new EnumMap<>(FaultKind.class);
     /** Two machines can connect if their bit masks overlap. */
     private final Map<StoredPeer, Integer> sides = new LinkedHashMap<>();
     /** A missing link is established in one of this many rounds. */
@@ -91,7 +91,7 @@ public final class Mishandled {
     public Mishandled(long seed, @Nullable PrintStream trace) {
         random = Randoms.of(seed, "mishandled");
         runTrace = new RunTrace(trace);
-        rounds = new Rounds(runTrace);
+        rounds = new RoundCluster(runTrace);
         size = random.nextBoolean() ? 5 : 3;
         dialling = 1 + random.nextInt(random.nextBoolean() ? 2 : 12);
 
@@ -100,9 +100,9 @@ public final class Mishandled {
         }
         rounds.add(1 + random.nextInt(size), random.split());
 
-        for (Deed deed : Deed.values()) {
-            if (random.nextInt(deed.seeds) == 0) {
-                permille.put(deed, 1 + random.nextInt(1 + random.nextInt(deed.most)));
+        for (FaultKind fault : FaultKind.values()) {
+            if (random.nextInt(fault.seeds) == 0) {
+                permille.put(fault, 1 + random.nextInt(1 + random.nextInt(fault.countMax)));
             }
         }
     }
@@ -110,26 +110,27 @@ public final class Mishandled {
     /** Executes the run on the calling thread. Call only once. Returns the violation, or null if it passed. */
     public @Nullable Violation run() {
         try {
-            int peace = random.nextInt(4) == 0 ? 0 : FORMING_ROUNDS;
+            int firstRound = random.nextInt(4) == 0 ? 0 : BOOTSTRAP_ROUNDS;
             while (runTrace.round() < ROUNDS) {
                 live(anyVoter());
-                if (peace > 0 && runTrace.round() == peace && permille.containsKey(Deed.SCHISM)) {
-                    commit(Deed.SCHISM, anyVoter()); // Now, while there is still a single history to split.
+                if (firstRound > 0 && runTrace.round() == firstRound && permille.containsKey(FaultKind.SCHISM)) {
+                    inject(FaultKind.SCHISM, anyVoter()); // Now, while there is still a single history to split.
                 }
-                for (Map.Entry<Deed, Integer> each : permille.entrySet()) {
-                    if ((runTrace.round() >= peace || each.getKey().isSilent())
+                for (Map.Entry<FaultKind, Integer> each : permille.entrySet()) {
+                    if ((runTrace.round() >= firstRound || each.getKey().isSilent())
                             && random.nextInt(1000) < each.getValue()) {
-                        commit(each.getKey(), anyVoter());
+                        inject(each.getKey(), anyVoter());
                     }
                 }
                 if (spare().isAlive() && random.nextInt(8) == 0) {
                     rounds.submit(spare());
                 }
                 rounds.next(
-                        (a, b) -> reach(a, b) && random.nextInt(dialling) == 0, (from, to) -> random.nextInt(3) > 0);
-                rounds.endThoseThatAreOver();
+                        (a, b) -> canConnect(a, b) && random.nextInt(dialling) == 0,
+                        (from, to) -> random.nextInt(3) > 0);
+                rounds.endStoppedProcesses();
             }
-            leaveAlone();
+            healAndCheck();
             return null;
         } catch (Violation violation) {
             return violation;
@@ -153,25 +154,25 @@ public final class Mishandled {
         }
     }
 
-    private void commit(Deed deed, StoredPeer victim) throws IOException {
-        runTrace.record(victim.id, "FAULT", deed);
-        switch (deed) {
+    private void inject(FaultKind fault, StoredPeer victim) throws IOException {
+        runTrace.record(victim.id, "FAULT", fault);
+        switch (fault) {
             case CRASH -> rounds.crash(victim);
-            case PUT_BACK -> ended(victim).drive.rollBack();
+            case PUT_BACK -> crashed(victim).drive.rollBack();
             case PUT_ALL_BACK ->
-                voters().forEach(machine -> ended(machine).drive.rollBack());
-            case WIPE -> ended(victim).drive.wipe();
-            case WIPE_ALL -> voters().forEach(machine -> ended(machine).drive.wipe());
+                voters().forEach(machine -> crashed(machine).drive.rollBack());
+            case WIPE -> crashed(victim).drive.wipe();
+            case WIPE_ALL -> voters().forEach(machine -> crashed(machine).drive.wipe());
             case CLONE -> {
-                ended(spare()).drive.becomeCopyOf(voters().get(spare().id - 1).drive);
+                crashed(spare()).drive.becomeCopyOf(voters().get(spare().id - 1).drive);
                 rounds.start(spare());
             }
             case BREAK_LINK -> rounds.unlink(victim, anyVoter());
-            case PART -> part();
-            case COUP -> coup(victim);
-            case LONG_DISCOVERY -> new LongDiscovery(rounds, voters(), victim, random).play();
+            case PART -> partition();
+            case COUP -> forceLeader(victim);
+            case LONG_DISCOVERY -> new SlowDiscoveryFault(rounds, voters(), victim, random).play();
             case SCHISM ->
-                new LongDiscovery(rounds, voters(), new SplitBrainFault(rounds, voters(), random).play(), random)
+                new SlowDiscoveryFault(rounds, voters(), new SplitBrainFault(rounds, voters(), random).play(), random)
                         .play();
             case CLOSE -> {
                 if (victim.isAlive()) {
@@ -181,40 +182,40 @@ public final class Mishandled {
             case RETIRE ->
                 voters().stream()
                         .filter(machine -> machine.isAlive() && machine.role() == Role.LEADING)
-                        .forEach(StoredPeer::retire);
-            case MOVE -> ended(victim).drive.moveFileByFile();
-            case FORGOTTEN_PROMISE -> new ForgottenPromise(rounds, voters(), random).play();
-            case DAWDLE -> victim.dawdle();
-            case LYING_DRIVE -> victim.drive.lie();
-            case OTHER_PEER_LIST -> secede(victim);
+                        .forEach(StoredPeer::transferAndClose);
+            case MOVE -> crashed(victim).drive.moveFileByFile();
+            case FORGOTTEN_PROMISE -> new AcceptedEpochRollbackFault(rounds, voters(), random).play();
+            case DAWDLE -> victim.delaySnapshots();
+            case LYING_DRIVE -> victim.drive.ignoreSyncs();
+            case OTHER_PEER_LIST -> restartAsOwnCluster(victim);
             case SLOW_SYNC -> victim.stall(1 + random.nextInt(5));
             case DISK_STALL -> victim.stall(random.nextInt(200));
         }
     }
 
     /** Restarts some peers with a peer list of only themselves, as an operator might to force a majority. */
-    private void secede(StoredPeer first) throws IOException {
+    private void restartAsOwnCluster(StoredPeer first) throws IOException {
         List<StoredPeer> listed = voters().stream()
                 .filter(machine -> machine == first || random.nextBoolean())
                 .toList();
         for (StoredPeer machine : listed) {
-            rounds.start(ended(machine), listed);
+            rounds.start(crashed(machine), listed);
         }
     }
 
     /** Partitions the machines into two sides. Some are on both. */
-    private void part() {
+    private void partition() {
         rounds.machines().forEach(machine -> sides.put(machine, 1 + random.nextInt(3)));
         for (StoredPeer a : rounds.machines()) {
-            rounds.machines().stream().filter(b -> !reach(a, b)).forEach(b -> rounds.unlink(a, b));
+            rounds.machines().stream().filter(b -> !canConnect(a, b)).forEach(b -> rounds.unlink(a, b));
         }
     }
 
-    private boolean reach(StoredPeer a, StoredPeer b) {
+    private boolean canConnect(StoredPeer a, StoredPeer b) {
         return (sides.getOrDefault(a, 3) & sides.getOrDefault(b, 3)) != 0;
     }
 
-    private void coup(StoredPeer leader) {
+    private void forceLeader(StoredPeer leader) {
         for (StoredPeer machine : voters()) {
             if (machine == leader) {
                 machine.lead();
@@ -224,31 +225,31 @@ public final class Mishandled {
         }
     }
 
-    private void leaveAlone() throws IOException {
+    private void healAndCheck() throws IOException {
         runTrace.record(0, "HEAL", "");
         rounds.crash(spare());
         voters().stream()
                 .filter(machine -> machine.isAlive() && machine.hello().voters().size() < size)
                 .forEach(rounds::crash);
-        for (int calm = 0; calm < CALMS_MAX; calm++) {
-            List<Long> before = rounds.promisedEpochs();
-            for (int round = 0; round < CALM_ROUNDS; round++) {
+        for (int calm = 0; calm < QUIET_PERIODS_MAX; calm++) {
+            List<Long> before = rounds.acceptedEpochs();
+            for (int round = 0; round < QUIET_ROUNDS; round++) {
                 for (StoredPeer machine : voters()) {
                     if (!machine.isAlive()) {
                         rounds.start(machine);
                     }
                 }
                 rounds.next((a, b) -> true, (from, to) -> true);
-                rounds.endThoseThatAreOver();
+                rounds.endStoppedProcesses();
             }
-            if (rounds.promisedEpochs().equals(before)) {
+            if (rounds.acceptedEpochs().equals(before)) {
                 return;
             }
         }
-        throw Violation.of("L4", "the cluster keeps starting epochs without faults, up to %s", rounds.promisedEpochs());
+        throw Violation.of("L4", "the cluster keeps starting epochs without faults, up to %s", rounds.acceptedEpochs());
     }
 
-    private StoredPeer ended(StoredPeer machine) {
+    private StoredPeer crashed(StoredPeer machine) {
         rounds.crash(machine);
         return machine;
     }

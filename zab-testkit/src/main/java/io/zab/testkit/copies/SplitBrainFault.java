@@ -11,12 +11,12 @@ import java.util.SplittableRandom;
  * different times, so that their logs end differently.
  */
 final class SplitBrainFault {
-    private final Rounds rounds;
+    private final RoundCluster rounds;
     private final SplittableRandom random;
     private final List<StoredPeer> majority;
     private final List<StoredPeer> minority = new ArrayList<>();
 
-    SplitBrainFault(Rounds rounds, List<StoredPeer> voters, SplittableRandom random) {
+    SplitBrainFault(RoundCluster rounds, List<StoredPeer> voters, SplittableRandom random) {
         this.rounds = rounds;
         this.random = random;
         this.majority = new ArrayList<>(voters);
@@ -33,13 +33,13 @@ final class SplitBrainFault {
         if (random.nextInt(4) == 0) {
             majority.forEach(rounds::crash); // The new election makes the backups miss an accepted epoch too.
         }
-        goOn(all);
+        runSide(all);
         for (StoredPeer machine : majority) {
             rounds.crash(machine);
             machine.drive.rollBackToLatest();
         }
         if (random.nextInt(4) > 0) {
-            goOn(majority);
+            runSide(majority);
         }
         // Restart the majority and the next leader, so that at most one other process remembers the commit point.
         for (StoredPeer machine : all) {
@@ -50,7 +50,7 @@ final class SplitBrainFault {
         return minority.get(0);
     }
 
-    private void goOn(List<StoredPeer> side) throws IOException {
+    private void runSide(List<StoredPeer> side) throws IOException {
         for (StoredPeer machine : side) {
             if (!machine.isAlive()) {
                 rounds.start(machine);
@@ -67,7 +67,7 @@ final class SplitBrainFault {
                 rounds.submit(any);
             }
             rounds.next((a, b) -> together.contains(a) && together.contains(b), (from, to) -> random.nextInt(3) > 0);
-            rounds.endThoseThatAreOver();
+            rounds.endStoppedProcesses();
         }
     }
 }

@@ -70,7 +70,7 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
     private static final int TURNS_MAX = 1000;
 
     final int id;
-    final Drive drive;
+    final MachineDisk drive;
     private final RunTrace trace;
     private final SplittableRandom random;
 
@@ -89,9 +89,9 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
     private long digest;
     private int sinceSnapshot;
     private int stalledRounds;
-    private boolean retires;
+    private boolean closesAfterTransfer;
     private boolean leaving;
-    private boolean dawdles;
+    private boolean delaysSnapshots;
     private SortedSet<PeerId> voters = new TreeSet<>();
 
     /** A written snapshot that has not been reported to the peer yet. */
@@ -101,7 +101,7 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
         this.trace = trace;
         this.id = id;
         this.random = random;
-        this.drive = new Drive(PeerId.of(id), random);
+        this.drive = new MachineDisk(PeerId.of(id), random);
     }
 
     boolean isAlive() {
@@ -158,8 +158,8 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
     }
 
     /** Makes snapshots complete at random later times, in any role, and gives each operation its own sync. */
-    void dawdle() {
-        dawdles = true;
+    void delaySnapshots() {
+        delaysSnapshots = true;
     }
 
     // ---- Process
@@ -182,13 +182,13 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
         peer.start(now);
         if (SettingsCheck.contradiction(settings, found.configurations()) != null) {
             peer().close(Reason.CONFIGURATION_REFUSED); // A real node refuses to start.
-        } else if (found.configurations().stream().anyMatch(this::isFormedByOthers)) {
+        } else if (found.configurations().stream().anyMatch(this::isBootstrappedByOthers)) {
             throw Violation.of(
                     "B2", "peer %d joins with peer list %s, but the cluster was formed by other peers", id, voters);
         }
     }
 
-    private boolean isFormedByOthers(ConfigurationEntry entry) {
+    private boolean isBootstrappedByOthers(ConfigurationEntry entry) {
         return entry.sealed() && !entry.configuration().voters().keySet().equals(voters);
     }
 
@@ -197,7 +197,7 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
         store = null;
         peer = null;
         stopped = null;
-        retires = false;
+        closesAfterTransfer = false;
         leaving = false;
         applier = null;
         opening = null;
@@ -232,8 +232,8 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
     }
 
     /** Requests a leadership transfer, and shuts down as soon as the peer stops leading. */
-    void retire() {
-        retires = true;
+    void transferAndClose() {
+        closesAfterTransfer = true;
         peer().transfer(() -> null);
     }
 
@@ -249,13 +249,13 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
     }
 
     /** Whether the process has stopped and its disk is idle. */
-    boolean isOver() {
+    boolean hasEnded() {
         return isAlive() && stopped != null && isIdle();
     }
 
     /** Finishes the round and returns the messages to send. */
     List<Sending> work() throws IOException {
-        if (retires && role != Role.LEADING) {
+        if (closesAfterTransfer && role != Role.LEADING) {
             leave();
         }
         watched().endOfInput();
@@ -271,7 +271,7 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
             workOnApplication();
             watched().endOfInput();
         }
-        perhapsReportSnapshot();
+        maybeReportSnapshot();
         if (stopped == null && peer().hasLeft()) {
             peer().close(Reason.CLOSED); // Like any stopped process, it ends once its disk is idle.
         }
@@ -284,7 +284,7 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
      * Usually reports the snapshot right after an {@code AckEpoch}, then stalls the disk. Nothing else leaves a write
      * pending when the leader's sync plan arrives.
      */
-    private void perhapsReportSnapshot() {
+    private void maybeReportSnapshot() {
         if (unreported == null) {
             return;
         }
@@ -299,7 +299,7 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
 
     private void workOnLog() throws IOException {
         Store directory = alive(store);
-        for (int i = dawdles ? Math.min(1, logWork.size()) : logWork.size(); i > 0; i--) {
+        for (int i = delaysSnapshots ? Math.min(1, logWork.size()) : logWork.size(); i > 0; i--) {
             LogWork next = logWork.remove();
             if (next instanceof LogWork.Write write) {
                 if (writeOrder != null) {
@@ -315,11 +315,11 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
             directory.sync();
             synced = written;
             watched().stored(synced);
-            requireNothingDurableBehindACut();
+            requireNothingDurableAfterTruncation();
         }
     }
 
-    private void requireNothingDurableBehindACut() {
+    private void requireNothingDurableAfterTruncation() {
         for (LogWork waiting : logWork) {
             if (waiting instanceof LogWork.Write write && write.op instanceof StoreOp.Truncate cut) {
                 Zxid durable = peer().status().durable();
@@ -356,7 +356,7 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
                 out.writeLong(digest);
             }
             sinceSnapshot = 0;
-            if (dawdles) {
+            if (delaysSnapshots) {
                 unreported = header.zxid();
             } else {
                 peer().snapshotWritten(header.zxid());

@@ -56,7 +56,7 @@ final class WriteOrderCheck {
 
     /** Creates a check for a disk whose directory was just opened. */
     WriteOrderCheck(SimDisk disk, Opener opener, SplittableRandom random) throws IOException {
-        this.copy = disk.twin(random.split());
+        this.copy = disk.exactCopy(random.split());
         this.opener = opener;
         this.store = opener.open(copy);
         this.random = random;
@@ -71,7 +71,7 @@ final class WriteOrderCheck {
         }
         store.perform(op);
         states.add(states.get(states.size() - 1).after(op));
-        SimDisk left = copy.twin(random.split());
+        SimDisk left = copy.exactCopy(random.split());
         left.powerLoss();
         State found = State.of(opener.open(left));
         if (!states.contains(found)) {

@@ -29,7 +29,7 @@ public record Rot(
 
     /** Chooses a random corruption. May return null, and always does if all files are empty. */
     static @Nullable Rot draw(SimDisk disk, RandomGenerator random) {
-        List<String> files = ofAccount(disk);
+        List<String> files = relevantFiles(disk);
         if (files.isEmpty()) {
             return null;
         }
@@ -72,7 +72,7 @@ public record Rot(
      * if all files are empty.
      */
     public static @Nullable Rot drawAtABeginning(SimDisk disk, RandomGenerator random) {
-        List<String> files = ofAccount(disk);
+        List<String> files = relevantFiles(disk);
         if (files.isEmpty()) {
             return null;
         }
@@ -85,7 +85,7 @@ public record Rot(
         return at("a sector that was meant for another file", file, 0, other);
     }
 
-    private static List<String> ofAccount(SimDisk disk) {
+    private static List<String> relevantFiles(SimDisk disk) {
         return disk.files().stream()
                 .filter(name ->
                         !name.startsWith("quarantine/") && disk.inode(name).size() > 0)
@@ -146,13 +146,13 @@ public record Rot(
         return file.startsWith(start) || besides != null && besides.touches(start);
     }
 
-    boolean isGone() {
+    boolean isFileLost() {
         return bytes.length == 0;
     }
 
     @Override
     public String toString() {
-        String here = isGone() ? kind + ": " + file : kind + " in " + file + " at " + offset;
+        String here = isFileLost() ? kind + ": " + file : kind + " in " + file + " at " + offset;
         return besides == null ? here : here + "; " + besides;
     }
 }

@@ -30,7 +30,7 @@ public final class SimDisk implements Disk {
     public static final String FAILURE = "simulated failure";
 
     /** The free space that is reported while no limit is set. */
-    private static final long ENOUGH = 1L << 40;
+    private static final long UNLIMITED_BYTES = 1L << 40;
 
     /** A recent write and the bytes it overwrote. */
     record Written(SimInode inode, int position, byte[] before) {
@@ -49,10 +49,10 @@ public final class SimDisk implements Disk {
     private long crashAt = Long.MAX_VALUE;
     private boolean failNextSync;
     private boolean failNextTransfer;
-    private long room = Long.MAX_VALUE;
+    private long freeBytes = Long.MAX_VALUE;
     private boolean fullAtSync;
     private boolean mayOpen = true;
-    private boolean lies;
+    private boolean ignoresSyncs;
     private @Nullable String owner;
     private int process;
     private Consumer<StorageMark> marks = mark -> {};
@@ -127,18 +127,18 @@ public final class SimDisk implements Disk {
      * @param atSync whether a write that does not fit fails only at the next sync, and is readable until then
      */
     public void fill(long bytes, boolean atSync) {
-        room = bytes;
+        freeBytes = bytes;
         fullAtSync = atSync;
     }
 
     /** Removes the limit on free space. */
     public void makeRoom() {
-        room = Long.MAX_VALUE;
+        freeBytes = Long.MAX_VALUE;
     }
 
     /** Whether the free space is limited. */
     public boolean isFilled() {
-        return room != Long.MAX_VALUE;
+        return freeBytes != Long.MAX_VALUE;
     }
 
     /** Sets whether file descriptors are available. Files that are already open are unaffected. */
@@ -153,12 +153,12 @@ public final class SimDisk implements Disk {
 
     /** Makes syncs report success without doing anything, until the next power loss. Copies do not inherit this. */
     public void lie() {
-        lies = true;
+        ignoresSyncs = true;
     }
 
     /** Whether syncs are being ignored. */
     public boolean lies() {
-        return lies;
+        return ignoresSyncs;
     }
 
     /** Simulates a process crash. Written data is kept, and open files become invalid. */
@@ -173,7 +173,7 @@ public final class SimDisk implements Disk {
         processCrash();
         written.clear(); // It is unknown which of these writes survived.
         names.powerLoss(random);
-        lies = false;
+        ignoresSyncs = false;
     }
 
     /** Simulates a power loss that discards every unsynced change. */
@@ -181,7 +181,7 @@ public final class SimDisk implements Disk {
         processCrash();
         written.clear();
         names.powerLoss(null);
-        lies = false;
+        ignoresSyncs = false;
     }
 
     /** Deletes all contents. */
@@ -202,13 +202,25 @@ public final class SimDisk implements Disk {
     }
 
     /** Silently flips bits of one byte, in the cache and on the media. */
+    public void corrupt(String name, int offset, int bits) {
+        inode(name).corrupt(offset, bits);
+    }
+
+    /** @deprecated use {@link #corrupt(String, int, int)} */
+    @Deprecated
     public void rot(String name, int offset, int bits) {
-        inode(name).rot(offset, bits);
+        corrupt(name, offset, bits);
     }
 
     /** Chooses a random corruption without applying it. Returns null if there is nothing to corrupt. */
-    public @Nullable Rot drawRot(RandomGenerator random) {
+    public @Nullable Rot chooseCorruption(RandomGenerator random) {
         return Rot.draw(this, random);
+    }
+
+    /** @deprecated use {@link #chooseCorruption(RandomGenerator)} */
+    @Deprecated
+    public @Nullable Rot drawRot(RandomGenerator random) {
+        return chooseCorruption(random);
     }
 
     /** Returns the most recent writes, oldest first. */
@@ -217,17 +229,23 @@ public final class SimDisk implements Disk {
     }
 
     /** Silently applies a corruption to the cache and the media. */
-    public void rot(Rot rot) {
-        Rot besides = rot.besides();
+    public void corrupt(Rot corruption) {
+        Rot besides = corruption.besides();
         if (besides != null) {
-            rot(besides);
+            corrupt(besides);
         }
-        SimInode inode = names.file(rot.file());
-        if (rot.isGone()) {
-            names.vanish(rot.file());
-        } else if (inode != null && rot.offset() < inode.size()) {
-            inode.rot(rot.offset(), rot.bytes());
+        SimInode inode = names.file(corruption.file());
+        if (corruption.isFileLost()) {
+            names.removeSilently(corruption.file());
+        } else if (inode != null && corruption.offset() < inode.size()) {
+            inode.corrupt(corruption.offset(), corruption.bytes());
         }
+    }
+
+    /** @deprecated use {@link #corrupt(Rot)} */
+    @Deprecated
+    public void rot(Rot corruption) {
+        corrupt(corruption);
     }
 
     /**
@@ -247,10 +265,16 @@ public final class SimDisk implements Disk {
      *
      * @param ownRandom the copy's random source
      */
-    public SimDisk twin(SplittableRandom ownRandom) {
+    public SimDisk exactCopy(SplittableRandom ownRandom) {
         SimDisk copy = new SimDisk("a twin of " + description, ownRandom);
         copy.names.copyExactlyFrom(names);
         return copy;
+    }
+
+    /** @deprecated use {@link #exactCopy(SplittableRandom)} */
+    @Deprecated
+    public SimDisk twin(SplittableRandom ownRandom) {
+        return exactCopy(ownRandom);
     }
 
     /** Replaces the contents of this disk with those of {@code image}, all synced. */
@@ -274,7 +298,7 @@ public final class SimDisk implements Disk {
                 throw new FileNotFoundException(description + "/" + name);
             }
             requireFolder(name);
-            requireRoom(name);
+            requireFreeSpace(name);
             operation("create " + name);
             inode = new SimInode();
             names.put(name, inode);
@@ -297,7 +321,7 @@ public final class SimDisk implements Disk {
     public void createFolder(String folder) throws IOException {
         if (!folder.isEmpty() && !names.hasFolder(folder)) {
             requireFolder(folder);
-            requireRoom(folder);
+            requireFreeSpace(folder);
             operation("create folder " + folder);
             names.putFolder(folder);
         }
@@ -327,14 +351,14 @@ public final class SimDisk implements Disk {
     public void syncDirectory(String folder) throws IOException {
         requireDescriptor(folder);
         operation("sync directory " + folder);
-        if (!lies) {
+        if (!ignoresSyncs) {
             names.sync(folder);
         }
     }
 
     @Override
     public long usableBytes() {
-        return isFilled() ? Math.max(0, room) : ENOUGH;
+        return isFilled() ? Math.max(0, freeBytes) : UNLIMITED_BYTES;
     }
 
     @Override
@@ -362,9 +386,9 @@ public final class SimDisk implements Disk {
         }
     }
 
-    private void requireRoom(String name) throws IOException {
-        if (room <= 0) {
-            throw noRoom(name);
+    private void requireFreeSpace(String name) throws IOException {
+        if (freeBytes <= 0) {
+            throw diskFull(name);
         }
     }
 
@@ -376,11 +400,11 @@ public final class SimDisk implements Disk {
 
     private void take(long bytes) {
         if (isFilled()) {
-            room -= bytes;
+            freeBytes -= bytes;
         }
     }
 
-    private IOException noRoom(String name) {
+    private IOException diskFull(String name) {
         return failure("no room is left for " + description + "/" + name);
     }
 
@@ -431,10 +455,10 @@ public final class SimDisk implements Disk {
                 throw failure("the write of " + description + "/" + name);
             }
             long more = Math.max(0, position + bytes.remaining() - inode.size());
-            if (more > room && !fullAtSync) {
-                writePart(position, bytes, (int) Math.max(0, bytes.remaining() - more + room));
-                take(Math.max(0, room));
-                throw noRoom(name);
+            if (more > freeBytes && !fullAtSync) {
+                writePart(position, bytes, (int) Math.max(0, bytes.remaining() - more + freeBytes));
+                take(Math.max(0, freeBytes));
+                throw diskFull(name);
             }
             take(more);
             remember((int) position, bytes.remaining());
@@ -486,15 +510,15 @@ public final class SimDisk implements Disk {
                 inode.syncFailed(random);
                 throw failure("the sync of " + description + "/" + name);
             }
-            if (room < 0 && inode.unsynced() > 0) {
+            if (freeBytes < 0 && inode.unsynced() > 0) {
                 inode.syncFailed(random);
-                throw noRoom(name);
+                throw diskFull(name);
             }
             if (crashes("sync " + name)) {
                 inode.sync(random.nextInt(inode.unsynced() + 1));
                 throw new SimulatedCrash("sync " + name);
             }
-            inode.sync(lies ? 0 : inode.unsynced());
+            inode.sync(ignoresSyncs ? 0 : inode.unsynced());
         }
 
         @Override

@@ -36,12 +36,12 @@ final class SimInode {
     }
 
     /** Flips bits of the byte at {@code offset}. */
-    void rot(int offset, int bits) {
-        rot(offset, new byte[] {(byte) (copy(offset, 1)[0] ^ bits)});
+    void corrupt(int offset, int bits) {
+        corrupt(offset, new byte[] {(byte) (copy(offset, 1)[0] ^ bits)});
     }
 
     /** Overwrites the cache and the media at {@code offset}. */
-    void rot(int offset, byte[] bytes) {
+    void corrupt(int offset, byte[] bytes) {
         for (SimContent content : List.of(cache, media)) {
             if (offset < content.size()) {
                 content.write(offset, bytes.clone(), 0, Math.min(bytes.length, content.size() - offset));

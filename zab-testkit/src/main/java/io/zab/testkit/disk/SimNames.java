@@ -160,7 +160,7 @@ final class SimNames {
     }
 
     /** Silently removes a name from the cache and the media. */
-    void vanish(String name) {
+    void removeSilently(String name) {
         files.remove(name);
         durableFiles.remove(name);
         pending.removeIf(one -> one.change instanceof Change.Put put && put.name.equals(name)

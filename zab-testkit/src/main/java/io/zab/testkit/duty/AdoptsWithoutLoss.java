@@ -28,72 +28,72 @@ final class AdoptsWithoutLoss extends PeerInvariant {
      * The cluster identity of that commit, if it came in an {@code AckEpoch} that was not rejected. Otherwise null, and
      * the peer may ignore the commit.
      */
-    private @Nullable FormationId believedOf;
+    private @Nullable FormationId latestClusterIdentity;
 
-    AdoptsWithoutLoss(Situation situation, Supplier<Zxid> committed) {
+    AdoptsWithoutLoss(ProcessState situation, Supplier<Zxid> committed) {
         super(situation, "S7, B9");
         this.committed = committed;
     }
 
     @Override
-    void turns(Reason reason, @Nullable PeerId leader) {
+    void onRoleEnd(Reason reason, @Nullable PeerId leader) {
         source = null;
     }
 
     @Override
-    void steps(FailoverStep.Kind kind, @Nullable PeerId other) {
+    void onFailoverStep(FailoverStep.Kind kind, @Nullable PeerId other) {
         if (kind == FailoverStep.Kind.ADOPTING) {
-            requireAll();
-            source = it.term.promises.get(other);
-            Link link = it.link(other);
+            requireWholeHistory();
+            source = state.period.promises.get(other);
+            Link link = state.link(other);
             if (source == null || link == null || !source.storage.equals(link.process.storage())) {
                 throw broken("adopts from a directory of peer %s that has not accepted its epoch", other);
             }
         } else if (kind == FailoverStep.Kind.EPOCH_CHOSEN) {
-            hears(it.log.placeOf(committed.get()), null); // The leader's own commit point.
+            observeCommit(state.log.positionOf(committed.get()), null); // The leader's own commit point.
         }
     }
 
     @Override
-    void stores(StoreOp op) {
+    void onStore(StoreOp op) {
         if (op instanceof StoreOp.Append append
-                && append.batch().epoch() == it.term.epoch
-                && append.batch().leadership() == it.settings.boot().leadership()) {
-            requireAll();
-            requireWhatWasHeard();
+                && append.batch().epoch() == state.period.epoch
+                && append.batch().leadership() == state.settings.boot().leadership()) {
+            requireWholeHistory();
+            requireReportedCommit();
             source = null;
         }
     }
 
-    private void requireWhatWasHeard() {
-        Configuration own = it.log.configuration();
+    private void requireReportedCommit() {
+        Configuration own = state.log.configuration();
         // The later commit wins between two histories, and it may be in the AckEpoch being processed now.
-        boolean overtaken = it.promising != null
-                && it.promising.promise().commits().stream()
+        boolean overtaken = state.acceptingSession != null
+                && state.acceptingSession.promise().commits().stream()
                         .anyMatch(each -> each.zxid().isAfter(latest.zxid()));
         if (own != null
-                && own.formation().equals(believedOf)
+                && own.formation().equals(latestClusterIdentity)
                 && !overtaken
-                && it.log.range().lacks(latest)) {
+                && state.log.range().lacks(latest)) {
             throw broken("starts its epoch without %s, which was reported to it as committed", latest);
         }
     }
 
-    private void requireAll() {
+    private void requireWholeHistory() {
         if (source != null
-                && !it.log.last().zxid().equals(source.promise().range().last())) {
+                && !state.log.last().zxid().equals(source.promise().range().last())) {
             throw broken("continues before receiving the whole history of %s", source);
         }
     }
 
     @Override
-    void took(Link from, Message message) {
-        Session session = it.promising;
+    void afterReceive(Link from, Message message) {
+        Session session = state.acceptingSession;
         if (message instanceof Message.AckEpoch ack) {
             FormationId of = session != null && session.rejection == null ? session.info.formation() : null;
-            ack.commits().forEach(commit -> hears(commit, of));
+            ack.commits().forEach(commit -> observeCommit(commit, of));
         } else {
-            hears(new Place(commitIn(message), 0), null);
+            observeCommit(new Place(commitIn(message), 0), null);
         }
         if (session != null && source != null) {
             checkAdoption(source);
@@ -102,18 +102,20 @@ final class AdoptsWithoutLoss extends PeerInvariant {
 
     private void checkAdoption(Session adopted) {
         HistoryRange better = adopted.promise().range();
-        boolean lacksHeard = believedOf != null && believedOf.equals(adopted.info.formation()) && better.lacks(latest);
-        if (better.lacks(it.log.last()) && (lacksHeard || better.lacks(it.log.placeOf(committed.get())))) {
+        boolean lacksHeard = latestClusterIdentity != null
+                && latestClusterIdentity.equals(adopted.info.formation())
+                && better.lacks(latest);
+        if (better.lacks(state.log.last()) && (lacksHeard || better.lacks(state.log.positionOf(committed.get())))) {
             throw broken(
                     "truncates its log for the history of %s, which lacks the commit %s",
                     adopted, lacksHeard ? latest : committed.get());
         }
     }
 
-    private void hears(Place commit, @Nullable FormationId of) {
+    private void observeCommit(Place commit, @Nullable FormationId of) {
         if (commit.zxid().isAfter(latest.zxid())) {
             latest = commit;
-            believedOf = of;
+            latestClusterIdentity = of;
         }
     }
 
@@ -127,8 +129,8 @@ final class AdoptsWithoutLoss extends PeerInvariant {
         if (message instanceof Message.UpToDate upToDate) {
             return upToDate.commit();
         }
-        if (message instanceof Message.HandOver handOver) {
-            return handOver.commit();
+        if (message instanceof Message.HandOver transferLeadership) {
+            return transferLeadership.commit();
         }
         return message instanceof Message.ReadIndexReply reply ? reply.point() : Zxid.NONE;
     }

@@ -13,57 +13,57 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExtendsTimeouts extends PeerInvariant {
     /** The maximum timeout multiplier. */
-    static final int PATIENCE_MAX = 4;
+    static final int MULTIPLIER_MAX = 4;
 
     private int timeoutMultiplier = 1;
     private int promises;
     private long progressAt;
     private long acknowledgedAt;
 
-    ExtendsTimeouts(Situation situation) {
+    ExtendsTimeouts(ProcessState situation) {
         super(situation, "patience");
     }
 
     @Override
-    void took(Link from, Message message) {
+    void afterReceive(Link from, Message message) {
         boolean acknowledges = message instanceof Message.Ack || message instanceof Message.ChunkReceived;
         // An observer must not prolong an attempt that lacks voters.
         if (acknowledges
-                && it.voters().contains(from.peer)
+                && state.voters().contains(from.peer)
                 && from.session != null
                 && ((Message.InSession) message).session() == from.session.info.session()) {
-            acknowledgedAt = it.now;
+            acknowledgedAt = state.now;
         }
-        if (it.term.promises.size() > promises) {
-            promises = it.term.promises.size();
-            progressAt = it.now;
+        if (state.period.promises.size() > promises) {
+            promises = state.period.promises.size();
+            progressAt = state.now;
         }
     }
 
     @Override
-    void steps(FailoverStep.Kind kind, @Nullable PeerId other) {
+    void onFailoverStep(FailoverStep.Kind kind, @Nullable PeerId other) {
         if (kind == FailoverStep.Kind.ESTABLISHED || kind == FailoverStep.Kind.UP_TO_DATE) {
             timeoutMultiplier = 1;
         }
     }
 
     @Override
-    void turns(Reason reason, @Nullable PeerId leader) {
+    void onRoleEnd(Reason reason, @Nullable PeerId leader) {
         switch (reason) {
-            case DISCOVERY_TIMEOUT, HANDSHAKE_TIMEOUT -> timedOut(progressAt, it.timings.discoveryTimeout());
-            case SYNC_TIMEOUT -> timedOut(Math.max(it.term.since, acknowledgedAt), it.timings.syncTimeout());
+            case DISCOVERY_TIMEOUT, HANDSHAKE_TIMEOUT -> timedOut(progressAt, state.timings.discoveryTimeout());
+            case SYNC_TIMEOUT -> timedOut(Math.max(state.period.since, acknowledgedAt), state.timings.syncTimeout());
             default -> {}
         }
         promises = 0;
-        progressAt = it.now;
+        progressAt = state.now;
     }
 
     private void timedOut(long since, Duration limit) {
-        if (!it.isPast(since, limit.multipliedBy(timeoutMultiplier))) {
+        if (!state.isPast(since, limit.multipliedBy(timeoutMultiplier))) {
             throw broken(
                     "gives up after %d ms, but must wait %d times %d ms",
-                    (it.now - since) / 1_000_000, timeoutMultiplier, limit.toMillis());
+                    (state.now - since) / 1_000_000, timeoutMultiplier, limit.toMillis());
         }
-        timeoutMultiplier = Math.min(timeoutMultiplier + 1, PATIENCE_MAX);
+        timeoutMultiplier = Math.min(timeoutMultiplier + 1, MULTIPLIER_MAX);
     }
 }

@@ -17,29 +17,29 @@ final class FollowsAnnouncedLeader extends PeerInvariant {
 
     private final Map<PeerId, Long> leftAt = new LinkedHashMap<>();
 
-    FollowsAnnouncedLeader(Situation situation) {
+    FollowsAnnouncedLeader(ProcessState situation) {
         super(situation, "election");
     }
 
     @Override
-    void turns(Reason reason, @Nullable PeerId leader) {
-        if (it.term.role == Role.FOLLOWING) {
-            leftAt.put(it.term.leader, it.now);
+    void onRoleEnd(Reason reason, @Nullable PeerId leader) {
+        if (state.period.role == Role.FOLLOWING) {
+            leftAt.put(state.period.leader, state.now);
         }
     }
 
     @Override
-    void stays() {
-        if (!it.term.elects) {
+    void afterRound() {
+        if (!state.period.isElecting) {
             return;
         }
-        for (Link link : it.links) {
+        for (Link link : state.links) {
             Message.Notify notification = link.latest;
             if (notification != null
                     && link.peer.equals(notification.leader())
-                    && notification.epoch() > it.log.promise().epoch()
-                    && (it.settings.listens() || notification.state() == PeerState.LEADING_ESTABLISHED)
-                    && it.isTwoWay(link)
+                    && notification.epoch() > state.log.promise().epoch()
+                    && (state.settings.listens() || notification.state() == PeerState.LEADING_ESTABLISHED)
+                    && state.isTwoWay(link)
                     && !hasJustLeft(link.peer)) {
                 throw broken("does not follow %s, which leads epoch %d", link, notification.epoch());
             }
@@ -48,6 +48,6 @@ final class FollowsAnnouncedLeader extends PeerInvariant {
 
     private boolean hasJustLeft(PeerId leader) {
         Long then = leftAt.get(leader);
-        return then != null && !it.isPast(then, it.timings.followerTimeout());
+        return then != null && !state.isPast(then, state.timings.followerTimeout());
     }
 }

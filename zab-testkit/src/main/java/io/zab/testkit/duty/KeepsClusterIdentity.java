@@ -12,41 +12,41 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeepsClusterIdentity extends PeerInvariant {
 
-    KeepsClusterIdentity(Situation situation) {
+    KeepsClusterIdentity(ProcessState situation) {
         super(situation, "B2, B3");
     }
 
     @Override
-    void took(Link from, Message message) {
+    void afterReceive(Link from, Message message) {
         if (message instanceof Message.FollowerInfo) {
-            requireOfThisFormation(from.session);
+            requireSameClusterIdentity(from.session);
         }
     }
 
     @Override
-    void sends(Link to, Message message) {
+    void onSend(Link to, Message message) {
         if (message instanceof Message.Sync) {
-            requireOfThisFormation(to.session);
+            requireSameClusterIdentity(to.session);
         }
     }
 
-    private void requireOfThisFormation(@Nullable Session session) {
+    private void requireSameClusterIdentity(@Nullable Session session) {
         FormationId theirs = session == null ? null : session.info.formation();
-        Configuration own = it.log.configuration();
+        Configuration own = state.log.configuration();
         if (theirs != null && own != null && !theirs.equals(own.formation())) {
             throw broken("admits %s, which has another cluster identity", session);
         }
     }
 
     @Override
-    void stores(StoreOp op) {
-        if (it.log.isFormed()
+    void onStore(StoreOp op) {
+        if (state.log.isBootstrapped()
                 || !(op instanceof StoreOp.Append append)
-                || append.batch().epoch() != it.term.epoch) {
+                || append.batch().epoch() != state.period.epoch) {
             return;
         }
-        Configuration earlier = it.log.configuration();
-        Configuration next = AskedLog.configurationIn(append.batch());
+        Configuration earlier = state.log.configuration();
+        Configuration next = SubmittedLog.configurationIn(append.batch());
         if (earlier != null && next != null) {
             long same = next.voters().values().stream()
                     .filter(earlier.voters()::containsValue)

@@ -15,7 +15,7 @@ final class Link {
 
     long heardAt;
     /** Until the other side reports otherwise, the handshake proves that the link works both ways. */
-    boolean hearsBack = true;
+    boolean isAnswered = true;
 
     Message.@Nullable Notify latest;
     /** Set while this process leads and that peer follows. */

@@ -12,21 +12,21 @@ import org.jspecify.annotations.Nullable;
 
 /** An invariant of one process, checked from its inputs and effects. A failed check throws {@link Violation}. */
 abstract class PeerInvariant {
-    final Situation it;
+    final ProcessState state;
     private final String rule;
 
-    PeerInvariant(Situation situation, String rule) {
-        this.it = situation;
+    PeerInvariant(ProcessState situation, String rule) {
+        this.state = situation;
         this.rule = rule;
     }
 
     /** Called before the peer processes a message from a current link. */
-    void takes(Link from, Message message) {}
+    void beforeReceive(Link from, Message message) {}
 
     /** Called after the peer has processed that message. */
-    void took(Link from, Message message) {}
+    void afterReceive(Link from, Message message) {}
 
-    void sends(Link to, Message message) {}
+    void onSend(Link to, Message message) {}
 
     /** Called after the peer has processed a link coming up. */
     void linked(Link link) {}
@@ -38,19 +38,20 @@ abstract class PeerInvariant {
     void shutdownRequested() {}
 
     /** Called when a role ends. The situation still describes the old role. */
-    void turns(Reason reason, @Nullable PeerId leader) {}
+    void onRoleEnd(Reason reason, @Nullable PeerId leader) {}
 
-    void steps(FailoverStep.Kind kind, @Nullable PeerId other) {}
+    void onFailoverStep(FailoverStep.Kind kind, @Nullable PeerId other) {}
 
     /** Called for each storage operation, before it is applied to the situation's log. */
-    void stores(StoreOp op) {}
+    void onStore(StoreOp op) {}
 
-    void marks(Mark mark) {}
+    void onMark(Mark mark) {}
 
     /** Called after a round in which the peer checked its timeouts and kept its role. */
-    void stays() {}
+    void afterRound() {}
 
     final Violation broken(String format, @Nullable Object... values) {
-        return new Violation(getClass().getSimpleName(), rule, it + " " + String.format(Locale.ROOT, format, values));
+        return new Violation(
+                getClass().getSimpleName(), rule, state + " " + String.format(Locale.ROOT, format, values));
     }
 }

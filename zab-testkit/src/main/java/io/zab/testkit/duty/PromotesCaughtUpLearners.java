@@ -13,38 +13,42 @@ final class PromotesCaughtUpLearners extends PeerInvariant {
     private long version;
     private @Nullable Session wasDue;
 
-    PromotesCaughtUpLearners(Situation situation) {
+    PromotesCaughtUpLearners(ProcessState situation) {
         super(situation, "B7");
     }
 
     @Override
-    void stays() {
+    void afterRound() {
         // Check once per heartbeat interval.
-        if (!it.term.established || it.term.handsOver || !it.isPast(checkedAt, it.timings.heartbeat())) {
+        if (!state.period.established
+                || state.period.isTransferring
+                || !state.isPast(checkedAt, state.timings.heartbeat())) {
             return;
         }
-        Session due = !it.log.sealed().equals(it.log.configuredAt())
+        Session due = !state.log.sealed().equals(state.log.configuredAt())
                 ? null
-                : it.sessions().stream()
-                        .filter(each ->
-                                it.log.isLearner(each) && each.acknowledged.epoch() == it.term.epoch && awaitsNoVoter())
+                : state.sessions().stream()
+                        .filter(each -> state.log.isLearner(each)
+                                && each.acknowledged.epoch() == state.period.epoch
+                                && awaitsNoVoter())
                         .findFirst()
                         .orElse(null);
         // Require two checks in a row: the leader may have stopped waiting for a member after it decided in this round.
-        if (due != null && due == wasDue && version == it.log.version()) {
+        if (due != null && due == wasDue && version == state.log.version()) {
             throw broken("does not promote %s, which has acknowledged %s", due, due.acknowledged);
         }
         wasDue = due;
-        checkedAt = it.now;
-        version = it.log.version();
+        checkedAt = state.now;
+        version = state.log.version();
     }
 
     private boolean awaitsNoVoter() {
         List<Session> counting =
-                it.sessions().stream().filter(it.log::surelyCounts).toList();
-        return it.isMajority(counting.stream().map(each -> each.peer))
+                state.sessions().stream().filter(state.log::isCertainlyVoter).toList();
+        return state.isMajority(counting.stream().map(each -> each.peer))
                 && counting.stream()
-                        .allMatch(each -> !each.acknowledged.isBefore(it.log.sealedAt())
-                                || each.diskWaitNanos > it.timings.diskStall().toNanos());
+                        .allMatch(each -> !each.acknowledged.isBefore(state.log.sealedAt())
+                                || each.diskWaitNanos
+                                        > state.timings.diskStall().toNanos());
     }
 }

@@ -23,40 +23,40 @@ final class ReportsObservations extends PeerInvariant {
     private long version;
     private @Nullable Link notified;
 
-    ReportsObservations(Situation situation) {
+    ReportsObservations(ProcessState situation) {
         super(situation, "B9");
     }
 
     @Override
-    void took(Link from, Message message) {
-        Session session = it.promising;
-        if (session != null && it.log.surelyCounts(session)) {
-            forgetIfOthersMayBeBound();
-            seen.put(session.storage, new Seen(from.peer, from.process.boot(), it.term.epoch));
+    void afterReceive(Link from, Message message) {
+        Session session = state.acceptingSession;
+        if (session != null && state.log.isCertainlyVoter(session)) {
+            resetIfMembershipMayHaveChanged();
+            seen.put(session.storage, new Seen(from.peer, from.process.boot(), state.period.epoch));
         }
     }
 
     /**
      * Resets the check when membership may have changed, because a peer remembers only a few unregistered directories.
      */
-    private void forgetIfOthersMayBeBound() {
-        if (version != it.log.version()) {
-            version = it.log.version();
+    private void resetIfMembershipMayHaveChanged() {
+        if (version != state.log.version()) {
+            version = state.log.version();
             seen.clear();
             detected.clear();
         }
     }
 
     @Override
-    void sends(Link to, Message message) {
+    void onSend(Link to, Message message) {
         if (message instanceof Message.Forgotten) {
             notified = to;
-            forgetIfOthersMayBeBound();
-            if (it.log.surelyCounts(to.peer, to.process.storage())) {
+            resetIfMembershipMayHaveChanged();
+            if (state.log.isCertainlyVoter(to.peer, to.process.storage())) {
                 detected.add(to.process.storage());
             }
         } else if (message instanceof Message.AckEpoch ack) {
-            forgetIfOthersMayBeBound();
+            resetIfMembershipMayHaveChanged();
             seen.forEach((storage, one) -> {
                 if (ack.witnessed().stream()
                         .noneMatch(each -> each.isOf(one.peer, storage) && each.promise() >= one.epoch)) {
@@ -73,7 +73,7 @@ final class ReportsObservations extends PeerInvariant {
 
     @Override
     void linked(Link link) {
-        forgetIfOthersMayBeBound();
+        resetIfMembershipMayHaveChanged();
         Opening theirs = link.process;
         Seen one = seen.get(theirs.storage());
         if (one != null

@@ -16,7 +16,7 @@ final class Session {
     Zxid acknowledged = Zxid.NONE;
     long diskWaitNanos;
     /** The time of the leader's last heartbeat, or the start of the session if there was none. */
-    long beatAt;
+    long heartbeatAt;
     /** Why the leader ended the session, or null. */
     Message.@Nullable Rejection rejection;
 
@@ -24,7 +24,7 @@ final class Session {
         this.peer = link.peer;
         this.storage = link.process.storage();
         this.info = info;
-        this.beatAt = now;
+        this.heartbeatAt = now;
     }
 
     /** Returns the follower's {@code AckEpoch}, which must have arrived. */
@@ -33,7 +33,7 @@ final class Session {
     }
 
     /** Records a message of this session. */
-    void takes(Message message) {
+    void onReceive(Message message) {
         if (message instanceof Message.Ack ack) {
             acknowledged = Zxid.max(acknowledged, ack.durable());
         } else if (message instanceof Message.HeartbeatAck ack) {

@@ -25,49 +25,49 @@ final class TrustsOnlyVoterReports extends PeerInvariant {
     /** For each directory, the accepted epoch that it reported on connecting, if below this epoch. */
     private final Map<StorageId, Long> epochOnConnect = new LinkedHashMap<>();
 
-    /** Binding reports about voting members that have connected but not yet accepted the epoch. */
-    private final Map<Session, Sighting> beforeItsPromise = new LinkedHashMap<>();
+    /** Trusted reports about voting members that have connected but not yet accepted the epoch. */
+    private final Map<Session, Sighting> reportedBeforeAccepting = new LinkedHashMap<>();
 
     /**
      * The voting members that this process has detected as rolled back, with the configuration version at that time.
      */
     private final Map<StorageId, Long> detected = new LinkedHashMap<>();
 
-    private @Nullable Message taken;
+    private @Nullable Message received;
     private boolean hasServed;
     /** The peer's own accepted epoch and last zxid when its role began. */
     private long ownPromise;
 
     private Zxid ownEnd = Zxid.NONE;
 
-    TrustsOnlyVoterReports(Situation situation) {
+    TrustsOnlyVoterReports(ProcessState situation) {
         super(situation, "B9");
     }
 
     @Override
-    void steps(FailoverStep.Kind kind, @Nullable PeerId other) {
+    void onFailoverStep(FailoverStep.Kind kind, @Nullable PeerId other) {
         hasServed |= kind == FailoverStep.Kind.READY;
     }
 
     @Override
-    void takes(Link from, Message message) {
-        taken = message;
-        Session session = it.promising;
+    void beforeReceive(Link from, Message message) {
+        received = message;
+        Session session = state.acceptingSession;
         if (session != null
-                && it.term.established
-                && session.promise().commits().stream().anyMatch(it.log.range()::lacks)) {
+                && state.period.established
+                && session.promise().commits().stream().anyMatch(state.log.range()::lacks)) {
             divergentSessions.add(session);
         }
-        if (message instanceof Message.FollowerInfo info && info.promise().epoch() != it.term.epoch) {
+        if (message instanceof Message.FollowerInfo info && info.promise().epoch() != state.period.epoch) {
             epochOnConnect.remove(from.process.storage());
         }
     }
 
     @Override
-    void sends(Link to, Message message) {
+    void onSend(Link to, Message message) {
         if (message instanceof Message.NewEpoch
                 && to.session != null
-                && to.session.info.promise().epoch() < it.term.epoch) {
+                && to.session.info.promise().epoch() < state.period.epoch) {
             epochOnConnect.put(to.session.storage, to.session.info.promise().epoch());
         }
         if (message instanceof Message.AckEpoch ack) {
@@ -80,7 +80,7 @@ final class TrustsOnlyVoterReports extends PeerInvariant {
      * its rollback.
      */
     private void requireRemembered(Message.AckEpoch ack) {
-        detected.values().removeIf(version -> version != it.log.version());
+        detected.values().removeIf(version -> version != state.log.version());
         for (StorageId storage : detected.keySet()) {
             if (ack.witnessed().stream().noneMatch(each -> each.storage().equals(storage) && each.isForgetful())) {
                 throw broken("detected the rollback of %s, but does not report it to its next leader", storage);
@@ -89,70 +89,70 @@ final class TrustsOnlyVoterReports extends PeerInvariant {
     }
 
     @Override
-    void turns(Reason reason, @Nullable PeerId leader) {
-        if (reason == Reason.ROLLED_BACK && taken instanceof Message.Forgotten && hasServed) {
+    void onRoleEnd(Reason reason, @Nullable PeerId leader) {
+        if (reason == Reason.ROLLED_BACK && received instanceof Message.Forgotten && hasServed) {
             throw broken("has served, but stops for a rollback report outside a session");
         }
         if (reason == Reason.ROLLED_BACK
-                && taken instanceof Message.AckEpoch
-                && it.term.promises.values().stream().noneMatch(this::mayStopIt)) {
+                && received instanceof Message.AckEpoch
+                && state.period.promises.values().stream().noneMatch(this::mayStopPeer)) {
             throw broken("stops for a rollback report from a learner or a peer that could not follow");
         }
         divergentSessions.clear();
-        beforeItsPromise.clear();
+        reportedBeforeAccepting.clear();
         epochOnConnect.clear();
-        ownPromise = it.log.promise().epoch();
-        ownEnd = it.log.last().zxid();
+        ownPromise = state.log.promise().epoch();
+        ownEnd = state.log.last().zxid();
     }
 
-    private boolean mayStopIt(Session reporter) {
+    private boolean mayStopPeer(Session reporter) {
         return !divergentSessions.contains(reporter)
-                && !it.log.isLearner(reporter)
-                && !it.log.isObserver(reporter.peer)
+                && !state.log.isLearner(reporter)
+                && !state.log.isObserver(reporter.peer)
                 && reporter.promise().witnessed().stream()
-                        .anyMatch(each -> each.isOf(it.self, it.storage) && each.exceeds(ownPromise, ownEnd));
+                        .anyMatch(each -> each.isOf(state.self, state.storage) && each.exceeds(ownPromise, ownEnd));
     }
 
     @Override
-    void took(Link from, Message message) {
-        taken = null;
-        Session reporter = it.promising;
-        Sighting earlier = reporter == null ? null : beforeItsPromise.remove(reporter);
+    void afterReceive(Link from, Message message) {
+        received = null;
+        Session reporter = state.acceptingSession;
+        Sighting earlier = reporter == null ? null : reportedBeforeAccepting.remove(reporter);
         if (earlier != null && from.session != null) {
-            requireExpelled(from.session, earlier);
+            requireRejected(from.session, earlier);
         }
         if (reporter == null || !isTrustedReporter(reporter)) {
             return;
         }
         for (Sighting report : reporter.promise().witnessed()) {
-            if (report.isOf(it.self, it.storage) && showsMoreThan(report, ownPromise)) {
+            if (report.isOf(state.self, state.storage) && showsMoreThan(report, ownPromise)) {
                 throw broken("keeps leading although %s reported its rollback: %s", reporter, report);
             }
-            Session promiser = it.term.promises.get(report.peer());
-            if (promiser != null
-                    && promiser.rejection == Message.Rejection.ROLLED_BACK
-                    && promiser.storage.equals(report.storage())
-                    && it.log.surelyCounts(promiser)
-                    && hasSkipped(promiser, report)) {
-                detected.put(promiser.storage, it.log.version());
+            Session acceptor = state.period.promises.get(report.peer());
+            if (acceptor != null
+                    && acceptor.rejection == Message.Rejection.ROLLED_BACK
+                    && acceptor.storage.equals(report.storage())
+                    && state.log.isCertainlyVoter(acceptor)
+                    && hasSkipped(acceptor, report)) {
+                detected.put(acceptor.storage, state.log.version());
             }
-            Link link = it.link(report.peer());
+            Link link = state.link(report.peer());
             Session other = link == null ? null : link.session;
             if (other != null && other.storage.equals(report.storage())) {
-                requireExpelled(other, report);
+                requireRejected(other, report);
             }
         }
     }
 
     /** Requires that a follower reported as rolled back is rejected as soon as it has accepted the epoch. */
-    private void requireExpelled(Session other, Sighting report) {
+    private void requireRejected(Session other, Sighting report) {
         boolean showsLess = report.exceeds(other.info.promise().epoch(), other.info.last());
-        boolean forgot = showsLess || hasSkipped(other, report);
-        if (forgot && other.promise != null) {
+        boolean rolledBack = showsLess || hasSkipped(other, report);
+        if (rolledBack && other.promise != null) {
             throw broken("keeps %s despite a rollback report: %s", other, report);
         }
-        if (forgot && it.log.surelyCounts(other)) {
-            beforeItsPromise.put(other, report);
+        if (rolledBack && state.log.isCertainlyVoter(other)) {
+            reportedBeforeAccepting.put(other, report);
         }
     }
 
@@ -161,14 +161,14 @@ final class TrustsOnlyVoterReports extends PeerInvariant {
      * follower, unless its history is entirely different.
      */
     private boolean isTrustedReporter(Session reporter) {
-        if (!it.log.surelyCounts(reporter)) {
+        if (!state.log.isCertainlyVoter(reporter)) {
             return false;
         }
         return reporter.rejection == null
                 || reporter.rejection == Message.Rejection.FOREIGN_HISTORY
-                        && !it.term.established
-                        && reporter.promise().range().last().epoch() < it.term.epoch
-                        && it.log
+                        && !state.period.established
+                        && reporter.promise().range().last().epoch() < state.period.epoch
+                        && state.log
                                         .range()
                                         .ends()
                                         .begunTwice(reporter.promise().range().ends())
@@ -177,10 +177,10 @@ final class TrustsOnlyVoterReports extends PeerInvariant {
 
     /** Whether the report shows an accepted epoch between the one that the follower connected with and this epoch. */
     private boolean hasSkipped(Session other, Sighting report) {
-        return showsMoreThan(report, epochOnConnect.getOrDefault(other.storage, it.term.epoch));
+        return showsMoreThan(report, epochOnConnect.getOrDefault(other.storage, state.period.epoch));
     }
 
     private boolean showsMoreThan(Sighting report, long promise) {
-        return report.isForgetful() || promise < report.promise() && report.promise() < it.term.epoch;
+        return report.isForgetful() || promise < report.promise() && report.promise() < state.period.epoch;
     }
 }

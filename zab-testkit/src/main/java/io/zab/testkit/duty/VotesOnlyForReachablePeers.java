@@ -15,44 +15,44 @@ final class VotesOnlyForReachablePeers extends PeerInvariant {
     private @Nullable PeerId vote;
     private @Nullable PeerId successor;
 
-    VotesOnlyForReachablePeers(Situation situation) {
+    VotesOnlyForReachablePeers(ProcessState situation) {
         super(situation, "election");
     }
 
     @Override
-    void sends(Link to, Message message) {
+    void onSend(Link to, Message message) {
         if (message instanceof Message.Notify notify) {
             vote = notify.vote();
         }
     }
 
     @Override
-    void steps(FailoverStep.Kind kind, @Nullable PeerId other) {
+    void onFailoverStep(FailoverStep.Kind kind, @Nullable PeerId other) {
         if (kind == FailoverStep.Kind.LOOKING) {
             successor = other;
         }
     }
 
     @Override
-    void turns(Reason reason, @Nullable PeerId leader) {
-        Link link = it.link(leader);
-        if (reason == Reason.FOUND_LEADER && (link == null || !it.isTwoWay(link))) {
+    void onRoleEnd(Reason reason, @Nullable PeerId leader) {
+        Link link = state.link(leader);
+        if (reason == Reason.FOUND_LEADER && (link == null || !state.isTwoWay(link))) {
             throw broken("follows peer %s without being connected both ways", leader);
         }
     }
 
     @Override
-    void stays() {
+    void afterRound() {
         // A peer announces its current vote only to listening peers.
-        if (!it.term.elects
+        if (!state.period.isElecting
                 || vote == null
-                || vote.equals(it.self)
-                || it.links.stream().noneMatch(link -> link.listens)) {
+                || vote.equals(state.self)
+                || state.links.stream().noneMatch(link -> link.listens)) {
             return;
         }
-        boolean awaited = vote.equals(successor) && !it.isPast(it.term.since, it.timings.handOver());
-        Link link = it.link(vote);
-        boolean isCandidate = link != null && it.isTwoWay(link) && link.latest != null && link.latest.candidate();
+        boolean awaited = vote.equals(successor) && !state.isPast(state.period.since, state.timings.handOver());
+        Link link = state.link(vote);
+        boolean isCandidate = link != null && state.isTwoWay(link) && link.latest != null && link.latest.candidate();
         if (!awaited && !isCandidate) {
             throw broken("still votes for peer %s, which is not a candidate or not connected both ways", vote);
         }

@@ -22,15 +22,15 @@ import io.zab.protocol.WriteRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards each effect before the invariants check it, so that the trace includes the offending effect. */
-record WatchedEffects(Effects outside, Situation it, Duties duties) implements Effects {
+record WatchedEffects(Effects outside, ProcessState state, PeerInvariants invariants) implements Effects {
     @Override
     public void send(PeerId to, long link, Message message) {
         outside.send(to, link, message);
-        Link up = message instanceof Message.LinkPing ? null : it.link(to, link);
+        Link up = message instanceof Message.LinkPing ? null : state.link(to, link);
         if (up != null) {
-            it.sends(up, message);
-            for (PeerInvariant duty : duties.sends) {
-                duty.sends(up, message);
+            state.onSend(up, message);
+            for (PeerInvariant invariant : invariants.onSend) {
+                invariant.onSend(up, message);
             }
         }
     }
@@ -38,23 +38,23 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
     @Override
     public void disconnect(PeerId peer, long link, String reason) {
         outside.disconnect(peer, link, reason);
-        it.links.remove(it.link(peer, link));
+        state.links.remove(state.link(peer, link));
     }
 
     @Override
     public void store(long number, StoreOp op) {
         outside.store(number, op);
-        for (PeerInvariant duty : duties.stores) {
-            duty.stores(op);
+        for (PeerInvariant invariant : invariants.onStore) {
+            invariant.onStore(op);
         }
-        it.log.perform(op);
+        state.log.perform(op);
     }
 
     @Override
     public void read(long id, ReadOp op) {
         outside.read(id, op);
-        if (it.reads++ == 0) {
-            it.readsWaitSince = it.now;
+        if (state.reads++ == 0) {
+            state.readsWaitSince = state.now;
         }
     }
 
@@ -66,7 +66,7 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
     @Override
     public void restore(SnapshotHeader header) {
         outside.restore(header);
-        it.restoring = header.zxid();
+        state.restoring = header.zxid();
     }
 
     @Override
@@ -103,15 +103,15 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
     public void roleChanged(
             Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {
         outside.roleChanged(from, to, reason, leader, epoch, last, detail);
-        duties.all.forEach(duty -> duty.turns(reason, leader));
-        it.turns(to, leader);
+        invariants.all.forEach(invariant -> invariant.onRoleEnd(reason, leader));
+        state.onRoleChange(to, leader);
     }
 
     @Override
     public void step(FailoverStep.Kind kind, @Nullable PeerId peer, long epoch, Zxid zxid, String detail) {
         outside.step(kind, peer, epoch, zxid, detail);
-        it.term.steps(kind, epoch);
-        duties.all.forEach(duty -> duty.steps(kind, peer));
+        state.period.onFailoverStep(kind, epoch);
+        invariants.all.forEach(invariant -> invariant.onFailoverStep(kind, peer));
     }
 
     @Override
@@ -122,8 +122,8 @@ record WatchedEffects(Effects outside, Situation it, Duties duties) implements E
     @Override
     public void mark(Mark mark) {
         outside.mark(mark);
-        for (PeerInvariant duty : duties.marks) {
-            duty.marks(mark);
+        for (PeerInvariant invariant : invariants.onMark) {
+            invariant.onMark(mark);
         }
     }
 }

@@ -23,30 +23,30 @@ import org.jspecify.annotations.Nullable;
  * {@link io.zab.testkit.model.Violation} if an invariant fails. Not thread-safe.
  */
 public final class WatchedPeer {
-    private final Situation it;
-    private final Duties duties;
+    private final ProcessState state;
+    private final PeerInvariants invariants;
     private final Peer peer;
 
     /** Creates a peer from these arguments and wraps it. */
     public WatchedPeer(PeerSettings settings, Recovered found, Effects effects, RandomGenerator random) {
-        it = new Situation(settings, found);
-        duties = new Duties(
-                new VotesOnlyForReachablePeers(it),
-                new FollowsAnnouncedLeader(it),
-                new UnfitDoesNotLead(it),
-                new GivesUpInTime(it),
-                new ExtendsTimeouts(it),
-                new StaysForItsSuccessor(it),
-                new KeepsItsFollowers(it),
-                new PromotesCaughtUpLearners(it),
-                new KnowsItsConfiguration(it, () -> peer().configurations()),
-                new KeepsClusterIdentity(it),
-                new BeginsAnEpochOnce(it),
-                new LearnsWhatIsCommitted(it, () -> peer().status().committed()),
-                new AdoptsWithoutLoss(it, () -> peer().status().committed()),
-                new ReportsObservations(it),
-                new TrustsOnlyVoterReports(it));
-        peer = new Peer(settings, found, new WatchedEffects(effects, it, duties), random);
+        state = new ProcessState(settings, found);
+        invariants = new PeerInvariants(
+                new VotesOnlyForReachablePeers(state),
+                new FollowsAnnouncedLeader(state),
+                new StalledPeerDoesNotLead(state),
+                new EnforcesTimeouts(state),
+                new ExtendsTimeouts(state),
+                new ClosesAfterTransfer(state),
+                new SupportsLaggingFollowers(state),
+                new PromotesCaughtUpLearners(state),
+                new UsesNewestConfiguration(state, () -> peer().configurations()),
+                new KeepsClusterIdentity(state),
+                new StartsEpochOnce(state),
+                new AdoptsCommitPoints(state, () -> peer().status().committed()),
+                new AdoptsWithoutLoss(state, () -> peer().status().committed()),
+                new ReportsObservations(state),
+                new TrustsOnlyVoterReports(state));
+        peer = new Peer(settings, found, new WatchedEffects(effects, state, invariants), random);
     }
 
     /** Returns the peer, for inputs that no invariant observes. */
@@ -56,107 +56,107 @@ public final class WatchedPeer {
 
     /** Returns the cluster identity in the peer's log, or null if there is none. */
     public @Nullable FormationId formation() {
-        Configuration newest = it.log.configuration();
+        Configuration newest = state.log.configuration();
         return newest == null ? null : newest.formation();
     }
 
     /** Calls {@link Peer#start}. */
     public void start(long nowNanos) {
-        it.clock = nowNanos;
+        state.clock = nowNanos;
         peer.start(nowNanos);
     }
 
     /** Calls {@link Peer#tick}. */
     public void tick(long nowNanos, long wallMillis) {
-        it.tick(nowNanos);
+        state.tick(nowNanos);
         peer.tick(nowNanos, wallMillis);
     }
 
     /** Calls {@link Peer#endOfInput}. */
     public void endOfInput() {
-        Term before = it.term;
+        RolePeriod before = state.period;
         peer.endOfInput();
-        if (it.term == before) {
-            for (PeerInvariant duty : duties.stays) {
-                duty.stays();
+        if (state.period == before) {
+            for (PeerInvariant invariant : invariants.afterRound) {
+                invariant.afterRound();
             }
         }
     }
 
     /** Calls {@link Peer#linkUp}. The previous link must have been reported down. */
     public void linkUp(PeerId other, long number, Opening theirs) {
-        linkUp(other, number, theirs, 1, it.settings.voters());
+        linkUp(other, number, theirs, 1, state.settings.voters());
     }
 
     /** Calls {@link Peer#linkUp} with the link's level and the other side's listed peers. */
     public void linkUp(PeerId other, long number, Opening theirs, int level, SortedSet<PeerId> listed) {
-        Link link = new Link(other, number, theirs, listed.contains(other), it.now);
-        it.links.add(link);
+        Link link = new Link(other, number, theirs, listed.contains(other), state.now);
+        state.links.add(link);
         peer.linkUp(other, number, theirs, level, listed);
-        duties.all.forEach(duty -> duty.linked(link));
+        invariants.all.forEach(invariant -> invariant.linked(link));
     }
 
     /** Calls {@link Peer#linkDown}. */
     public void linkDown(PeerId other, long number, String detail) {
-        boolean wasUp = it.links.remove(it.link(other, number));
+        boolean wasUp = state.links.remove(state.link(other, number));
         peer.linkDown(other, number, detail);
         if (wasUp) {
-            duties.all.forEach(PeerInvariant::unlinked);
+            invariants.all.forEach(PeerInvariant::unlinked);
         }
     }
 
     /** Calls {@link Peer#heard}. */
     public void heard(PeerId other, long number) {
-        Link link = it.link(other, number);
+        Link link = state.link(other, number);
         if (link != null) {
-            link.heardAt = it.now;
+            link.heardAt = state.now;
         }
         peer.heard(other, number);
     }
 
     /** Calls {@link Peer#message}. */
     public void message(PeerId from, long number, Message message) {
-        Link link = it.link(from, number);
+        Link link = state.link(from, number);
         if (link != null) {
-            it.takes(link, message);
+            state.onReceive(link, message);
         }
         // Pings are frequent, and the situation already records all they carry.
         if (link == null || message instanceof Message.LinkPing) {
             peer.message(from, number, message);
             return;
         }
-        for (PeerInvariant duty : duties.takes) {
-            duty.takes(link, message);
+        for (PeerInvariant invariant : invariants.beforeReceive) {
+            invariant.beforeReceive(link, message);
         }
         peer.message(from, number, message);
-        for (PeerInvariant duty : duties.took) {
-            duty.took(link, message);
+        for (PeerInvariant invariant : invariants.afterReceive) {
+            invariant.afterReceive(link, message);
         }
     }
 
     /** Calls {@link Peer#leave}. */
     public void leave() {
-        duties.all.forEach(PeerInvariant::shutdownRequested);
+        invariants.all.forEach(PeerInvariant::shutdownRequested);
         peer.leave();
     }
 
     /** Calls {@link Peer#stored}. */
     public void stored(long number) {
-        it.readsWaitSince = it.now;
+        state.readsWaitSince = state.now;
         peer.stored(number);
     }
 
     /** Calls {@link Peer#read}. */
     public void read(long id, ReadResult result) {
-        it.reads--;
-        it.readsWaitSince = it.now;
+        state.reads--;
+        state.readsWaitSince = state.now;
         peer.read(id, result);
     }
 
     /** Calls {@link Peer#restored}. */
     public void restored(Zxid zxid, @Nullable PeerEntry own) {
-        if (zxid.equals(it.restoring)) {
-            it.restoring = null;
+        if (zxid.equals(state.restoring)) {
+            state.restoring = null;
         }
         peer.restored(zxid, own);
     }

@@ -5,7 +5,7 @@
  * single history. A per-peer invariant sees the inputs and effects of one process, so it tests each rule separately,
  * even after a loss of quorum. It requires only what can be determined from outside the peer.
  *
- * <p>{@link io.zab.testkit.duty.WatchedPeer} wraps a peer, maintains its {@code Situation} and notifies each
+ * <p>{@link io.zab.testkit.duty.WatchedPeer} wraps a peer, maintains its {@code ProcessState} and notifies each
  * {@code PeerInvariant}.
  */
 @NullMarked

@@ -11,7 +11,7 @@ enum Budget {
     SUBMIT,
     READ,
     /** A peer leads or follows regardless of the votes. */
-    COUP,
+    FORCE_LEADER,
     TRANSFER;
 
     static final int MAX = 15;

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * for a class that it does not know how to copy.
  */
 final class Copier {
-    private final Shapes shapes;
+    private final ClassLayouts layouts;
     private final Map<Class<?>, Constructor<?>> blank = new HashMap<>();
     private final IdentityHashMap<Object, Object> copies = new IdentityHashMap<>();
 
-    Copier(Shapes shapes) {
-        this.shapes = shapes;
+    Copier(ClassLayouts layouts) {
+        this.layouts = layouts;
     }
 
     /** Returns a copy that shares no mutable state with {@code root}. */
@@ -42,11 +42,11 @@ final class Copier {
     }
 
     private Object copyOf(Object from) {
-        Shape shape = shapes.get(from.getClass());
-        return switch (shape.kind) {
+        ClassLayout layout = layouts.get(from.getClass());
+        return switch (layout.kind) {
             case VALUE -> from;
-            case OBJECT -> object(from, shape);
-            case BUILT -> built(from, shape);
+            case OBJECT -> object(from, layout);
+            case BUILT -> built(from, layout);
             case COLLECTION -> collection((Collection<?>) from);
             case MAP -> map((Map<?, ?>) from);
             case ARRAY -> array(from);
@@ -57,15 +57,15 @@ final class Copier {
         return from == null ? null : copyOf(from);
     }
 
-    private Object object(Object from, Shape shape) {
+    private Object object(Object from, ClassLayout layout) {
         Object known = copies.get(from);
         if (known != null) {
             return known;
         }
         try {
-            Object to = blank(shape.type).newInstance();
+            Object to = blank(layout.type).newInstance();
             copies.put(from, to);
-            for (Field field : shape.fields) {
+            for (Field field : layout.fields) {
                 Class<?> type = field.getType();
                 if (type == long.class) {
                     field.setLong(to, field.getLong(from));
@@ -81,7 +81,7 @@ final class Copier {
             }
             return to;
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("Cannot copy a " + shape.type.getName(), e);
+            throw new IllegalStateException("Cannot copy a " + layout.type.getName(), e);
         }
     }
 
@@ -105,22 +105,22 @@ final class Copier {
         });
     }
 
-    private Object built(Object from, Shape shape) {
-        if (shape.fields.length == 0) {
+    private Object built(Object from, ClassLayout layout) {
+        if (layout.fields.length == 0) {
             return from;
         }
         try {
-            Object[] values = new Object[shape.fields.length];
+            Object[] values = new Object[layout.fields.length];
             boolean changed = false;
             for (int i = 0; i < values.length; i++) {
-                Object value = shape.fields[i].get(from);
-                Object copy = shape.fields[i].getType().isPrimitive() ? value : copyOrNull(value);
+                Object value = layout.fields[i].get(from);
+                Object copy = layout.fields[i].getType().isPrimitive() ? value : copyOrNull(value);
                 values[i] = copy;
                 changed |= copy != value;
             }
-            return changed ? shape.build(values) : from;
+            return changed ? layout.build(values) : from;
         } catch (IllegalAccessException e) {
-            throw new IllegalStateException("Cannot copy a " + shape.type.getName(), e);
+            throw new IllegalStateException("Cannot copy a " + layout.type.getName(), e);
         }
     }
 

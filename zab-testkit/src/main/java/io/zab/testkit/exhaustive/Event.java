@@ -18,149 +18,149 @@ import java.util.List;
 
 /** An action of one peer during a step, to be reported to the model and the invariants. */
 sealed interface Event {
-    void tell(Model model, ModelPeer peer);
+    void report(Model model, ModelPeer peer);
 
     /** Whether the event changes the state of the model or an invariant, rather than only being checked. */
-    default boolean isRemembered() {
+    default boolean changesState() {
         return true;
     }
 
     record Sent(PeerId to, Message message) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
-            model.tell().send(peer, to, message);
+        public void report(Model model, ModelPeer peer) {
+            model.listeners().send(peer, to, message);
         }
 
         @Override
-        public boolean isRemembered() {
+        public boolean changesState() {
             return false;
         }
     }
 
-    record Says(PeerStatus status) implements Event {
+    record StatusReported(PeerStatus status) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
-            model.tell().status(peer, status);
+        public void report(Model model, ModelPeer peer) {
+            model.listeners().status(peer, status);
         }
 
         @Override
-        public boolean isRemembered() {
+        public boolean changesState() {
             return false;
         }
     }
 
-    record HandedOver(Batch batch) implements Event {
+    record QueuedForApply(Batch batch) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
-            model.handedOver(peer, batch);
+        public void report(Model model, ModelPeer peer) {
+            model.queuedForApply(peer, batch);
         }
 
         @Override
-        public boolean isRemembered() {
+        public boolean changesState() {
             return false;
         }
     }
 
-    record Asked(long number, StoreOp op) implements Event {
+    record StoreSubmitted(long number, StoreOp op) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
+        public void report(Model model, ModelPeer peer) {
             model.asked(peer, number, op);
         }
     }
 
     record Durable(long number) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
+        public void report(Model model, ModelPeer peer) {
             model.durable(peer, number);
         }
     }
 
     record Applied(Batch batch, long digest) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
+        public void report(Model model, ModelPeer peer) {
             model.applied(peer, batch, digest);
         }
     }
 
     record Effect(Transaction transaction) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
-            model.tell().effect(peer, transaction);
+        public void report(Model model, ModelPeer peer) {
+            model.listeners().effect(peer, transaction);
         }
     }
 
     record RoleChanged(Role from, Role to, Reason reason) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
+        public void report(Model model, ModelPeer peer) {
             model.role(peer, from, to, reason);
         }
     }
 
     record Established(long epoch) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
-            model.tell().established(peer, epoch);
+        public void report(Model model, ModelPeer peer) {
+            model.listeners().established(peer, epoch);
         }
     }
 
     record Submitted(long request) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
-            model.tell().submitted(peer, request);
+        public void report(Model model, ModelPeer peer) {
+            model.listeners().submitted(peer, request);
         }
     }
 
     record Completed(long request, Zxid zxid) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
-            model.tell().completed(peer, request, zxid);
+        public void report(Model model, ModelPeer peer) {
+            model.listeners().completed(peer, request, zxid);
         }
     }
 
     record Settled(long request, Outcome outcome) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
+        public void report(Model model, ModelPeer peer) {
             if (outcome instanceof Outcome.NotApplied) {
-                model.tell().notApplied(peer, request);
+                model.listeners().notApplied(peer, request);
             } else if (outcome instanceof Outcome.Unknown) {
-                model.tell().unknown(peer, request);
+                model.listeners().unknown(peer, request);
             } else {
-                model.tell().resultLost(peer, request);
+                model.listeners().resultLost(peer, request);
             }
         }
     }
 
-    record ReadAsked(ModelRead read) implements Event {
+    record ReadSubmitted(ModelRead read) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
-            model.tell().readAsked(peer, read);
+        public void report(Model model, ModelPeer peer) {
+            model.listeners().readAsked(peer, read);
         }
     }
 
-    record ReadPointed(ModelRead read, Zxid point) implements Event {
+    record ReadIndexed(ModelRead read, Zxid point) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
-            model.tell().readPointed(peer, read, point);
+        public void report(Model model, ModelPeer peer) {
+            model.listeners().readPointed(peer, read, point);
         }
     }
 
     record ReadDone(ModelRead read, Zxid seen) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
-            model.tell().readDone(peer, read, seen);
+        public void report(Model model, ModelPeer peer) {
+            model.listeners().readDone(peer, read, seen);
         }
     }
 
     record Opened(Recovered found, List<Batch> content) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
+        public void report(Model model, ModelPeer peer) {
             model.recovered(peer, found, content);
         }
     }
 
     record Crashed(boolean wiped) implements Event {
         @Override
-        public void tell(Model model, ModelPeer peer) {
+        public void report(Model model, ModelPeer peer) {
             model.crashed(peer);
             if (wiped) {
                 model.wiped(peer);

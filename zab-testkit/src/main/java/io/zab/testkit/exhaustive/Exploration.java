@@ -44,17 +44,17 @@ public record Exploration(
 
     /** Returns the names of all start states. */
     public static List<String> starts() {
-        return Arrays.stream(Start.values()).map(Start::name).toList();
+        return Arrays.stream(StartState.values()).map(StartState::name).toList();
     }
 
     /** Describes a start state and the faults and requests allowed from it. */
     public static String about(String start) {
-        return Start.valueOf(start).description();
+        return StartState.valueOf(start).description();
     }
 
     /** Returns the default bounds of a start state, which CI uses. */
     public static Bounds bounds(String start) {
-        return Start.valueOf(start).bounds();
+        return StartState.valueOf(start).bounds();
     }
 
     /**
@@ -63,11 +63,11 @@ public record Exploration(
      * @throws IllegalArgumentException if there is no such start state
      */
     public static Exploration of(String start, Bounds bounds) {
-        World world = new World(Start.SIZE);
-        Path path;
+        TransitionSystem world = new TransitionSystem(StartState.SIZE);
+        PathBuilder path;
         try {
-            path = Start.valueOf(start).lead(world);
-        } catch (Path.AtStart early) {
+            path = StartState.valueOf(start).lead(world);
+        } catch (PathBuilder.ViolationAtStart early) {
             Explorer.Found found = new Explorer.Found(early.violation(), early.choices(), 0);
             return result(start, world, 0, 0, new Visited(), early.choices().size(), found);
         }
@@ -92,7 +92,7 @@ public record Exploration(
 
     private static Exploration result(
             String start,
-            World world,
+            TransitionSystem world,
             int depth,
             int deviations,
             Visited all,
@@ -108,7 +108,7 @@ public record Exploration(
                 world.checker().count(),
                 found == null ? null : found.violation(),
                 found == null ? 0 : found.choices().size() - found.start(),
-                found == null ? "" : TraceFormatter.of(Start.SIZE, found.choices(), found.start()));
+                found == null ? "" : TraceFormatter.of(StartState.SIZE, found.choices(), found.start()));
     }
 
     /** Returns a one-line summary. */

@@ -11,16 +11,16 @@ import org.jspecify.annotations.Nullable;
  * breadth-first, so it finds a shortest counterexample. Each state is expanded only once.
  */
 final class Explorer {
-    private final Path start;
-    private final World world;
+    private final PathBuilder start;
+    private final TransitionSystem world;
     private final Visited visited = new Visited();
     private final Visited all;
-    private final Ways ways = new Ways();
+    private final ParentLinks parents = new ParentLinks();
     private final long statesMax;
     private List<int[]> frontier = new ArrayList<>();
     private List<Integer> numbers = new ArrayList<>();
-    private List<int[]> former = List.of();
-    private List<Integer> formerNumbers = List.of();
+    private List<int[]> previous = List.of();
+    private List<Integer> previousNumbers = List.of();
     private long transitions;
     private int depth;
     private boolean full;
@@ -33,7 +33,7 @@ final class Explorer {
      * @param all the states reached by any explorer, so that each is counted once
      * @param statesMax the number of states after which the search stops
      */
-    Explorer(Path start, Visited all, long statesMax) {
+    Explorer(PathBuilder start, Visited all, long statesMax) {
         this.all = all;
         this.start = start;
         this.world = start.world();
@@ -49,9 +49,9 @@ final class Explorer {
     void breadth(int depthMax) {
         while (depth < depthMax && !isOver()) {
             begin();
-            for (int i = 0; i < former.size() && !isStopped(); i++) {
-                int[] state = former.get(i);
-                int number = formerNumbers.get(i);
+            for (int i = 0; i < previous.size() && !isStopped(); i++) {
+                int[] state = previous.get(i);
+                int number = previousNumbers.get(i);
                 world.choices(state, choice -> follow(state, number, choice));
             }
             end();
@@ -60,36 +60,36 @@ final class Explorer {
 
     /** Visits all paths to a quiescent state with at most {@code deviationsMax} non-default choices. */
     void deviations(int deviationsMax) {
-        asUsual();
+        followDefaults();
         while (depth < deviationsMax && !isOver()) {
             begin();
-            for (int i = 0; i < former.size() && !isStopped(); i++) {
-                int[] state = former.get(i);
-                int number = formerNumbers.get(i);
-                int usual = world.usual(state);
+            for (int i = 0; i < previous.size() && !isStopped(); i++) {
+                int[] state = previous.get(i);
+                int number = previousNumbers.get(i);
+                int defaultChoice = world.defaultChoice(state);
                 world.choices(state, choice -> {
-                    if (choice != usual) {
+                    if (choice != defaultChoice) {
                         follow(state, number, choice);
                     }
                 });
             }
-            asUsual();
+            followDefaults();
             end();
         }
     }
 
-    private void asUsual() {
+    private void followDefaults() {
         for (int i = 0; i < frontier.size() && !isStopped(); i++) {
-            int usual = world.usual(frontier.get(i));
-            if (usual >= 0) {
-                follow(frontier.get(i), numbers.get(i), usual);
+            int defaultChoice = world.defaultChoice(frontier.get(i));
+            if (defaultChoice >= 0) {
+                follow(frontier.get(i), numbers.get(i), defaultChoice);
             }
         }
     }
 
     private void begin() {
-        former = frontier;
-        formerNumbers = numbers;
+        previous = frontier;
+        previousNumbers = numbers;
         frontier = new ArrayList<>();
         numbers = new ArrayList<>();
     }
@@ -98,8 +98,8 @@ final class Explorer {
         if (!isStopped()) {
             depth++;
         }
-        former = List.of();
-        formerNumbers = List.of();
+        previous = List.of();
+        previousNumbers = List.of();
     }
 
     private boolean isStopped() {
@@ -120,7 +120,7 @@ final class Explorer {
             next = world.after(state, choice);
         } catch (Violation violation) {
             List<Integer> way = new ArrayList<>(start.choices());
-            way.addAll(ways.to(number));
+            way.addAll(parents.to(number));
             way.add(choice);
             found = new Found(violation, way, start.choices().size());
             return;
@@ -129,7 +129,7 @@ final class Explorer {
         if (visited.add(hash)) {
             all.add(hash);
             frontier.add(next);
-            numbers.add(ways.add(number, choice));
+            numbers.add(parents.add(number, choice));
             full = visited.size() >= statesMax;
         }
     }

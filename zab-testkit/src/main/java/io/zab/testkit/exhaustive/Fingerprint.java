@@ -30,7 +30,7 @@ final class Fingerprint {
     /** The origin of all clocks, far above any zxid, session number or operation number. */
     static final long EPOCH = 1L << 61;
     /**
-     * Longer than any duration that the protocol derives from {@link World#TIMINGS}. The longest is twice the follower
+     * Longer than any duration that the protocol derives from {@link TransitionSystem#TIMINGS}. The longest is twice the follower
      * timeout.
      */
     static final long HORIZON = 4_000_000_000L;
@@ -40,21 +40,21 @@ final class Fingerprint {
 
     private static final long LATEST = EPOCH + (1L << 50);
 
-    private final Shapes shapes;
-    private final Filling filling;
+    private final ClassLayouts layouts;
+    private final InsertionOrder insertionOrder;
     private final IdentityHashMap<Object, Long> seen = new IdentityHashMap<>();
     private long now;
     private long hash;
 
     /** Whether the insertion order of a linked map or set is part of the state. */
-    enum Filling {
-        MATTERS,
-        IS_CHANCE
+    enum InsertionOrder {
+        SIGNIFICANT,
+        IGNORED
     }
 
-    Fingerprint(Shapes shapes, Filling filling) {
-        this.filling = filling;
-        this.shapes = shapes;
+    Fingerprint(ClassLayouts layouts, InsertionOrder insertionOrder) {
+        this.insertionOrder = insertionOrder;
+        this.layouts = layouts;
     }
 
     long of(Object root, long at) {
@@ -84,48 +84,48 @@ final class Fingerprint {
             mix(3);
             return;
         }
-        Shape shape = shapes.get(at.getClass());
-        switch (shape.kind) {
-            case VALUE -> value(at, shape);
+        ClassLayout layout = layouts.get(at.getClass());
+        switch (layout.kind) {
+            case VALUE -> value(at, layout);
             case OBJECT -> {
                 Long before = seen.putIfAbsent(at, (long) seen.size());
                 if (before != null) {
                     mix(before);
                     return;
                 }
-                fields(at, shape);
+                fields(at, layout);
             }
-            case BUILT -> fields(at, shape);
+            case BUILT -> fields(at, layout);
             case COLLECTION -> collection((Collection<?>) at);
             case MAP -> map((Map<?, ?>) at);
             case ARRAY -> array(at);
         }
     }
 
-    private void value(Object at, Shape shape) {
+    private void value(Object at, ClassLayout layout) {
         if (at instanceof Long one) {
             number(one);
         } else if (at instanceof Enum<?> one) {
-            mix(shape.nameHash + one.ordinal());
+            mix(layout.nameHash + one.ordinal());
         } else if (at instanceof Batch batch) {
             mix(batch.previous().value());
             mix(batch.first().value());
             mix(batch.hashCode());
         } else if (at instanceof ByteBuffer bytes) {
             hash = Mix.in(hash, bytes);
-        } else if (shape.fields.length > 0) {
-            fields(at, shape);
-        } else if (BY_CONTENT.contains(shape.type)) {
+        } else if (layout.fields.length > 0) {
+            fields(at, layout);
+        } else if (BY_CONTENT.contains(layout.type)) {
             mix(at.hashCode());
         } else {
-            mix(shape.nameHash);
+            mix(layout.nameHash);
         }
     }
 
-    private void fields(Object at, Shape shape) {
-        mix(shape.nameHash);
+    private void fields(Object at, ClassLayout layout) {
+        mix(layout.nameHash);
         try {
-            for (Field field : shape.fields) {
+            for (Field field : layout.fields) {
                 Class<?> type = field.getType();
                 if (type == long.class) {
                     number(field.getLong(at));
@@ -144,8 +144,9 @@ final class Fingerprint {
 
     private void collection(Collection<?> at) {
         mix(at.size());
-        if (at instanceof HashSet<?> && !(at instanceof LinkedHashSet<?> && filling == Filling.MATTERS)) {
-            long[] hashes = at.stream().mapToLong(this::alone).sorted().toArray();
+        if (at instanceof HashSet<?>
+                && !(at instanceof LinkedHashSet<?> && insertionOrder == InsertionOrder.SIGNIFICANT)) {
+            long[] hashes = at.stream().mapToLong(this::hashSeparately).sorted().toArray();
             for (long one : hashes) {
                 mix(one);
             }
@@ -159,7 +160,8 @@ final class Fingerprint {
     /** Hashes an unordered map in the order of its keys' hashes, because its iteration order depends on its past. */
     private void map(Map<?, ?> at) {
         mix(at.size());
-        if (!(at instanceof HashMap<?, ?>) || at instanceof LinkedHashMap<?, ?> && filling == Filling.MATTERS) {
+        if (!(at instanceof HashMap<?, ?>)
+                || at instanceof LinkedHashMap<?, ?> && insertionOrder == InsertionOrder.SIGNIFICANT) {
             at.forEach((key, value) -> {
                 visit(key);
                 visit(value);
@@ -167,7 +169,7 @@ final class Fingerprint {
             return;
         }
         Map<Long, Object> sorted = new HashMap<>();
-        at.forEach((key, value) -> sorted.put(alone(key), value));
+        at.forEach((key, value) -> sorted.put(hashSeparately(key), value));
         long[] order = sorted.keySet().stream().mapToLong(Long::longValue).toArray();
         Arrays.sort(order);
         for (long key : order) {
@@ -177,7 +179,7 @@ final class Fingerprint {
     }
 
     /** Returns the hash of one value, independent of the running hash. */
-    private long alone(Object value) {
+    private long hashSeparately(Object value) {
         long before = hash;
         hash = 19;
         visit(value);

@@ -10,32 +10,32 @@ import io.zab.testkit.predicate.Predicates;
  */
 final class InvariantChecker {
     private final Fingerprint fingerprint;
-    private final Lineage<Model, Report> ghosts;
-    private final Numbers numbers = new Numbers();
+    private final ReplayCache<Model, Report> modelStates;
+    private final LongIntMap numbers = new LongIntMap();
     /** Caches the next model state by previous state and step number. A step belongs to exactly one member. */
-    private final Numbers verdicts = new Numbers();
+    private final LongIntMap verdicts = new LongIntMap();
 
     /** A step reported to the model. */
     private record Report(int peer, Step step) {
         void applyTo(Model model) {
-            step.events().forEach(event -> event.tell(model, model.peer(peer)));
+            step.events().forEach(event -> event.report(model, model.peer(peer)));
         }
     }
 
-    InvariantChecker(Shapes shapes, int kept) {
-        this.fingerprint = new Fingerprint(shapes, Fingerprint.Filling.IS_CHANCE);
-        this.ghosts = new Lineage<>(new Copier(shapes), (model, report) -> report.applyTo(model), kept);
+    InvariantChecker(ClassLayouts shapes, int kept) {
+        this.fingerprint = new Fingerprint(shapes, Fingerprint.InsertionOrder.IGNORED);
+        this.modelStates = new ReplayCache<>(new Copier(shapes), (model, report) -> report.applyTo(model), kept);
     }
 
     int count() {
-        return ghosts.size();
+        return modelStates.size();
     }
 
     /** Creates the initial model state and returns its number. */
     int begin(int size) {
         Model model = new Model(size, Predicates.withoutRollBacks());
-        numbers.putIfAbsent(hash(model), ghosts.size());
-        return ghosts.add(model);
+        numbers.putIfAbsent(hash(model), modelStates.size());
+        return modelStates.add(model);
     }
 
     private long hash(Model model) {
@@ -43,30 +43,30 @@ final class InvariantChecker {
     }
 
     /** Returns a copy of the model in this state. */
-    Model of(int ghost) {
-        return ghosts.copy(ghost);
+    Model of(int modelState) {
+        return modelStates.copy(modelState);
     }
 
     /** Returns the model state after {@code peer} takes {@code step}. Throws if an invariant fails. */
-    int check(int ghost, int peer, Step step) {
-        long key = (long) ghost << 32 | step.number();
+    int check(int modelState, int peer, Step step) {
+        long key = (long) modelState << 32 | step.number();
         int known = verdicts.of(key);
         if (known >= 0) {
             return known;
         }
         Report report = new Report(peer, step);
-        int next = ghost;
+        int next = modelState;
         if (step.remembered() || step.failure() != null) {
-            next = after(ghost, report);
+            next = after(modelState, report);
         } else {
-            report.applyTo(of(ghost));
+            report.applyTo(of(modelState));
         }
         verdicts.putIfAbsent(key, next);
         return next;
     }
 
-    private int after(int ghost, Report report) {
-        Model after = ghosts.copy(ghost);
+    private int after(int modelState, Report report) {
+        Model after = modelStates.copy(modelState);
         report.applyTo(after);
         RuntimeException failure = report.step.failure();
         if (failure != null) {
@@ -74,7 +74,7 @@ final class InvariantChecker {
             violation.initCause(failure);
             throw violation;
         }
-        int known = numbers.putIfAbsent(hash(after), ghosts.size());
-        return known < 0 ? ghosts.add(after, ghost, report) : known;
+        int known = numbers.putIfAbsent(hash(after), modelStates.size());
+        return known < 0 ? modelStates.add(after, modelState, report) : known;
     }
 }

@@ -7,24 +7,24 @@ import java.util.List;
  * A directed connectivity graph.
  *
  * @param size the number of peers, numbered from 1
- * @param arrows one bit for each ordered pair
+ * @param edges one bit for each ordered pair
  */
-record LinkGraph(int size, long arrows) {
+record LinkGraph(int size, long edges) {
     /** Returns all graphs with only two-way links. */
     static List<LinkGraph> twoWay(int size) {
         List<LinkGraph> all = new ArrayList<>();
         int pairs = size * (size - 1) / 2;
         for (int bits = 0; bits < 1 << pairs; bits++) {
-            long arrows = 0;
+            long edges = 0;
             int pair = 0;
             for (int a = 1; a <= size; a++) {
                 for (int b = a + 1; b <= size; b++, pair++) {
                     if ((bits >> pair & 1) != 0) {
-                        arrows |= bit(a, b) | bit(b, a);
+                        edges |= bit(a, b) | bit(b, a);
                     }
                 }
             }
-            all.add(new LinkGraph(size, arrows));
+            all.add(new LinkGraph(size, edges));
         }
         return all;
     }
@@ -34,15 +34,15 @@ record LinkGraph(int size, long arrows) {
         List<LinkGraph> all = new ArrayList<>();
         int pairs = size * (size - 1) / 2;
         for (int code = 0; code < 1 << 2 * pairs; code++) {
-            long arrows = 0;
+            long edges = 0;
             int pair = 0;
             for (int a = 1; a <= size; a++) {
                 for (int b = a + 1; b <= size; b++, pair++) {
-                    arrows |= (code >> 2 * pair & 1) != 0 ? bit(a, b) : 0;
-                    arrows |= (code >> 2 * pair & 2) != 0 ? bit(b, a) : 0;
+                    edges |= (code >> 2 * pair & 1) != 0 ? bit(a, b) : 0;
+                    edges |= (code >> 2 * pair & 2) != 0 ? bit(b, a) : 0;
                 }
             }
-            all.add(new LinkGraph(size, arrows));
+            all.add(new LinkGraph(size, edges));
         }
         return all;
     }
@@ -53,7 +53,7 @@ record LinkGraph(int size, long arrows) {
 
     /** Whether messages from a reach b. */
     boolean carries(int a, int b) {
-        return (arrows & bit(a, b)) != 0;
+        return (edges & bit(a, b)) != 0;
     }
 
     boolean isTwoWay(int a, int b) {
@@ -61,7 +61,7 @@ record LinkGraph(int size, long arrows) {
     }
 
     /** Whether the peer is connected both ways to a quorum, counting itself. */
-    boolean isAble(int peer) {
+    boolean reachesQuorum(int peer) {
         int touch = 1;
         for (int other = 1; other <= size; other++) {
             touch += other != peer && isTwoWay(peer, other) ? 1 : 0;
@@ -69,9 +69,9 @@ record LinkGraph(int size, long arrows) {
         return touch > size / 2;
     }
 
-    boolean anyAble() {
+    boolean anyReachesQuorum() {
         for (int peer = 1; peer <= size; peer++) {
-            if (isAble(peer)) {
+            if (reachesQuorum(peer)) {
                 return true;
             }
         }

@@ -22,16 +22,17 @@ public record LinkGraphs(int graphs, int able, List<String> objections) {
     }
 
     private static LinkGraphs of(int size, List<LinkGraph> graphs) {
-        Path formed = new Path(new World(size)).allUp().settle();
-        List<String> objections = new ArrayList<>();
+        PathBuilder bootstrapped =
+                new PathBuilder(new TransitionSystem(size)).allUp().settle();
+        List<String> problems = new ArrayList<>();
         int able = 0;
         for (LinkGraph graph : graphs) {
-            able += graph.anyAble() ? 1 : 0;
-            String objection = Election.check(graph, formed);
-            if (!objection.isEmpty()) {
-                objections.add(graph + ": " + objection);
+            able += graph.anyReachesQuorum() ? 1 : 0;
+            String problem = ElectionCheck.check(graph, bootstrapped);
+            if (!problem.isEmpty()) {
+                problems.add(graph + ": " + problem);
             }
         }
-        return new LinkGraphs(graphs.size(), able, List.copyOf(objections));
+        return new LinkGraphs(graphs.size(), able, List.copyOf(problems));
     }
 }

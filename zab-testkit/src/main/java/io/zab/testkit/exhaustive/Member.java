@@ -50,18 +50,18 @@ final class Member implements Effects, Applier.Sink {
 
         @Override
         public long deadlineNanos() {
-            return World.NEVER;
+            return TransitionSystem.NEVER;
         }
     }
 
     private record OneRead(ModelRead read) implements ReadRequest {
         @Override
         public long deadlineNanos() {
-            return World.NEVER;
+            return TransitionSystem.NEVER;
         }
     }
 
-    private record Pointed(OneRead read, Zxid point) {}
+    private record IndexedRead(OneRead read, Zxid point) {}
 
     private record TransferTo(PeerId target) implements TransferRequest {}
 
@@ -75,7 +75,7 @@ final class Member implements Effects, Applier.Sink {
     private final TreeSet<Long> open = new TreeSet<>();
     private final ArrayList<Batch> toApply = new ArrayList<>();
     private final ArrayList<Reading> toRead = new ArrayList<>();
-    private final ArrayList<Pointed> pointed = new ArrayList<>();
+    private final ArrayList<IndexedRead> indexedReads = new ArrayList<>();
 
     private ValueLog log;
     private int directories;
@@ -96,7 +96,7 @@ final class Member implements Effects, Applier.Sink {
     Member(int id, int size) {
         this.id = id;
         this.size = size;
-        this.log = new ValueLog(World.storage(id, directories));
+        this.log = new ValueLog(TransitionSystem.storage(id, directories));
     }
 
     long clock() {
@@ -156,21 +156,21 @@ final class Member implements Effects, Applier.Sink {
             return;
         } else if (input instanceof Input.Wipe) {
             directories++;
-            log = new ValueLog(World.storage(id, directories));
+            log = new ValueLog(TransitionSystem.storage(id, directories));
             end(true);
             return;
         } else if (input instanceof Input.Start) {
             begin();
         } else if (input instanceof Input.Timeout) {
-            letTimePass();
+            advanceTime();
         } else {
             clock += input instanceof Input.Pass pass ? pass.nanos() : 0;
-            peer().tick(clock, World.WALL_MILLIS);
-            give(input);
+            peer().tick(clock, TransitionSystem.WALL_MILLIS);
+            feed(input);
             peer().endOfInput();
         }
         work();
-        events.add(new Event.Says(peer().status()));
+        events.add(new Event.StatusReported(peer().status()));
     }
 
     private void begin() {
@@ -179,14 +179,14 @@ final class Member implements Effects, Applier.Sink {
         requests = 0;
         reads = 0;
         var recovered = log.recovered();
-        var settings = World.settings(id, size, incarnation);
+        var settings = TransitionSystem.settings(id, size, incarnation);
         events.add(new Event.Opened(recovered, log.content()));
         opening = Opening.of(recovered, settings.boot());
         applier = new Applier(settings.self(), settings.boot(), null);
-        peer = new Peer(settings, recovered, this, new Constant(id * 100L + incarnation));
+        peer = new Peer(settings, recovered, this, new ConstantRandom(id * 100L + incarnation));
         Clocks.set(peer, clock);
         peer.start(clock);
-        peer.tick(clock, World.WALL_MILLIS);
+        peer.tick(clock, TransitionSystem.WALL_MILLIS);
         peer.endOfInput();
     }
 
@@ -196,11 +196,11 @@ final class Member implements Effects, Applier.Sink {
         links.clear();
         numbered.clear();
         open.clear();
-        pointed.clear();
+        indexedReads.clear();
         events.add(new Event.Crashed(wiped));
     }
 
-    private void give(Input input) {
+    private void feed(Input input) {
         if (input instanceof Input.Deliver deliver) {
             peer().message(deliver.from(), deliver.link(), deliver.message());
         } else if (input instanceof Input.LinkUp up) {
@@ -220,15 +220,15 @@ final class Member implements Effects, Applier.Sink {
             peer().submit(request);
         } else if (input instanceof Input.Read) {
             OneRead read = new OneRead(new ModelRead(Predicates.request(id, incarnation, reads++), id, null));
-            events.add(new Event.ReadAsked(read.read));
+            events.add(new Event.ReadSubmitted(read.read));
             peer().barrier(read);
         } else if (input instanceof Input.Transfer transfer) {
             peer().transfer(new TransferTo(transfer.target()));
-        } else if (input instanceof Input.Coup coup) {
-            if (coup.leader() == null) {
+        } else if (input instanceof Input.ForceLeader forceLeader) {
+            if (forceLeader.leader() == null) {
                 peer().declareCandidate();
             } else {
-                peer().declareFollower(coup.leader());
+                peer().declareFollower(forceLeader.leader());
             }
         }
     }
@@ -255,21 +255,21 @@ final class Member implements Effects, Applier.Sink {
     }
 
     private void runReads() {
-        for (Pointed one : List.copyOf(pointed)) {
+        for (IndexedRead one : List.copyOf(indexedReads)) {
             if (!applier().applied().isBefore(one.point)) {
-                pointed.remove(one);
+                indexedReads.remove(one);
                 events.add(new Event.ReadDone(one.read.read, applier().applied()));
                 peer().barriersDone(List.of(one.read));
             }
         }
     }
 
-    private void letTimePass() {
+    private void advanceTime() {
         var before = peer().status();
         PeerId silent = before.role() == Role.FOLLOWING ? before.leader() : null;
-        for (int i = 0; i < World.ROUNDS_OF_A_TIMEOUT && !hasHappened(); i++) {
-            clock += World.TICK_NANOS;
-            peer().tick(clock, World.WALL_MILLIS);
+        for (int i = 0; i < TransitionSystem.ROUNDS_OF_A_TIMEOUT && !hasChanged(); i++) {
+            clock += TransitionSystem.TICK_NANOS;
+            peer().tick(clock, TransitionSystem.WALL_MILLIS);
             links.forEach((other, link) -> {
                 if (!other.equals(silent)) {
                     peer().heard(other, link);
@@ -281,9 +281,9 @@ final class Member implements Effects, Applier.Sink {
         leaveOutRepetitions();
     }
 
-    private boolean hasHappened() {
+    private boolean hasChanged() {
         return !broken.isEmpty()
-                || events.stream().anyMatch(Event::isRemembered)
+                || events.stream().anyMatch(Event::changesState)
                 || sent.stream().anyMatch(one -> !isRepeated(one.message));
     }
 
@@ -323,7 +323,7 @@ final class Member implements Effects, Applier.Sink {
 
     @Override
     public void store(long number, StoreOp op) {
-        events.add(new Event.Asked(number, op));
+        events.add(new Event.StoreSubmitted(number, op));
         log.offer(number, op);
     }
 
@@ -334,7 +334,7 @@ final class Member implements Effects, Applier.Sink {
 
     @Override
     public void apply(Batch batch) {
-        events.add(new Event.HandedOver(batch));
+        events.add(new Event.QueuedForApply(batch));
         toApply.add(batch);
     }
 
@@ -362,13 +362,13 @@ final class Member implements Effects, Applier.Sink {
     @Override
     public void barrierReached(ReadRequest barrier, Zxid point) {
         OneRead read = (OneRead) barrier;
-        events.add(new Event.ReadPointed(read.read, point));
-        pointed.add(new Pointed(read, point));
+        events.add(new Event.ReadIndexed(read.read, point));
+        indexedReads.add(new IndexedRead(read, point));
     }
 
     @Override
     public void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase) {
-        pointed.removeIf(one -> one.read.equals(barrier));
+        indexedReads.removeIf(one -> one.read.equals(barrier));
     }
 
     @Override

@@ -21,22 +21,22 @@ final class Members {
             @Nullable FormationId formation,
             boolean established) {}
 
-    private record Given(int member, long input) {}
+    private record StepKey(int member, long input) {}
 
     private final Fingerprint fingerprint;
     private final Messages messages;
-    private final Lineage<Member, Input> members;
+    private final ReplayCache<Member, Input> members;
     private final List<Facts> facts = new ArrayList<>();
-    private final Numbers numbers = new Numbers();
-    private final Map<Given, Step> steps = new HashMap<>();
+    private final LongIntMap numbers = new LongIntMap();
+    private final Map<StepKey, Step> steps = new HashMap<>();
 
-    Members(Shapes shapes, Messages messages, int kept) {
-        this.fingerprint = new Fingerprint(shapes, Fingerprint.Filling.MATTERS);
+    Members(ClassLayouts shapes, Messages messages, int kept) {
+        this.fingerprint = new Fingerprint(shapes, Fingerprint.InsertionOrder.SIGNIFICANT);
         this.messages = messages;
-        this.members = new Lineage<>(new Copier(shapes), Members::again, kept);
+        this.members = new ReplayCache<>(new Copier(shapes), Members::replay, kept);
     }
 
-    private static void again(Member member, Input input) {
+    private static void replay(Member member, Input input) {
         member.step(input);
         member.take();
     }
@@ -79,7 +79,7 @@ final class Members {
      * @param code a number that identifies {@code input}
      */
     Step step(int member, long code, Input input) {
-        return steps.computeIfAbsent(new Given(member, code), given -> compute(member, input));
+        return steps.computeIfAbsent(new StepKey(member, code), given -> compute(member, input));
     }
 
     private Step compute(int number, Input input) {
@@ -95,7 +95,7 @@ final class Members {
                 steps.size(),
                 failure == null ? after(number, input, member) : number,
                 done.events(),
-                done.events().stream().anyMatch(Event::isRemembered),
+                done.events().stream().anyMatch(Event::changesState),
                 done.sent().stream().mapToInt(one -> one.to().value()).toArray(),
                 done.sent().stream()
                         .mapToInt(one -> messages.number(one.message()))

@@ -13,7 +13,7 @@ final class Messages {
 
     private final List<int[]> queues = new ArrayList<>(List.of(new int[0]));
     /** Maps a queue and a message to the queue with that message appended. */
-    private final Numbers longer = new Numbers();
+    private final LongIntMap appended = new LongIntMap();
 
     int number(Message message) {
         Integer known = numbers.putIfAbsent(message, messages.size());
@@ -34,7 +34,7 @@ final class Messages {
     }
 
     int add(int queue, int message) {
-        int known = longer.putIfAbsent((long) queue << 32 | message, queues.size());
+        int known = appended.putIfAbsent((long) queue << 32 | message, queues.size());
         if (known >= 0) {
             return known;
         }

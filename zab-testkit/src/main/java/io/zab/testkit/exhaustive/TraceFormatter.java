@@ -7,11 +7,11 @@ import java.util.List;
 
 /** Formats a list of choices as a trace, with the status of the affected peer after each. */
 final class TraceFormatter {
-    private final World world;
+    private final TransitionSystem world;
     private final StringBuilder text = new StringBuilder();
     private int[] state;
 
-    private TraceFormatter(World world) {
+    private TraceFormatter(TransitionSystem world) {
         this.world = world;
         this.state = world.initial();
     }
@@ -22,7 +22,7 @@ final class TraceFormatter {
      * @param from the first choice to print; earlier ones lead to the start state
      */
     static String of(int size, List<Integer> choices, int from) {
-        TraceFormatter formatter = new TraceFormatter(new World(size));
+        TraceFormatter formatter = new TraceFormatter(new TransitionSystem(size));
         for (int i = 0; i < choices.size(); i++) {
             formatter.take(choices.get(i), i - from + 1);
         }

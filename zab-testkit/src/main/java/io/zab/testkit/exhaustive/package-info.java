@@ -6,12 +6,12 @@
  * {@link io.zab.testkit.exhaustive.LinkGraphs}.
  *
  * <ul>
- *   <li>{@code Start} and {@code Path} build a start state, and {@code Explorer} searches from it.
- *   <li>{@code World} lists each {@code Choice} in a state and applies it.
+ *   <li>{@code StartState} and {@code PathBuilder} build a start state, and {@code Explorer} searches from it.
+ *   <li>{@code TransitionSystem} lists each {@code Choice} in a state and applies it.
  *   <li>{@code Members} numbers the states of peers, and {@code InvariantChecker} those of the model. Both cache
- *       them in a {@code Lineage}.
+ *       them in a {@code ReplayCache}.
  *   <li>{@code Copier} and {@code Fingerprint} copy and hash states by reflection, which works only on the class path.
- *   <li>{@code Election} runs the same members in lockstep on one connectivity graph.
+ *   <li>{@code ElectionCheck} runs the same members in lockstep on one connectivity graph.
  * </ul>
  *
  * <p>Each exploration runs on one thread. {@code docs/internals/exhaustive.md} explains what the search omits.

@@ -39,7 +39,7 @@ final class Search<S, I, O> {
     private final int levels;
     private final int lookAhead;
     private final long budget;
-    private final List<Seen<S>> seen = new ArrayList<>();
+    private final List<VisitedConfigurations<S>> seen = new ArrayList<>();
     private final Deque<Frame> stack = new ArrayDeque<>();
     private int deepest;
     private long steps;
@@ -83,7 +83,7 @@ final class Search<S, I, O> {
         return End.EXCLUDED;
     }
 
-    private boolean isNew(Seen<S> among, Configuration<S> configuration) {
+    private boolean isNew(VisitedConfigurations<S> among, Configuration<S> configuration) {
         boolean isNew = among.add(configuration);
         steps += among.compared() / COMPARED_IN_A_STEP;
         return isNew;
@@ -102,7 +102,7 @@ final class Search<S, I, O> {
      * Returns the configurations possible just before this level's return. Valid up to {@link #deepest}, unless the
      * search gave up.
      */
-    Seen<S> before(int level) {
+    VisitedConfigurations<S> before(int level) {
         return seen.get(level);
     }
 
@@ -111,7 +111,7 @@ final class Search<S, I, O> {
         Configuration<S> now = configuration;
         for (int level = first; level < levels; level++) {
             if (level == seen.size()) {
-                seen.add(new Seen<>());
+                seen.add(new VisitedConfigurations<>());
             }
             deepest = Math.max(deepest, level);
             Configuration<S> settled = settle(level, now);
@@ -157,7 +157,7 @@ final class Search<S, I, O> {
     /** Enumerates the sequences of open operations that end with the operation of one level. */
     private final class Frame {
         private final int level;
-        private final Seen<S> tried = new Seen<>();
+        private final VisitedConfigurations<S> tried = new VisitedConfigurations<>();
         private final Deque<Configuration<S>> found = new ArrayDeque<>(2);
         private Deque<Configuration<S>> waiting = new ArrayDeque<>(2);
         // Configurations that use one more unknown operation. They are tried after all that use fewer.
@@ -200,7 +200,7 @@ final class Search<S, I, O> {
                 if (i == level) {
                     found.add(Configuration.of(state, from.done(), from.used()));
                 } else {
-                    later(waiting, Configuration.of(state, from.done().setBit(history.slot[i]), from.used()));
+                    scheduleNext(waiting, Configuration.of(state, from.done().setBit(history.slot[i]), from.used()));
                 }
             }
             for (int i = 0; i < history.unknownOpen[level]; i++) {
@@ -211,14 +211,14 @@ final class Search<S, I, O> {
                 S state = model.stepUnseen(from.state(), history.unknown.get(i).input());
                 steps++;
                 if (state != null && !state.equals(from.state())) {
-                    later(
+                    scheduleNext(
                             costlier,
                             Configuration.of(state, from.done(), from.used().setBit(i)));
                 }
             }
         }
 
-        private void later(Deque<Configuration<S>> where, Configuration<S> configuration) {
+        private void scheduleNext(Deque<Configuration<S>> where, Configuration<S> configuration) {
             Configuration<S> settled = settle(level, configuration);
             if (settled == null || !isNew(tried, settled)) {
                 return;

@@ -41,7 +41,7 @@ public final class Model {
     private final VoterSets voterSets;
     private boolean anySeal;
     private boolean commitsMayBeMissing;
-    private @Nullable String beyond;
+    private @Nullable String guaranteesVoidReason;
 
     /** Creates the model of a new cluster of {@code size} peers, numbered from 1. */
     public Model(int size, List<? extends Observer> observers) {
@@ -62,8 +62,14 @@ public final class Model {
     }
 
     /** Returns the observers, for reporting events that do not change the model. */
-    public Observer tell() {
+    public Observer listeners() {
         return observer;
+    }
+
+    /** @deprecated use {@link #listeners()} */
+    @Deprecated
+    public Observer tell() {
+        return listeners();
     }
 
     /** Returns the number of peers, including observers. */
@@ -126,7 +132,7 @@ public final class Model {
 
     /** Like {@link #counts(Sender, ModelBatch)}, for any directory of a peer. */
     public boolean counts(PeerId peer, StorageId storage, ModelBatch history) {
-        return !history.sealed() || Quorums.registers(deciding(history), peer, storage);
+        return !history.sealed() || Quorums.registers(decidingConfigurations(history), peer, storage);
     }
 
     /** Whether these peers are a quorum for {@code history}. Until it has a seal, all founders are needed (rule B3). */
@@ -139,7 +145,7 @@ public final class Model {
         if (!history.sealed()) {
             return Quorums.isMajority(peers, voterSets.founders());
         }
-        for (Configuration configuration : deciding(history)) {
+        for (Configuration configuration : decidingConfigurations(history)) {
             if (!Quorums.isMajority(peers, configuration.voters().keySet())) {
                 return false;
             }
@@ -157,12 +163,12 @@ public final class Model {
      * longer apply, and the run must end.
      */
     public void beyond(String reason) {
-        beyond = beyond == null ? reason : beyond;
+        guaranteesVoidReason = guaranteesVoidReason == null ? reason : guaranteesVoidReason;
     }
 
     /** Returns why the guarantees no longer apply, or null while they do. */
     public @Nullable String beyond() {
-        return beyond;
+        return guaranteesVoidReason;
     }
 
     /** Whether any seal was created. */
@@ -182,7 +188,7 @@ public final class Model {
      * sealed or committed. A leader may require more of them, because it may know less and have a longer log. Whatever
      * a leader considers committed is therefore committed in the model.
      */
-    List<Configuration> deciding(ModelBatch batch) {
+    List<Configuration> decidingConfigurations(ModelBatch batch) {
         List<Configuration> deciding = new ArrayList<>();
         for (ModelBatch at = batch.configured(); at != null; ) {
             Configuration configuration = at.configuration();
@@ -205,20 +211,20 @@ public final class Model {
         if (op instanceof StoreOp.Append append) {
             batch = append(peer, append.batch());
         } else if (op instanceof StoreOp.Truncate truncate) {
-            ModelBatch to = known(peer, truncate.to(), "truncate to");
-            cut(peer, to, false);
+            ModelBatch to = requireBatch(peer, truncate.to(), "truncate to");
+            truncate(peer, to, false);
             batch = to;
         } else if (op instanceof StoreOp.InstallSnapshot install) {
-            batch = known(peer, install.header().zxid(), "install a snapshot at");
-            cut(peer, batch, true);
-            peer.asked.become(batch);
+            batch = requireBatch(peer, install.header().zxid(), "install a snapshot at");
+            truncate(peer, batch, true);
+            peer.submitted.become(batch);
         } else if (op instanceof StoreOp.SavePromise save) {
             observer.promise(peer, save.promise());
             peer.promised = save.promise();
         } else if (op instanceof StoreOp.Condemn && !peer.rolledBack) {
             throw Violation.of("B9", "%s marks its directory as rolled back, but it was not", peer);
         } else if (op instanceof StoreOp.PublishSnapshot publish) {
-            known(peer, publish.snapshot(), "publish a snapshot at");
+            requireBatch(peer, publish.snapshot(), "publish a snapshot at");
             observer.snapshot(peer, publish.snapshot());
         }
         if (!(op instanceof StoreOp.ReceiveChunk)) {
@@ -231,12 +237,12 @@ public final class Model {
                 && peer.promised.equals(new Promise(bytes.first().epoch(), PeerId.of(peer.id())))) {
             observer.opensEpoch(peer, bytes.first().epoch());
         }
-        ModelBatch tip = peer.asked.tip();
+        ModelBatch tip = peer.submitted.tip();
         ModelBatch batch = byFirst.get(new NumberKey(bytes.first().value()));
         observer.appending(peer, bytes, batch);
         boolean made = batch == null;
         if (batch == null) {
-            batch = ModelBatch.behind(tip, bytes, peer.id());
+            batch = ModelBatch.after(tip, bytes, peer.id());
             byFirst.put(new NumberKey(bytes.first().value()), batch);
             ModelBatch same = byLast.put(new NumberKey(bytes.last().value()), batch);
             if (same != null) {
@@ -257,22 +263,22 @@ public final class Model {
         if (made) {
             observer.broadcast(peer, batch);
         }
-        peer.asked.append(batch);
+        peer.submitted.append(batch);
         observer.append(peer, batch);
         return batch;
     }
 
-    private void cut(ModelPeer peer, ModelBatch to, boolean snapshot) {
-        if (!snapshot && !peer.asked.contains(to)) {
+    private void truncate(ModelPeer peer, ModelBatch to, boolean snapshot) {
+        if (!snapshot && !peer.submitted.contains(to)) {
             throw Violation.of("S14", "%s truncates to %s, which its log does not hold", peer, to);
         }
-        while (!to.hasBefore(peer.asked.tip())) {
-            ModelBatch removed = peer.asked.removeTip();
+        while (!to.hasBefore(peer.submitted.tip())) {
+            ModelBatch removed = peer.submitted.removeTip();
             observer.remove(peer, removed, peer.promised.epoch(), to, snapshot);
         }
     }
 
-    private ModelBatch known(ModelPeer peer, Zxid zxid, String what) {
+    private ModelBatch requireBatch(ModelPeer peer, Zxid zxid, String what) {
         ModelBatch batch = byLast.get(new NumberKey(zxid.value()));
         if (batch == null) {
             throw Violation.of("S1", "%s tries to %s %s, but no batch ends there", peer, what, zxid);
@@ -288,10 +294,10 @@ public final class Model {
             if (done.op() instanceof StoreOp.SavePromise save) {
                 peer.durablePromise = save.promise();
             }
-            peer.condemned |= done.op() instanceof StoreOp.Condemn;
+            peer.markedRolledBack |= done.op() instanceof StoreOp.Condemn;
             count(peer);
         }
-        peer.recoverIfBound();
+        peer.recoverIfRegistered();
         observer.durable(peer);
     }
 
@@ -353,7 +359,7 @@ public final class Model {
      * @param content the readable log
      */
     public void mayRecover(ModelPeer peer, Recovered found, List<Batch> content) {
-        ModelBatch tip = known(peer, found.range().last(), "recover a log that ends at");
+        ModelBatch tip = requireBatch(peer, found.range().last(), "recover a log that ends at");
         if (RecoveryCheck.checkReplaced(peer, found)) {
             if (tip != root || !found.promise().equals(Promise.NONE)) {
                 throw Violation.of(
@@ -386,21 +392,21 @@ public final class Model {
         if (RecoveryCheck.checkReplaced(peer, found)) {
             wiped(peer);
         }
-        ModelBatch tip = known(peer, found.range().last(), "recover a log that ends at");
+        ModelBatch tip = requireBatch(peer, found.range().last(), "recover a log that ends at");
         peer.storage = found.storage();
         peer.pending.clear();
         peer.durable.become(tip);
-        peer.asked.become(tip);
+        peer.submitted.become(tip);
         peer.promised = found.promise();
         peer.durablePromise = found.promise();
         peer.role = Role.LOOKING;
         peer.alive = true;
         ModelBatch applied = root;
         if (found.snapshot() != null) {
-            applied = known(peer, found.snapshot().zxid(), "start from a snapshot at");
+            applied = requireBatch(peer, found.snapshot().zxid(), "start from a snapshot at");
         }
         peer.applied = applied;
-        peer.recoverIfBound();
+        peer.recoverIfRegistered();
         count(peer);
         observer.recovered(peer);
     }
@@ -424,12 +430,12 @@ public final class Model {
     public void wiped(ModelPeer peer) {
         peer.storage = null;
         peer.impaired = true;
-        peer.rotten = false;
+        peer.corrupt = false;
         peer.rolledBack = false;
-        peer.condemned = false;
+        peer.markedRolledBack = false;
         peer.pending.clear();
         peer.durable.become(root);
-        peer.asked.become(root);
+        peer.submitted.become(root);
         peer.promised = Promise.NONE;
         peer.durablePromise = Promise.NONE;
         peer.applied = root;
@@ -439,13 +445,25 @@ public final class Model {
     /**
      * Records that the directory of {@code peer} is corrupt. The peer may quarantine it and start with an empty one.
      */
+    public void corrupted(ModelPeer peer) {
+        peer.corrupt = true;
+    }
+
+    /** @deprecated use {@link #corrupted(ModelPeer)} */
+    @Deprecated
     public void rotted(ModelPeer peer) {
-        peer.rotten = true;
+        corrupted(peer);
     }
 
     /** Records that the directory of {@code peer} was fully read and found intact. */
+    public void foundIntact(ModelPeer peer) {
+        peer.corrupt = false;
+    }
+
+    /** @deprecated use {@link #foundIntact(ModelPeer)} */
+    @Deprecated
     public void sound(ModelPeer peer) {
-        peer.rotten = false;
+        foundIntact(peer);
     }
 
     /**
@@ -456,13 +474,13 @@ public final class Model {
      * @param promise the copy's accepted epoch
      */
     public void rolledBack(ModelPeer peer, Zxid last, Promise promise) {
-        ModelBatch tip = known(peer, last, "roll back to");
+        ModelBatch tip = requireBatch(peer, last, "roll back to");
         peer.rolledBack = true;
-        peer.condemned = false;
+        peer.markedRolledBack = false;
         commitsMayBeMissing = true;
         peer.pending.clear();
         peer.durable.become(tip);
-        peer.asked.become(tip);
+        peer.submitted.become(tip);
         peer.promised = promise;
         peer.durablePromise = promise;
         peer.applied = root;
@@ -494,9 +512,9 @@ public final class Model {
      */
     public void putBack(ModelPeer peer, Zxid last, Promise promise) {
         wiped(peer);
-        ModelBatch tip = known(peer, last, "restore a log that ends at");
+        ModelBatch tip = requireBatch(peer, last, "restore a log that ends at");
         peer.durable.become(tip);
-        peer.asked.become(tip);
+        peer.submitted.become(tip);
         peer.promised = promise;
         peer.durablePromise = promise;
         observer.durable(peer);
@@ -519,24 +537,30 @@ public final class Model {
     }
 
     /** Records that a peer passed a batch to its apply thread. */
-    public void handedOver(ModelPeer peer, Batch bytes) {
-        ModelBatch batch = known(peer, bytes.last(), "apply");
+    public void queuedForApply(ModelPeer peer, Batch bytes) {
+        ModelBatch batch = requireBatch(peer, bytes.last(), "apply");
         if (batch.parent() == null || !batch.holds(bytes)) {
             throw Violation.of("S1", "%s applies %s with bytes that differ from the original", peer, bytes);
         }
         observer.handedOver(peer, batch);
     }
 
+    /** @deprecated use {@link #queuedForApply(ModelPeer, Batch)} */
+    @Deprecated
+    public void handedOver(ModelPeer peer, Batch bytes) {
+        queuedForApply(peer, bytes);
+    }
+
     /** Records that a state machine applied a batch. */
     public void applied(ModelPeer peer, Batch bytes, long digest) {
-        ModelBatch batch = known(peer, bytes.last(), "apply");
+        ModelBatch batch = requireBatch(peer, bytes.last(), "apply");
         observer.applied(peer, batch, digest);
         peer.applied = batch;
     }
 
     /** Records that a state machine was restored from a snapshot. */
     public void restored(ModelPeer peer, Zxid zxid, long digest) {
-        ModelBatch batch = known(peer, zxid, "restore");
+        ModelBatch batch = requireBatch(peer, zxid, "restore");
         observer.restored(peer, batch, digest);
         peer.applied = batch;
     }

@@ -50,7 +50,7 @@ public final class ModelBatch {
         return new ModelBatch(null, null, 0);
     }
 
-    static ModelBatch behind(ModelBatch parent, Batch batch, int leader) {
+    static ModelBatch after(ModelBatch parent, Batch batch, int leader) {
         return new ModelBatch(parent, batch, leader);
     }
 

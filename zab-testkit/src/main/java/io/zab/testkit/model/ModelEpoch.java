@@ -75,7 +75,7 @@ public final class ModelEpoch {
             return null;
         }
         ModelBatch next = batches.get(committed);
-        List<Configuration> deciding = model.deciding(next);
+        List<Configuration> deciding = model.decidingConfigurations(next);
         for (Configuration configuration : deciding) {
             if (holders(configuration, deciding)
                     < Model.quorum(next, configuration.voters().size())) {

@@ -16,7 +16,7 @@ public final class ModelPeer {
     record Pending(long number, StoreOp op, @Nullable ModelBatch batch) {}
 
     private final int id;
-    final ModelLog asked;
+    final ModelLog submitted;
     final ModelLog durable;
     final Deque<Pending> pending = new ArrayDeque<>();
     Promise promised = Promise.NONE;
@@ -26,9 +26,9 @@ public final class ModelPeer {
     StorageId storage;
 
     boolean impaired;
-    boolean rotten;
+    boolean corrupt;
     boolean rolledBack;
-    boolean condemned;
+    boolean markedRolledBack;
     PeerId peerId;
     boolean dialOnly;
     ModelBatch applied;
@@ -38,7 +38,7 @@ public final class ModelPeer {
     ModelPeer(int id, ModelBatch root) {
         this.id = id;
         this.peerId = PeerId.of(id);
-        this.asked = new ModelLog(root);
+        this.submitted = new ModelLog(root);
         this.durable = new ModelLog(root);
         this.applied = root;
     }
@@ -59,8 +59,14 @@ public final class ModelPeer {
     }
 
     /** Returns the log including operations that are not yet durable. */
+    public ModelLog submitted() {
+        return submitted;
+    }
+
+    /** @deprecated use {@link #submitted()} */
+    @Deprecated
     public ModelLog asked() {
-        return asked;
+        return submitted();
     }
 
     /** Returns the log that survives any crash. */
@@ -99,14 +105,26 @@ public final class ModelPeer {
     }
 
     /** Whether the directory is registered in the newest configuration of {@code history}. */
-    public boolean countsIn(ModelBatch history) {
+    public boolean isVoterIn(ModelBatch history) {
         Configuration newest = history.configuration();
         return storage != null && newest != null && newest.binds(PeerId.of(id), storage);
     }
 
+    /** @deprecated use {@link #isVoterIn(ModelBatch)} */
+    @Deprecated
+    public boolean countsIn(ModelBatch history) {
+        return isVoterIn(history);
+    }
+
     /** Whether the directory may be corrupt. The next start or read detects that, unless it is harmless. */
+    public boolean corrupt() {
+        return corrupt;
+    }
+
+    /** @deprecated use {@link #corrupt()} */
+    @Deprecated
     public boolean rotten() {
-        return rotten;
+        return corrupt();
     }
 
     /**
@@ -122,10 +140,10 @@ public final class ModelPeer {
      * holds a sealed configuration that registers it. The cluster tolerates as many impaired peers as failed ones.
      */
     public boolean impaired() {
-        return impaired || rotten || rolledBack;
+        return impaired || corrupt || rolledBack;
     }
 
-    void recoverIfBound() {
+    void recoverIfRegistered() {
         ModelBatch tip = durable.tip();
         if (impaired && storage != null && tip.sealed()) {
             ModelBatch sealed = tip.sealedConfigured();
@@ -136,7 +154,7 @@ public final class ModelPeer {
 
     /** Whether the log and the accepted epoch are fully durable. */
     public boolean settled() {
-        return asked.tip() == durable.tip() && promised.equals(durablePromise);
+        return submitted.tip() == durable.tip() && promised.equals(durablePromise);
     }
 
     /** Whether the history up to {@code batch} is durable. */
@@ -146,7 +164,7 @@ public final class ModelPeer {
 
     @Override
     public String toString() {
-        return "peer " + id + " (asked " + asked.last() + ", durable " + durable.last() + ", promised " + promised
+        return "peer " + id + " (asked " + submitted.last() + ", durable " + durable.last() + ", promised " + promised
                 + ", durable promise " + durablePromise + ", applied " + applied.last() + ", " + role + ")";
     }
 

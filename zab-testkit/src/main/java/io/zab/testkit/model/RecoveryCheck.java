@@ -23,10 +23,10 @@ final class RecoveryCheck {
     static boolean checkReplaced(ModelPeer peer, Recovered found) {
         StorageId before = peer.storage;
         boolean anew = before != null && !before.equals(found.storage());
-        if (before != null && anew && !((peer.rotten || peer.rolledBack) && found.replacesDamaged())) {
+        if (before != null && anew && !((peer.corrupt || peer.rolledBack) && found.replacesDamaged())) {
             throw Violation.of("Recovery", "%s changed its storage id from %s to %s", peer, before, found.storage());
         }
-        if (peer.condemned && !anew) {
+        if (peer.markedRolledBack && !anew) {
             throw Violation.of("Recovery", "%s reopened a directory that it marked as rolled back", peer);
         }
         return anew;

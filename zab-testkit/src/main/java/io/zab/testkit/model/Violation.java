@@ -9,9 +9,9 @@ public final class Violation extends AssertionError {
     private final String broken;
 
     /** Creates a violation. {@code rule} is a rule id of the protocol specification, or a keyword. */
-    public Violation(String predicate, String rule, String what) {
-        super(predicate + " (" + rule + "): " + what);
-        this.broken = predicate + " (" + rule + ")";
+    public Violation(String invariant, String rule, String what) {
+        super(invariant + " (" + rule + "): " + what);
+        this.broken = invariant + " (" + rule + ")";
     }
 
     /** Returns the invariant's name and rule, without the values. */

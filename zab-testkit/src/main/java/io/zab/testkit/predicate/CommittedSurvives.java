@@ -31,7 +31,7 @@ final class CommittedSurvives extends Predicate {
         ModelBatch last = model().committed();
         int without = 0;
         for (ModelPeer peer : model().peers()) {
-            if (peer.countsIn(last) && !peer.rolledBack() && !peer.holds(last)) {
+            if (peer.isVoterIn(last) && !peer.rolledBack() && !peer.holds(last)) {
                 without++;
             }
         }

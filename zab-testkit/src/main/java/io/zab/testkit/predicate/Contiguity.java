@@ -14,7 +14,7 @@ final class Contiguity extends Predicate {
     @Override
     public void appending(ModelPeer peer, Batch batch, @Nullable ModelBatch original) {
         check(
-                batch.previous().equals(peer.asked().tip().last()),
+                batch.previous().equals(peer.submitted().tip().last()),
                 "%s appends %s, which must follow %s",
                 peer,
                 batch,

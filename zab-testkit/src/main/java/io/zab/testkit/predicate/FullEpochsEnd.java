@@ -28,14 +28,14 @@ final class FullEpochsEnd extends Predicate {
     public void turned(ModelPeer peer, Role to, Reason reason, @Nullable PeerId leader) {
         check(
                 reason != Reason.EPOCH_EXHAUSTED
-                        || model().isCommitted(peer.asked().tip()),
+                        || model().isCommitted(peer.submitted().tip()),
                 "%s leaves its full epoch before all of it is committed",
                 peer);
     }
 
     @Override
     public void leads(ModelPeer leader, Hearing hearing, long epochRecordsMax) {
-        ModelBatch tip = leader.asked().tip();
+        ModelBatch tip = leader.submitted().tip();
         if (tip.last().counter() <= epochRecordsMax) {
             return;
         }

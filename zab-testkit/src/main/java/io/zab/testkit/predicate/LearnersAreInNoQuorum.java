@@ -22,7 +22,7 @@ final class LearnersAreInNoQuorum extends Predicate {
                 && mayLead(leader, epoch.first())
                 && !batch.voters().contains(leader.peerId());
         check(
-                leader.countsIn(batch) || removed,
+                leader.isVoterIn(batch) || removed,
                 "%s creates %s, but is not a voting member in that history",
                 leader,
                 batch);
@@ -30,7 +30,7 @@ final class LearnersAreInNoQuorum extends Predicate {
 
     private static boolean mayLead(ModelPeer peer, ModelBatch epochRecord) {
         ModelBatch before = epochRecord.beforePendingChange();
-        return peer.countsIn(epochRecord) || before != null && peer.countsIn(before);
+        return peer.isVoterIn(epochRecord) || before != null && peer.isVoterIn(before);
     }
 
     @Override

@@ -28,9 +28,9 @@ final class LinearizableReads extends Predicate {
      *
      * @param epoch the highest epoch that a quorum had durably accepted
      */
-    private record Began(Zxid known, long epoch) {}
+    private record ReadStart(Zxid known, long epoch) {}
 
-    private final Map<NumberKey, Began> began = new LinkedHashMap<>();
+    private final Map<NumberKey, ReadStart> began = new LinkedHashMap<>();
     private final Map<NumberKey, Zxid> effects = new LinkedHashMap<>();
 
     LinearizableReads() {
@@ -55,7 +55,7 @@ final class LinearizableReads extends Predicate {
     @Override
     public void readAsked(ModelPeer peer, ModelRead read) {
         if (read.linearizable()) {
-            began.put(new NumberKey(read.number()), new Began(known, epochOfAQuorum()));
+            began.put(new NumberKey(read.number()), new ReadStart(known, epochOfAQuorum()));
         }
     }
 
@@ -64,7 +64,7 @@ final class LinearizableReads extends Predicate {
         long[] promised = new long[model().size()];
         int count = 0;
         for (ModelPeer peer : model().peers()) {
-            if (peer.countsIn(committed)) {
+            if (peer.isVoterIn(committed)) {
                 promised[count++] = peer.durablePromise().epoch();
             }
         }
@@ -106,7 +106,7 @@ final class LinearizableReads extends Predicate {
                 before);
     }
 
-    private Began of(ModelRead read) {
+    private ReadStart of(ModelRead read) {
         return Objects.requireNonNull(began.get(new NumberKey(read.number())), read::toString);
     }
 }

@@ -14,7 +14,7 @@ final class LogMatching extends Predicate {
     @Override
     public void appending(ModelPeer peer, Batch bytes, @Nullable ModelBatch made) {
         check(
-                made == null || made.parent() == peer.asked().tip(),
+                made == null || made.parent() == peer.submitted().tip(),
                 "%s appends %s after a different history from its leader's",
                 peer,
                 bytes);

@@ -16,9 +16,9 @@ final class OneRecordPerRequest extends Predicate {
     private record Process(int peer, long incarnation) {}
 
     /** The position of a request. Positions are listed in creation order across all histories. */
-    private record Place(ModelBatch batch, long sequence) {}
+    private record Position(ModelBatch batch, long sequence) {}
 
-    private final Map<Process, List<Place>> places = new LinkedHashMap<>();
+    private final Map<Process, List<Position>> positions = new LinkedHashMap<>();
 
     OneRecordPerRequest() {
         super("A2, A4, A5, A7");
@@ -36,13 +36,13 @@ final class OneRecordPerRequest extends Predicate {
     }
 
     private void follows(ModelPeer leader, ModelBatch batch, LogRecord record) {
-        List<Place> before =
-                places.computeIfAbsent(new Process(record.peer(), record.incarnation()), key -> new ArrayList<>());
+        List<Position> before =
+                positions.computeIfAbsent(new Process(record.peer(), record.incarnation()), key -> new ArrayList<>());
         long last = 0;
         for (int i = before.size() - 1; i >= 0 && last == 0; i--) {
-            Place place = before.get(i);
-            if (place.batch == batch || leader.asked().contains(place.batch)) {
-                last = place.sequence;
+            Position position = before.get(i);
+            if (position.batch == batch || leader.submitted().contains(position.batch)) {
+                last = position.sequence;
             }
         }
         check(
@@ -51,6 +51,6 @@ final class OneRecordPerRequest extends Predicate {
                 leader,
                 record,
                 last);
-        before.add(new Place(batch, record.sequence()));
+        before.add(new Position(batch, record.sequence()));
     }
 }

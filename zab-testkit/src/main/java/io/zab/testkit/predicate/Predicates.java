@@ -16,41 +16,41 @@ public final class Predicates {
     public static List<Predicate> all() {
         return List.of(
                 // Must be first, to end a run after an undetectable rollback before another invariant fails.
-                new RolledBackDoesNotCount(),
+                new RolledBackPeersAreInNoQuorum(),
                 new Contiguity(),
                 new Integrity(),
                 new LogMatching(),
                 new OnlyTheLeaderProposes(),
                 new PrimaryIntegrity(),
                 new OneLeaderPerEpoch(),
-                new EstablishedHoldsAll(),
+                new LeaderCompleteness(),
                 new LeaderHearsAQuorum(),
                 new VotesGoToViableCandidates(),
-                new EpochAboveAllShown(),
+                new EpochAboveAllReported(),
                 new ReadsAreConfirmed(),
                 new FullEpochsEnd(),
-                new UniquePromise(),
-                new QuorumPromisedFirst(),
-                new EpochNotAbovePromise(),
+                new UniqueAcceptedEpoch(),
+                new QuorumAcceptedEpochFirst(),
+                new EpochNotAboveAccepted(),
                 new CommittedNeverRemoved(),
-                new SharedNeverForgotten(),
+                new SharedRecordsNeverRemoved(),
                 new DurableBeforeAck(),
-                new PromiseDurableFirst(),
+                new AcceptedEpochDurableFirst(),
                 new CommitNeedsAQuorum(),
                 new AppliedInOrder(),
                 new StateEquality(),
                 new SnapshotWithinDurable(),
                 new CommittedSurvives(),
                 new SingleOwner(),
-                new StaleConnectionSilence(),
-                new NoClientRecordBeforeAllVotersAcknowledgedTheFirstConfiguration(),
-                new BindingUsedOnlyOnceCommitted(),
+                new StaleMessagesAreDropped(),
+                new BootstrapPrecedesClientRecords(),
+                new RegistrationRequiresCommit(),
                 new OnePendingConfiguration(),
                 new LearnersAreInNoQuorum(),
                 new VotersChangeOnRequest(),
                 new DialOnlyObserversStayPassive(),
-                new StatusTellsTheTruth(),
-                new ClientPromises(),
+                new StatusMatchesModel(),
+                new ClientGuarantees(),
                 new OneRecordPerRequest(),
                 new LinearizableReads(),
                 new MonotonicReads(),
@@ -61,14 +61,14 @@ public final class Predicates {
     /** Returns the invariants for runs without rollbacks. */
     public static List<Predicate> withoutRollBacks() {
         return all().stream()
-                .filter(predicate -> !(predicate instanceof RolledBackDoesNotCount))
+                .filter(invariant -> !(invariant instanceof RolledBackPeersAreInNoQuorum))
                 .toList();
     }
 
     /** Returns the invariants that hold even after a loss of quorum: all except {@link CommittedSurvives}. */
     public static List<Predicate> whateverIsLost() {
         return all().stream()
-                .filter(predicate -> !(predicate instanceof CommittedSurvives))
+                .filter(invariant -> !(invariant instanceof CommittedSurvives))
                 .toList();
     }
 
@@ -77,7 +77,7 @@ public final class Predicates {
      * {@code peer}.
      */
     public static long request(int peer, int process, int place) {
-        return ClientPromises.request(peer, process, place);
+        return ClientGuarantees.request(peer, process, place);
     }
 
     /** Returns the client that submits this request. */

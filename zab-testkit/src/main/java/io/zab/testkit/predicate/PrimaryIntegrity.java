@@ -16,7 +16,12 @@ final class PrimaryIntegrity extends Predicate {
     public void broadcast(ModelPeer leader, ModelBatch batch) {
         ModelBatch earlier = committedBefore(model(), batch.epoch());
         if (earlier != null) {
-            check(leader.asked().contains(earlier), "%s creates %s without the committed %s", leader, batch, earlier);
+            check(
+                    leader.submitted().contains(earlier),
+                    "%s creates %s without the committed %s",
+                    leader,
+                    batch,
+                    earlier);
         }
     }
 

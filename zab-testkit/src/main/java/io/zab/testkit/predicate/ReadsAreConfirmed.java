@@ -104,7 +104,7 @@ final class ReadsAreConfirmed extends Predicate {
     }
 
     private void checkConfirmed(ModelPeer leader, Leadership leads, long before, Object reply) {
-        ModelBatch tip = leader.asked().tip();
+        ModelBatch tip = leader.submitted().tip();
         Set<PeerId> confirmed = new TreeSet<>();
         confirmed.add(leader.peerId());
         leads.answered.forEach((sender, beat) -> {

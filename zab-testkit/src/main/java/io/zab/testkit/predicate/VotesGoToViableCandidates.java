@@ -30,19 +30,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class VotesGoToViableCandidates extends Predicate {
     /** What a peer has received on one link. */
-    private static final class Touch {
-        private @Nullable SortedSet<PeerId> theyHear;
+    private static final class LinkState {
+        private @Nullable SortedSet<PeerId> isAnswered;
         private Message.@Nullable Notify latest;
 
         /** Until the other side reports otherwise, the handshake proves that the link works both ways. */
         boolean isTwoWay(PeerId self) {
-            return theyHear == null || theyHear.contains(self);
+            return isAnswered == null || isAnswered.contains(self);
         }
     }
 
     private record Pair(int self, PeerId other) {}
 
-    private final Map<Pair, Touch> touches = new LinkedHashMap<>();
+    private final Map<Pair, LinkState> linkStates = new LinkedHashMap<>();
     private final Set<Pair> named = new LinkedHashSet<>();
     private final Map<Integer, Message.Notify> notifications = new LinkedHashMap<>();
 
@@ -52,44 +52,44 @@ final class VotesGoToViableCandidates extends Predicate {
 
     @Override
     public void linked(ModelPeer peer, PeerId other, boolean up) {
-        touches.remove(new Pair(peer.id(), other));
+        linkStates.remove(new Pair(peer.id(), other));
         if (up) {
-            touches.put(new Pair(peer.id(), other), new Touch());
+            linkStates.put(new Pair(peer.id(), other), new LinkState());
         }
     }
 
     @Override
     public void crashed(ModelPeer peer) {
-        touches.keySet().removeIf(pair -> pair.self == peer.id());
+        linkStates.keySet().removeIf(pair -> pair.self == peer.id());
         named.removeIf(pair -> pair.self == peer.id());
         notifications.remove(peer.id());
     }
 
     @Override
     public void delivered(ModelPeer to, Sender from, Message message) {
-        Touch touch = touches.get(new Pair(to.id(), from.peer().peerId()));
-        if (touch == null) {
+        LinkState linkState = linkStates.get(new Pair(to.id(), from.peer().peerId()));
+        if (linkState == null) {
             return;
         }
         if (message instanceof Message.LinkPing ping) {
-            touch.theyHear = ping.heard();
+            linkState.isAnswered = ping.heard();
         } else if (message instanceof Message.Notify notify) {
-            touch.theyHear = notify.heard();
-            touch.latest = notify;
-        } else if (message instanceof Message.HandOver handOver) {
-            named.add(new Pair(to.id(), handOver.target()));
+            linkState.isAnswered = notify.heard();
+            linkState.latest = notify;
+        } else if (message instanceof Message.HandOver transferLeadership) {
+            named.add(new Pair(to.id(), transferLeadership.target()));
         }
     }
 
     @Override
     public void turned(ModelPeer peer, Role to, Reason reason, @Nullable PeerId leader) {
         notifications.remove(peer.id());
-        Touch touch = leader == null ? null : touches.get(new Pair(peer.id(), leader));
-        if (leader == null || touch == null) {
+        LinkState linkState = leader == null ? null : linkStates.get(new Pair(peer.id(), leader));
+        if (leader == null || linkState == null) {
             return;
         }
         if (reason == Reason.FOUND_LEADER) {
-            Message.Notify word = touch.latest;
+            Message.Notify word = linkState.latest;
             check(
                     word != null
                             && (word.state() == PeerState.LEADING_PROSPECTIVE
@@ -97,16 +97,16 @@ final class VotesGoToViableCandidates extends Predicate {
                     "%s follows peer %s, which has not said that it leads",
                     peer,
                     leader);
-            check(touch.isTwoWay(peer.peerId()), "%s follows peer %s, which does not hear it", peer, leader);
+            check(linkState.isTwoWay(peer.peerId()), "%s follows peer %s, which does not hear it", peer, leader);
         } else if (reason == Reason.HANDED_OVER) {
-            touch.latest = null; // Its claim to lead is outdated.
+            linkState.latest = null; // Its claim to lead is outdated.
         }
     }
 
     @Override
     public void send(ModelPeer from, PeerId to, Message message) {
-        if (message instanceof Message.HandOver handOver) {
-            named.add(new Pair(from.id(), handOver.target()));
+        if (message instanceof Message.HandOver transferLeadership) {
+            named.add(new Pair(from.id(), transferLeadership.target()));
         } else if (message instanceof Message.Notify now && now.state() == PeerState.LOOKING) {
             Message.Notify before = notifications.put(from.id(), now);
             if (now.candidate() && (before == null || !before.candidate())) {
@@ -124,13 +124,13 @@ final class VotesGoToViableCandidates extends Predicate {
         Set<PeerId> touched = new TreeSet<>();
         touched.add(self);
         for (PeerId other : now.heard()) {
-            Touch touch = touches.get(new Pair(from.id(), other));
-            if (touch == null || touch.isTwoWay(self)) {
+            LinkState linkState = linkStates.get(new Pair(from.id(), other));
+            if (linkState == null || linkState.isTwoWay(self)) {
                 touched.add(other);
             }
         }
         check(
-                model().isMajority(touched, from.asked().tip()),
+                model().isMajority(touched, from.submitted().tip()),
                 "%s is a candidate, but is connected both ways only to peers %s",
                 from,
                 touched);
@@ -138,13 +138,13 @@ final class VotesGoToViableCandidates extends Predicate {
 
     private void checkVote(ModelPeer from, Message.Notify now, PeerId vote) {
         Pair pair = new Pair(from.id(), vote);
-        Touch touch = touches.get(pair);
-        if (touch == null || named.contains(pair)) {
+        LinkState linkState = linkStates.get(pair);
+        if (linkState == null || named.contains(pair)) {
             return;
         }
-        Message.Notify theirs = touch.latest;
+        Message.Notify theirs = linkState.latest;
         check(theirs != null && theirs.candidate(), "%s votes for peer %s, which is not a candidate", from, vote);
-        check(touch.isTwoWay(PeerId.of(from.id())), "%s votes for peer %s, which does not hear it", from, vote);
+        check(linkState.isTwoWay(PeerId.of(from.id())), "%s votes for peer %s, which does not hear it", from, vote);
         check(
                 theirs == null
                         || !now.candidate()

@@ -91,6 +91,6 @@ public record Failure(
     public String story(Worlds worlds, int lines) {
         Simulation world = worlds.make(exactly(), null, 1 << 18);
         of(world, exactly());
-        return world.told(lines);
+        return world.condensedTrace(lines);
     }
 }

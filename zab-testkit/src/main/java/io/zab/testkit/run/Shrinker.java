@@ -54,7 +54,7 @@ public final class Shrinker {
     private void shrink() {
         adopt(best.plan().peers(best.peers()));
         shortenFaults();
-        for (int round = 0; round < ROUNDS && !late(); round++) {
+        for (int round = 0; round < ROUNDS && !isNearDeadline(); round++) {
             long before = size(best);
             fewerPeers();
             lessLoad();
@@ -77,7 +77,7 @@ public final class Shrinker {
     }
 
     /** Whether 90% of the time is used. The rest is reserved for trying other latencies. */
-    private boolean late() {
+    private boolean isNearDeadline() {
         return System.nanoTime() - began > nanosMax - nanosMax / 10;
     }
 
@@ -89,7 +89,7 @@ public final class Shrinker {
         if (adoptExactly(plan)) {
             return true;
         }
-        for (int i = 1; i <= LATENCIES && !late(); i++) {
+        for (int i = 1; i <= LATENCIES && !isNearDeadline(); i++) {
             if (adoptExactly(plan.reduced(plan.reduction().timing(timing + i)))) {
                 return true;
             }
@@ -127,24 +127,24 @@ public final class Shrinker {
         return underFaults ? plan.length(plan.steps(), Math.min(plan.steps(), 2 * best.events() + 500)) : plan;
     }
 
-    private Reduction left() {
+    private Reduction bestReduction() {
         return best.plan().reduction();
     }
 
     // ---- Candidates
 
     private void fewerPeers() {
-        for (int peers = 1; peers < best.peers() && !late(); peers++) {
+        for (int peers = 1; peers < best.peers() && !isNearDeadline(); peers++) {
             Plan fewer = best.plan().peers(peers);
             // Fault targets depend on the cluster size, so also retry with all faults enabled.
             if (adopt(fewer)
-                    || left().only() != null
+                    || bestReduction().only() != null
                             && adopt(fewer.reduced(new Reduction(
                                     null,
-                                    left().without(),
-                                    left().requestsMax(),
-                                    left().readsMax(),
-                                    left().timing())))) {
+                                    bestReduction().without(),
+                                    bestReduction().requestsMax(),
+                                    bestReduction().readsMax(),
+                                    bestReduction().timing())))) {
                 return;
             }
         }
@@ -152,29 +152,32 @@ public final class Shrinker {
 
     private void lessLoad() {
         for (int reads : LOADS) {
-            if (reads < left().readsMax()
-                    && !late()
-                    && adopt(best.plan().reduced(left().load(left().requestsMax(), reads)))) {
+            if (reads < bestReduction().readsMax()
+                    && !isNearDeadline()
+                    && adopt(best.plan()
+                            .reduced(bestReduction().load(bestReduction().requestsMax(), reads)))) {
                 break;
             }
         }
         for (int requests : LOADS) {
-            if (requests < left().requestsMax()
-                    && !late()
-                    && adopt(best.plan().reduced(left().load(requests, left().readsMax())))) {
+            if (requests < bestReduction().requestsMax()
+                    && !isNearDeadline()
+                    && adopt(best.plan()
+                            .reduced(bestReduction()
+                                    .load(requests, bestReduction().readsMax())))) {
                 break;
             }
         }
     }
 
-    private Set<String> happened() {
+    private Set<String> injectedFaults() {
         Set<String> ids = new TreeSet<>();
         best.decisions().forEach(decision -> ids.add(decision.id()));
         return ids;
     }
 
     private boolean adoptOnly(Set<String> ids) {
-        return adopt(best.plan().reduced(left().only(ids)));
+        return adopt(best.plan().reduced(bestReduction().only(ids)));
     }
 
     private void wholeKinds() {
@@ -187,8 +190,8 @@ public final class Shrinker {
             kinds.computeIfAbsent(kind, key -> new TreeSet<>()).add(decision.id());
         }
         for (Set<String> kind : kinds.values()) {
-            Set<String> others = happened();
-            if (others.removeAll(kind) && !late()) {
+            Set<String> others = injectedFaults();
+            if (others.removeAll(kind) && !isNearDeadline()) {
                 adoptOnly(others);
             }
         }
@@ -197,11 +200,11 @@ public final class Shrinker {
     /** Delta debugging: omits halves, quarters and so on while the run still fails. */
     private void singleFaults() {
         int parts = 2;
-        List<String> ids = new ArrayList<>(happened());
-        while (!ids.isEmpty() && !late()) {
+        List<String> ids = new ArrayList<>(injectedFaults());
+        while (!ids.isEmpty() && !isNearDeadline()) {
             boolean smaller = false;
             int length = Math.max(1, ids.size() / parts);
-            for (int from = 0; from < ids.size() && !late(); from += length) {
+            for (int from = 0; from < ids.size() && !isNearDeadline(); from += length) {
                 Set<String> others = new TreeSet<>(ids);
                 ids.subList(from, Math.min(ids.size(), from + length)).forEach(others::remove);
                 if (adoptOnly(others)) {
@@ -210,7 +213,7 @@ public final class Shrinker {
                 }
             }
             if (smaller) {
-                ids = new ArrayList<>(happened());
+                ids = new ArrayList<>(injectedFaults());
                 parts = Math.max(2, parts - 1);
             } else if (length == 1) {
                 return;
@@ -227,7 +230,7 @@ public final class Shrinker {
         }
         for (int steps : new int[] {0, 50, 100, 200, 400, 700, 1000, 1500, 2000, 3000}) {
             if (steps < best.plan().steps()
-                    && !late()
+                    && !isNearDeadline()
                     && adopt(best.plan().length(steps, best.plan().until()))) {
                 return;
             }

@@ -12,36 +12,39 @@ import org.jspecify.annotations.Nullable;
  * always fails the scenario.
  */
 final class Expectations {
-    private final World world;
+    private final ScenarioEnvironment world;
 
-    Expectations(World world) {
+    Expectations(ScenarioEnvironment world) {
         this.world = world;
     }
 
-    void check(Words words) {
+    void check(CommandArguments words) {
         if (!holds(words)) {
             StringBuilder all = new StringBuilder();
-            for (Actor actor : world.actors.values()) {
+            for (ScenarioPeer actor : world.actors.values()) {
                 ModelPeer peer = world.model().peer(actor.id);
-                all.append("\n  ").append(Sight.role(actor)).append(", ").append(peer);
+                all.append("\n  ").append(StateFormat.role(actor)).append(", ").append(peer);
             }
             throw new IllegalStateException(
                     "expected: " + words + "; but " + world.model().committed() + " is committed, and" + all);
         }
     }
 
-    private boolean holds(Words words) {
+    private boolean holds(CommandArguments words) {
         return switch (words.at(0)) {
             case "committed" -> isCommitted(words.zxid(1));
             case "uncommitted" -> !isCommitted(words.zxid(1));
             case "agreement" -> allAgree();
             case "voters" ->
-                world.model().voterSets().possible().equals(Collections.singleton(Words.parseIds(words.at(1))));
+                world.model()
+                        .voterSets()
+                        .possible()
+                        .equals(Collections.singleton(CommandArguments.parseIds(words.at(1))));
             default -> peer(world.actor(words.number(0)), words.rest());
         };
     }
 
-    private boolean peer(Actor actor, Words words) {
+    private boolean peer(ScenarioPeer actor, CommandArguments words) {
         return switch (words.at(0)) {
             case "holds" -> holds(actor, words.zxid(1));
             case "lacks" -> lacks(actor, words.zxid(1));
@@ -50,20 +53,20 @@ final class Expectations {
             case "change" -> actor.change.equals(words.at(1));
             case "ready" -> actor.live().status().ready();
             case "unready" -> !actor.live().status().ready();
-            default -> Sight.role(actor).equals(words.toString());
+            default -> StateFormat.role(actor).equals(words.toString());
         };
     }
 
     /** Whether the record is durable at the peer. */
-    private boolean holds(Actor actor, Zxid zxid) {
+    private boolean holds(ScenarioPeer actor, Zxid zxid) {
         ModelBatch batch = world.model().endingWith(zxid);
         return batch != null && world.model().peer(actor.id).durable().contains(batch);
     }
 
     /** Whether the record is absent from the peer's log, counting pending appends and truncations. */
-    private boolean lacks(Actor actor, Zxid zxid) {
+    private boolean lacks(ScenarioPeer actor, Zxid zxid) {
         ModelBatch batch = world.model().endingWith(zxid);
-        return batch == null || !world.model().peer(actor.id).asked().contains(batch);
+        return batch == null || !world.model().peer(actor.id).submitted().contains(batch);
     }
 
     private boolean isCommitted(Zxid zxid) {
@@ -77,7 +80,7 @@ final class Expectations {
      */
     private boolean allAgree() {
         Zxid committed = world.model().committed().last();
-        for (Actor actor : world.actors.values()) {
+        for (ScenarioPeer actor : world.actors.values()) {
             @Nullable PeerStatus status = actor.process == null ? null : actor.process.status();
             if (status != null
                     && !(status.durable().equals(committed)

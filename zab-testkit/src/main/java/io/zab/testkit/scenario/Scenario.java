@@ -54,7 +54,7 @@ public final class Scenario {
      * Runs the scenario on a new cluster and returns its text with the actual output in place of the expected output.
      */
     public String play() {
-        Stage stage = new Stage();
+        ScenarioRunner stage = new ScenarioRunner();
         marks = stage.marks();
         StringBuilder text = new StringBuilder();
         try {

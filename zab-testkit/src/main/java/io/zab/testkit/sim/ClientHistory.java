@@ -26,14 +26,14 @@ final class ClientHistory {
 
     private static final long STEPS_PER_KEY = 20_000;
 
-    private record Asked(int process, String key, KeyValueInput<Long> input, long called) {
+    private record Call(int process, String key, KeyValueInput<Long> input, long called) {
         Operation<KeyValueInput<Long>, KeyValueOutput<Long>> ends(KeyValueOutput<Long> answer, long now) {
             return new Operation<>(process, key, input, new Completion.Ok<>(answer), called, now);
         }
     }
 
-    private final Map<Long, Asked> writes = new LinkedHashMap<>();
-    private final Map<NumberKey, Asked> reads = new LinkedHashMap<>();
+    private final Map<Long, Call> writes = new LinkedHashMap<>();
+    private final Map<NumberKey, Call> reads = new LinkedHashMap<>();
     private final Map<Long, KeyValueOutput.Found<Long>> seen = new LinkedHashMap<>();
     private final List<Operation<KeyValueInput<Long>, KeyValueOutput<Long>>> ended = new ArrayList<>();
     private long last;
@@ -49,18 +49,18 @@ final class ClientHistory {
         return last;
     }
 
-    private static Asked asked(long number, KeyValueInput<Long> input, long at) {
-        return new Asked((int) (number >>> 56), String.valueOf(key(number)), input, at);
+    private static Call call(long number, KeyValueInput<Long> input, long at) {
+        return new Call((int) (number >>> 56), String.valueOf(key(number)), input, at);
     }
 
     // ---- Requests
 
     void submitted(long request, long now) {
-        writes.put(request, asked(request, KeyValueInput.put(request), at(now)));
+        writes.put(request, call(request, KeyValueInput.put(request), at(now)));
     }
 
     void applied(long request, Zxid zxid, long now) {
-        Asked asked = writes.remove(request);
+        Call asked = writes.remove(request);
         if (asked != null) {
             ended.add(asked.ends(new KeyValueOutput.Written<>(zxid), at(now)));
         }
@@ -73,12 +73,12 @@ final class ClientHistory {
 
     // ---- Linearizable reads
 
-    void asks(long read, long now) {
-        reads.put(new NumberKey(read), asked(read, KeyValueInput.get(), at(now)));
+    void readSubmitted(long read, long now) {
+        reads.put(new NumberKey(read), call(read, KeyValueInput.get(), at(now)));
     }
 
-    void saw(long read, Register application, long now) {
-        Asked asked = reads.remove(new NumberKey(read));
+    void readCompleted(long read, Register application, long now) {
+        Call asked = reads.remove(new NumberKey(read));
         if (asked != null) {
             KeyValueOutput<Long> answer = application.read(key(read));
             ended.add(asked.ends(answer, at(now)));
@@ -104,7 +104,7 @@ final class ClientHistory {
      * Resolves a write with an unknown outcome, which prunes most of the search. If a read saw it, it took effect at
      * the version that the read reported. Otherwise it can be omitted, because no request is conditional.
      */
-    private void decide(long request, Asked write) {
+    private void decide(long request, Call write) {
         KeyValueOutput.Found<Long> found = seen.get(request);
         if (found != null) {
             ended.add(write.ends(new KeyValueOutput.Written<>(found.version()), Long.MAX_VALUE));

@@ -7,32 +7,32 @@ final class ClockFault {
     private static final int[] PERMILLE = {500, 600, 750, 900, 1100, 1333, 1666, 2000};
 
     private final Simulation simulation;
-    private final Victims victims;
+    private final FaultTargets targets;
     private final RandomGenerator random;
 
-    ClockFault(Simulation simulation, Victims victims, RandomGenerator random) {
+    ClockFault(Simulation simulation, FaultTargets targets, RandomGenerator random) {
         this.simulation = simulation;
-        this.victims = victims;
+        this.targets = targets;
         this.random = random;
     }
 
-    void strike(int id) {
-        int peer = random.nextBoolean() ? victims.leaderOr(id) : id;
+    void inject(int id) {
+        int peer = random.nextBoolean() ? targets.leaderOr(id) : id;
         SimClock clock = simulation.machines().clock(peer);
         switch (random.nextInt(4)) {
             case 0 -> {
-                long nanos = 2 * victims.aWhile();
+                long nanos = 2 * targets.duration();
                 simulation.note(peer, "clock", "jumps by " + nanos / 1000 + " us", nanos);
-                clock.jumps(nanos);
+                clock.jump(nanos);
             }
             case 1 -> {
                 simulation.note(peer, "clock", "goes as usual", 0);
-                clock.goesAsUsual(simulation.now());
+                clock.resetRate(simulation.now());
             }
             default -> {
                 int permille = PERMILLE[random.nextInt(PERMILLE.length)];
                 simulation.note(peer, "clock", "goes at " + permille + " permille", permille);
-                clock.goes(simulation.now(), permille);
+                clock.setRate(simulation.now(), permille);
             }
         }
     }

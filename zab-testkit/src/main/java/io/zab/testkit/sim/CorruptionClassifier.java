@@ -31,32 +31,36 @@ final class CorruptionClassifier {
      * @param boundBySlot the same bound for when the whole end of the log is lost
      * @param tornSlot whether a write of {@code meta} was torn, which leaves only one good copy
      */
-    private record Sound(boolean ofMedia, Zxid bound, Zxid boundBySlot, boolean tornSlot, Opened opened) {}
+    private record Intact(boolean ofMedia, Zxid bound, Zxid boundBySlot, boolean tornSlot, Opened opened) {}
 
     private final SimDisk disk;
     private final PeerId peer;
     private final int segmentBytes;
-    private final Proof proof;
+    private final DurabilityProof proof;
     private final BiPredicate<Recovered, List<Batch>> leftByCrash;
-    private final Sound inCache;
-    private final Sound onMedia;
+    private final Intact inCache;
+    private final Intact onMedia;
 
     /**
      * @param proof the part of the log that must not be mistaken for a torn write, whatever the directory reports
      * @param leftByCrash whether the crash of the last process alone could have left this history
      */
     CorruptionClassifier(
-            SimDisk disk, PeerId peer, int segmentBytes, Proof proof, BiPredicate<Recovered, List<Batch>> leftByCrash) {
+            SimDisk disk,
+            PeerId peer,
+            int segmentBytes,
+            DurabilityProof proof,
+            BiPredicate<Recovered, List<Batch>> leftByCrash) {
         this.disk = disk;
         this.peer = peer;
         this.segmentBytes = segmentBytes;
         this.proof = proof;
         this.leftByCrash = leftByCrash;
-        this.inCache = sound(false);
-        this.onMedia = sound(true);
+        this.inCache = intact(false);
+        this.onMedia = intact(true);
     }
 
-    private Sound sound(boolean ofMedia) {
+    private Intact intact(boolean ofMedia) {
         SimDisk copy = copy(ofMedia);
         try {
             Inspection inspection = Inspection.of(copy);
@@ -65,58 +69,59 @@ final class CorruptionClassifier {
             // The proof is outdated if the log was truncated and the process ended before it saw the completion.
             boolean cut = opened.recovered.range().lacks(new Place(proof.byGroups(), 0));
             Zxid bound = cut ? inspection.bound() : Zxid.max(inspection.bound(), proof.byGroups());
-            return new Sound(ofMedia, bound, cut ? Zxid.NONE : proof.bySlot(), tornSlot, opened);
+            return new Intact(ofMedia, bound, cut ? Zxid.NONE : proof.bySlot(), tornSlot, opened);
         } catch (IOException | RuntimeException e) {
             throw Violation.of("Damage", "peer %s cannot open its uncorrupted directory: %s", peer, e);
         }
     }
 
     /** @throws Violation if recovery accepts the corrupt data or refuses to open the directory */
-    DamageVerdict of(Rot rot) {
-        DamageVerdict read = of(rot, inCache);
+    CorruptionVerdict of(Rot corruption) {
+        CorruptionVerdict read = of(corruption, inCache);
         // Unsynced data proves nothing after a power loss.
-        DamageVerdict lost = of(rot, onMedia);
-        return lost == DamageVerdict.LOOKS_TORN || read == DamageVerdict.LOOKS_TORN
-                ? DamageVerdict.LOOKS_TORN
-                : lost == DamageVerdict.NOTICED ? DamageVerdict.NOTICED : read;
+        CorruptionVerdict lost = of(corruption, onMedia);
+        return lost == CorruptionVerdict.LOOKS_TORN || read == CorruptionVerdict.LOOKS_TORN
+                ? CorruptionVerdict.LOOKS_TORN
+                : lost == CorruptionVerdict.DETECTED ? CorruptionVerdict.DETECTED : read;
     }
 
-    private DamageVerdict of(Rot rot, Sound sound) {
-        SimDisk damaged = copy(sound.ofMedia);
-        damaged.rot(rot);
+    private CorruptionVerdict of(Rot corruption, Intact intact) {
+        SimDisk corrupted = copy(intact.ofMedia);
+        corrupted.corrupt(corruption);
         Opened after;
         try {
-            after = open(damaged);
+            after = open(corrupted);
         } catch (IOException | RuntimeException e) {
-            throw Violation.of("Damage", "peer %s cannot open its directory after corruption (%s): %s", peer, rot, e);
+            throw Violation.of(
+                    "Damage", "peer %s cannot open its directory after corruption (%s): %s", peer, corruption, e);
         }
-        Recovered was = sound.opened.recovered;
+        Recovered was = intact.opened.recovered;
         Recovered is = after.recovered;
         if (!is.storage().equals(was.storage())) {
-            return DamageVerdict.NOTICED;
+            return CorruptionVerdict.DETECTED;
         }
-        if (isSame(sound.opened, after)) {
-            return DamageVerdict.HARMLESS;
+        if (isSame(intact.opened, after)) {
+            return CorruptionVerdict.HARMLESS;
         }
-        Zxid bound = rot.takesTheEndOf("log/") ? sound.boundBySlot : sound.bound;
+        Zxid bound = corruption.takesTheEndOf("log/") ? intact.boundBySlot : intact.bound;
         boolean tail = is.promise().equals(was.promise())
                 && !is.range().last().isBefore(bound)
                 && is.range().last().isBefore(was.range().last());
         // A torn slot has only one good copy, and its contents have not been acknowledged yet.
-        boolean slot = rot.takesMoreThanABitOf("meta") || sound.tornSlot && rot.touches("meta");
+        boolean slot = corruption.takesMoreThanABitOf("meta") || intact.tornSlot && corruption.touches("meta");
         // The previous slot may lack an accepted epoch or a truncation that just began, but no records, unless the log
         // is corrupt too.
         boolean noLess = !is.range().last().isBefore(was.range().last())
-                || rot.besides() != null
-                        && (rot.touches("log/") || rot.besides().touches("meta"));
-        if (tail || slot && noLess && !(proof.isMetaTwofold() && rot.besides() == null)) {
-            return DamageVerdict.LOOKS_TORN;
+                || corruption.besides() != null
+                        && (corruption.touches("log/") || corruption.besides().touches("meta"));
+        if (tail || slot && noLess && !(proof.hasTwoMetaCopies() && corruption.besides() == null)) {
+            return CorruptionVerdict.LOOKS_TORN;
         }
         // A slot that was being written when the process ended may legitimately be missing.
-        if (rot.touches("meta") && leftByCrash.test(is, after.content)) {
-            return DamageVerdict.LOOKS_TORN;
+        if (corruption.touches("meta") && leftByCrash.test(is, after.content)) {
+            return CorruptionVerdict.LOOKS_TORN;
         }
-        throw Violation.of("Damage", "undetected corruption (%s): recovered %s instead of %s", rot, is, was);
+        throw Violation.of("Damage", "undetected corruption (%s): recovered %s instead of %s", corruption, is, was);
     }
 
     /** Compares recovered states, ignoring log records covered by the snapshot, which may be deleted at any time. */

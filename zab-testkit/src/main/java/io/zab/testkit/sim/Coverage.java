@@ -24,10 +24,10 @@ public final class Coverage {
     private final long[] faults = new long[Fault.values().length];
     private final long[] faultRuns = new long[Fault.values().length];
     private final long[] histories = new long[2];
-    private long aimed;
-    private long aimedRuns;
-    private final long[] damages = new long[DamageVerdict.values().length];
-    private final long[] rollBacks = new long[RollBack.values().length];
+    private long targeted;
+    private long targetedRuns;
+    private final long[] corruptions = new long[CorruptionVerdict.values().length];
+    private final long[] rollbacks = new long[RollbackEvent.values().length];
 
     private final long[] membership = new long[MembershipEvent.values().length];
 
@@ -44,13 +44,13 @@ public final class Coverage {
         faults[fault.ordinal()]++;
     }
 
-    void hitAimed() {
-        aimed++;
+    void countTargeted() {
+        targeted++;
     }
 
     /** Returns the number of targeted faults. */
     public synchronized long aimed() {
-        return aimed;
+        return targeted;
     }
 
     /** Returns how often this fault was injected and had an effect. */
@@ -58,22 +58,22 @@ public final class Coverage {
         return faults[fault.ordinal()];
     }
 
-    void hit(RollBack what) {
-        rollBacks[what.ordinal()]++;
+    void hit(RollbackEvent what) {
+        rollbacks[what.ordinal()]++;
     }
 
     /** Returns how often a directory was rolled back. */
     public synchronized long rollBacks() {
-        return rollBacks[RollBack.MADE.ordinal()];
+        return rollbacks[RollbackEvent.MADE.ordinal()];
     }
 
-    void hit(DamageVerdict verdict) {
-        damages[verdict.ordinal()]++;
+    void hit(CorruptionVerdict verdict) {
+        corruptions[verdict.ordinal()]++;
     }
 
     /** Returns how often a directory was corrupted in a way that leads to quarantine. */
     public synchronized long damagesNoticed() {
-        return damages[DamageVerdict.NOTICED.ordinal()];
+        return corruptions[CorruptionVerdict.DETECTED.ordinal()];
     }
 
     void decided(boolean yes) {
@@ -95,8 +95,8 @@ public final class Coverage {
 
     /** Adds the counts of a finished run. */
     public synchronized void add(Coverage run) {
-        aimed += run.aimed;
-        aimedRuns += run.aimed > 0 ? 1 : 0;
+        targeted += run.targeted;
+        targetedRuns += run.targeted > 0 ? 1 : 0;
         for (int i = 0; i < faults.length; i++) {
             faults[i] += run.faults[i];
             faultRuns[i] += run.faults[i] > 0 ? 1 : 0;
@@ -106,11 +106,11 @@ public final class Coverage {
         }
         histories[0] += run.histories[0];
         histories[1] += run.histories[1];
-        for (int i = 0; i < damages.length; i++) {
-            damages[i] += run.damages[i];
+        for (int i = 0; i < corruptions.length; i++) {
+            corruptions[i] += run.corruptions[i];
         }
-        for (int i = 0; i < rollBacks.length; i++) {
-            rollBacks[i] += run.rollBacks[i];
+        for (int i = 0; i < rollbacks.length; i++) {
+            rollbacks[i] += run.rollbacks[i];
         }
         for (int i = 0; i < counts.length; i++) {
             counts[i] += run.counts[i];
@@ -163,14 +163,14 @@ public final class Coverage {
                     faults[fault.ordinal()],
                     faultRuns[fault.ordinal()]));
         }
-        text.append(String.format(Locale.ROOT, "  fault %-22s %8d in %6d runs%n", "(aimed)", aimed, aimedRuns));
-        for (DamageVerdict verdict : DamageVerdict.values()) {
+        text.append(String.format(Locale.ROOT, "  fault %-22s %8d in %6d runs%n", "(aimed)", targeted, targetedRuns));
+        for (CorruptionVerdict verdict : CorruptionVerdict.values()) {
             text.append(String.format(
-                    Locale.ROOT, "  directories corrupted: %-10s %5d%n", verdict, damages[verdict.ordinal()]));
+                    Locale.ROOT, "  directories corrupted: %-10s %5d%n", verdict, corruptions[verdict.ordinal()]));
         }
-        for (RollBack what : RollBack.values()) {
+        for (RollbackEvent what : RollbackEvent.values()) {
             text.append(String.format(
-                    Locale.ROOT, "  directories rolled back: %-13s %5d%n", what, rollBacks[what.ordinal()]));
+                    Locale.ROOT, "  directories rolled back: %-13s %5d%n", what, rollbacks[what.ordinal()]));
         }
         if (Arrays.stream(membership).sum() > 0) {
             for (MembershipEvent event : MembershipEvent.values()) {

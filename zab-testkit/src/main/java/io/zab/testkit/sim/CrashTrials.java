@@ -32,10 +32,10 @@ final class CrashTrials {
 
     private final Options options;
     private final Model model;
-    /** For each kind of change, its count per {@link DiskMoment}; index 0 is for no moment. */
+    /** For each kind of change, its count per {@link DiskTrigger}; index 0 is for no moment. */
     private final Map<String, int[]> times = new LinkedHashMap<>();
 
-    private final @Nullable DiskMoment[] doing;
+    private final @Nullable DiskTrigger[] inProgress;
 
     private record Found(Recovered recovered, List<Batch> content) {
         StorageId storage() {
@@ -46,26 +46,26 @@ final class CrashTrials {
     CrashTrials(Options options, Model model) {
         this.options = options;
         this.model = model;
-        this.doing = new @Nullable DiskMoment[options.peers + 1];
+        this.inProgress = new @Nullable DiskTrigger[options.peers + 1];
     }
 
     /** Records the operation that this peer's disk is starting; null for an append. */
-    void begins(int peer, @Nullable DiskMoment moment) {
-        doing[peer] = moment;
+    void begins(int peer, @Nullable DiskTrigger moment) {
+        inProgress[peer] = moment;
     }
 
     /** Called before each change to this peer's disk. */
     void changes(int peer, SimDisk disk, String what) {
-        DiskMoment moment = doing[peer];
+        DiskTrigger moment = inProgress[peer];
         int during = moment == null ? 0 : 1 + moment.ordinal();
         String kind = kind(what);
-        int nth = times.computeIfAbsent(kind, any -> new int[1 + DiskMoment.values().length])[during]++ + 1;
+        int nth = times.computeIfAbsent(kind, any -> new int[1 + DiskTrigger.values().length])[during]++ + 1;
         boolean seldom =
-                what.startsWith("rename ") || (moment != null && moment.isRare() && moment != DiskMoment.OPENED);
+                what.startsWith("rename ") || (moment != null && moment.isRare() && moment != DiskTrigger.OPENED);
         // A separate random source per trial, so that omitting a fault changes few other trials.
         SplittableRandom random = Randoms.of(options.seed, kind.hashCode(), during, peer, nth);
         if (random.nextInt(seldom ? nth : 10 * nth) == 0) {
-            crash(model.peer(peer), disk.twin(random.split()), what, random);
+            crash(model.peer(peer), disk.exactCopy(random.split()), what, random);
         }
     }
 
@@ -75,18 +75,18 @@ final class CrashTrials {
         return end < 0 ? what : what.substring(0, end);
     }
 
-    private void crash(ModelPeer peer, SimDisk twin, String what, RandomGenerator random) {
+    private void crash(ModelPeer peer, SimDisk shadow, String what, RandomGenerator random) {
         StringBuilder steps = new StringBuilder("crashes before " + what);
         try {
-            end(twin, random, steps);
+            end(shadow, random, steps);
             if (random.nextBoolean()) {
-                crashWhileOpening(peer, twin, random, steps);
+                crashWhileOpening(peer, shadow, random, steps);
             }
-            Found found = open(peer, twin);
+            Found found = open(peer, shadow);
             model.mayRecover(peer, found.recovered, found.content);
             steps.append(", recovers, loses unsynced data");
-            twin.powerLossLosingAllUnsynced();
-            Found again = open(peer, twin);
+            shadow.powerLossLosingAllUnsynced();
+            Found again = open(peer, shadow);
             model.mayRecover(peer, again.recovered, again.content);
             boolean same = again.storage().equals(found.storage())
                     && again.recovered.promise().equals(found.recovered.promise())
@@ -105,32 +105,32 @@ final class CrashTrials {
         }
     }
 
-    private static void end(SimDisk twin, RandomGenerator random, StringBuilder steps) {
+    private static void end(SimDisk shadow, RandomGenerator random, StringBuilder steps) {
         switch (random.nextInt(3)) {
             case 0 -> {
                 steps.append(", is killed");
-                twin.processCrash();
+                shadow.processCrash();
             }
             case 1 -> {
                 steps.append(", loses power");
-                twin.powerLoss();
+                shadow.powerLoss();
             }
             default -> {
                 steps.append(", loses unsynced data");
-                twin.powerLossLosingAllUnsynced();
+                shadow.powerLossLosingAllUnsynced();
             }
         }
     }
 
-    private void crashWhileOpening(ModelPeer peer, SimDisk twin, RandomGenerator random, StringBuilder steps)
+    private void crashWhileOpening(ModelPeer peer, SimDisk shadow, RandomGenerator random, StringBuilder steps)
             throws IOException {
-        twin.crashAtOperation(1 + random.nextInt(CHANGES_OF_AN_OPENING));
+        shadow.crashAtOperation(1 + random.nextInt(CHANGES_OF_AN_OPENING));
         try {
-            open(peer, twin);
+            open(peer, shadow);
         } catch (SimulatedCrash crash) {
             steps.append(", crashes during recovery before ").append(crash.getMessage());
         }
-        end(twin, random, steps);
+        end(shadow, random, steps);
     }
 
     private Found open(ModelPeer peer, SimDisk disk) throws IOException {

@@ -11,35 +11,36 @@ import org.jspecify.annotations.Nullable;
  * Schedules faults at random times and at critical moments. Each fault is a {@link Decision} with its own random
  * source, so a {@link Reduction} can omit it without changing the others.
  */
-final class Faults implements Later {
+final class Faults implements FaultScheduler {
     private final Simulation simulation;
     private final Options options;
     private final SplittableRandom times;
-    private final Dice dice;
+    private final DecisionRandom decisionRandom;
     private final List<Decision> decisions = new ArrayList<>();
-    private final Victims victims;
+    private final FaultTargets targets;
     private final MachineFaults machines;
     private final NetworkFaults network;
     private final ProtocolFaults protocol;
-    private final RollBackFault rollBack;
-    private final AimedFaults aimed;
+    private final RollbackFault rollBack;
+    private final TargetedFaults targeted;
     private final int total;
     private int timed;
     private boolean on = true;
-    private long calmUntil;
-    private long inWaitUntil;
+    private long quietUntil;
+    private long onlyTargetedUntil;
 
     Faults(Simulation simulation, Options options) {
         this.simulation = simulation;
         this.options = options;
         this.times = Randoms.of(options.seed, "fault times");
-        this.dice = new Dice(options.seed);
-        this.victims = new Victims(simulation, options, dice);
-        this.network = new NetworkFaults(simulation, options, victims, dice, this);
-        this.protocol = new ProtocolFaults(simulation, options, victims, dice);
-        this.machines = new MachineFaults(simulation, options, victims, dice, protocol, this);
-        this.rollBack = new RollBackFault(simulation, options, victims, dice, protocol, this);
-        this.aimed = new AimedFaults(simulation, options, dice, victims, decisions, network, protocol, this);
+        this.decisionRandom = new DecisionRandom(options.seed);
+        this.targets = new FaultTargets(simulation, options, decisionRandom);
+        this.network = new NetworkFaults(simulation, options, targets, decisionRandom, this);
+        this.protocol = new ProtocolFaults(simulation, options, targets, decisionRandom);
+        this.machines = new MachineFaults(simulation, options, targets, decisionRandom, protocol, this);
+        this.rollBack = new RollbackFault(simulation, options, targets, decisionRandom, protocol, this);
+        this.targeted =
+                new TargetedFaults(simulation, options, decisionRandom, targets, decisions, network, protocol, this);
         int sum = 0;
         for (int weight : options.faultWeights) {
             sum += weight;
@@ -48,7 +49,7 @@ final class Faults implements Later {
     }
 
     void start() {
-        later();
+        scheduleNext();
     }
 
     void stop() {
@@ -56,25 +57,25 @@ final class Faults implements Later {
     }
 
     /** May request one last leadership transfer after healing, possibly to a peer that will never catch up. */
-    void lastWish() {
+    void maybeRequestLastTransfer() {
         String id = "h";
-        dice.take(id);
-        boolean wished = dice.nextInt(4) == 0 && options.faultWeights[Fault.HAND_OVER.ordinal()] > 0;
-        if (wished && options.peers > 1 && options.reduction.allows(id)) {
+        decisionRandom.select(id);
+        boolean transfers = decisionRandom.nextInt(4) == 0 && options.faultWeights[Fault.HAND_OVER.ordinal()] > 0;
+        if (transfers && options.peers > 1 && options.reduction.allows(id)) {
             decisions.add(new Decision(id, Fault.HAND_OVER.toString()));
-            protocol.strike(Fault.HAND_OVER, victims.anyPeer());
+            protocol.inject(Fault.HAND_OVER, targets.anyPeer());
         }
     }
 
-    private void later() {
+    private void scheduleNext() {
         simulation.after(times.nextLong(1, 2 * options.faultNanos), () -> {
             if (on) {
                 timed++;
-                rollBack.timePasses();
-                if (mayStrike() && simulation.now() >= inWaitUntil) {
-                    strike();
+                rollBack.maybeCopy();
+                if (mayInject() && simulation.now() >= onlyTargetedUntil) {
+                    inject();
                 }
-                later();
+                scheduleNext();
             }
         });
     }
@@ -89,21 +90,21 @@ final class Faults implements Later {
         return decisions;
     }
 
-    private void strike() {
+    private void inject() {
         String id = "t" + timed;
-        dice.take(id);
+        decisionRandom.select(id);
         Fault fault = anyFault();
         if (options.reduction.allows(id) && !options.reduction.without().contains(fault)) {
             decisions.add(new Decision(id, fault.toString()));
             simulation.note(0, "FAULT", id + " " + fault, fault.ordinal());
-            if (strike(fault, victims.anyPeer())) {
+            if (inject(fault, targets.anyPeer())) {
                 simulation.coverage().hit(fault);
             }
         }
     }
 
     private Fault anyFault() {
-        int at = dice.nextInt(total);
+        int at = decisionRandom.nextInt(total);
         for (Fault fault : Fault.values()) {
             at -= options.faultWeights[fault.ordinal()];
             if (at < 0) {
@@ -116,9 +117,9 @@ final class Faults implements Later {
     /**
      * Injects a fault and returns whether it had an effect. Its target may already be down, or be needed for a quorum.
      */
-    private boolean strike(Fault fault, int id) {
+    private boolean inject(Fault fault, int id) {
         return switch (fault) {
-            case KILL, POWER_LOSS, POWER_LOSS_OF_ALL, PAUSE, OUTAGE -> machines.strike(fault, id);
+            case KILL, POWER_LOSS, POWER_LOSS_OF_ALL, PAUSE, OUTAGE -> machines.inject(fault, id);
             case CRASH_AT_DISK_OPERATION,
                     SYNC_FAILURE,
                     EMPTY_DIRECTORY,
@@ -129,63 +130,64 @@ final class Faults implements Later {
                     IO_ERROR,
                     NO_DESCRIPTORS,
                     SLOW_APPLY,
-                    APPLY_FAILURE -> machines.strike(fault, id);
-            case ROLL_BACK -> rollBack.strike(id);
+                    APPLY_FAILURE -> machines.inject(fault, id);
+            case ROLL_BACK -> rollBack.inject(id);
             case BREAK_LINK, PARTITION, ONE_WAY, ISOLATE, HEAL, DELAY_SPIKE, SLOW_LINK, SWIZZLE, LINK_GRAPH, FLAP ->
-                network.strike(fault, id);
-            case COUP, FOLLOW_ANYBODY, HAND_OVER, CLOSE, BURST -> protocol.strike(fault, id);
+                network.inject(fault, id);
+            case COUP, FOLLOW_ANYBODY, HAND_OVER, CLOSE, BURST -> protocol.inject(fault, id);
         };
     }
 
     /** Called at each failover step. */
     void atStep(SimProcess process, FailoverStep.Kind kind) {
-        if (mayStrike() && simulation.now() >= inWaitUntil) {
-            aimed.atStep(process, kind);
+        if (mayInject() && simulation.now() >= onlyTargetedUntil) {
+            targeted.atStep(process, kind);
         }
     }
 
     /** Called after a process sends a message. */
     void atMessage(SimProcess from, int to, Message message) {
-        if (options.aim != null && mayStrike()) {
-            aimed.atMessage(from, to, message);
+        if (options.trigger != null && mayInject()) {
+            targeted.atMessage(from, to, message);
         }
     }
 
     /** Called after a process takes a marked branch. */
     void atMark(int peer, Enum<?> mark) {
-        if (options.aim != null && mayStrike()) {
-            aimed.atMark(peer, mark);
+        if (options.trigger != null && mayInject()) {
+            targeted.atMark(peer, mark);
         }
     }
 
     /** Called before a disk operation. */
-    void atDisk(int peer, int life, @Nullable DiskMoment moment) {
-        if (moment != null && moment == options.diskMoment && mayStrike()) {
-            aimed.atDisk(peer, life, moment);
+    void atDisk(int peer, int incarnation, @Nullable DiskTrigger moment) {
+        if (moment != null && moment == options.diskTrigger && mayInject()) {
+            targeted.atDisk(peer, incarnation, moment);
         }
     }
 
     /** Bootstrap needs all voters at once, so most runs inject no faults until it completes. */
-    private boolean mayStrike() {
+    private boolean mayInject() {
         return on
-                && simulation.now() >= calmUntil
-                && (options.faultsWhileForming || simulation.model().committed().sealed());
+                && simulation.now() >= quietUntil
+                && (options.faultsDuringBootstrap
+                        || simulation.model().committed().sealed());
     }
 
-    /** Heals the network and suspends the timed faults. Aimed faults continue. */
+    /** Heals the network and suspends the timed faults. Targeted faults continue. */
     void pauseTimedFaults(long nanos) {
         network.heal();
-        lieInWait(nanos);
+        suppressUntargeted(nanos);
     }
 
     @Override
-    public void calm(long nanos) {
-        calmUntil = simulation.now() + nanos;
+    public void suppressAll(long nanos) {
+        quietUntil = simulation.now() + nanos;
     }
 
     @Override
-    public void lieInWait(long nanos) {
-        inWaitUntil = simulation.now() + nanos;
+    public void suppressUntargeted(long nanos) {
+        onlyTargetedUntil = simulation.now() + nanos;
     }
 
     @Override

@@ -16,10 +16,10 @@ public final class Handshake {
     }
 
     /** Reports a new link to the model and to the peer of {@code mine}. Must be called in a round of that peer. */
-    public static void linkUp(Model model, WatchedPeer core, long link, SimProcess mine, SimProcess theirs) {
+    public static void linkUp(Model model, WatchedPeer quorumPeers, long link, SimProcess mine, SimProcess theirs) {
         model.meets(mine.model(), theirs.sender(), theirs.opening());
         PeerSettings settings = theirs.settings();
-        core.linkUp(settings.self(), link, theirs.opening(), level(mine, theirs), settings.voters());
+        quorumPeers.linkUp(settings.self(), link, theirs.opening(), level(mine, theirs), settings.voters());
     }
 
     private static int level(SimProcess one, SimProcess other) {

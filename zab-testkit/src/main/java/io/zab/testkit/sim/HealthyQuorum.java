@@ -30,7 +30,7 @@ record HealthyQuorum(List<Integer> peers, int size) {
      * Chooses all peers in half of the runs, and always if bootstrap is incomplete. Otherwise chooses a random quorum
      * of peers with intact directories, plus some of the rest.
      */
-    static HealthyQuorum draw(Options options, Model model, SplittableRandom random) {
+    static HealthyQuorum choose(Options options, Model model, SplittableRandom random) {
 
         boolean all =
                 random.nextBoolean() || options.healsAll || !model.committed().sealed();
@@ -38,13 +38,13 @@ record HealthyQuorum(List<Integer> peers, int size) {
             return all(options.peers);
         }
         List<Integer> rest = new ArrayList<>();
-        TreeSet<Integer> core = majorities(model, random, rest);
-        rest.removeIf(peer -> random.nextInt(3) == 0 && core.add(peer));
-        return new HealthyQuorum(new ArrayList<>(core), options.peers);
+        TreeSet<Integer> quorumPeers = majorities(model, random, rest);
+        rest.removeIf(peer -> random.nextInt(3) == 0 && quorumPeers.add(peer));
+        return new HealthyQuorum(new ArrayList<>(quorumPeers), options.peers);
     }
 
     /** Chooses a random quorum of peers with intact directories, and no other peer. */
-    static HealthyQuorum bare(Options options, Model model, RandomGenerator random) {
+    static HealthyQuorum minimal(Options options, Model model, RandomGenerator random) {
         return new HealthyQuorum(new ArrayList<>(majorities(model, random, new ArrayList<>())), options.peers);
     }
 

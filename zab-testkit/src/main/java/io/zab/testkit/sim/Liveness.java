@@ -9,14 +9,14 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks liveness after healing. Every {@link Goal} must be met within its time limit, and the cluster must then stay
- * stable ({@link NothingChanges}) and quiet ({@link IdleTrafficCheck}).
+ * Checks liveness after healing. Every {@link LivenessGoal} must be met within its time limit, and the cluster must then stay
+ * stable ({@link StableLeaderCheck}) and quiet ({@link IdleTrafficCheck}).
  */
 final class Liveness {
     /** The time limits for electing a leader and for becoming idle, in follower timeouts. */
-    private static final int LED = 10;
+    private static final int ELECTION_TIMEOUTS = 10;
 
-    private static final int RESTED = 20;
+    private static final int IDLE_TIMEOUTS = 20;
     /**
      * Allows for delays that do not scale with the timeouts: a peer backs off for at least a second after three failed
      * attempts, and a looking peer resends its vote every second.
@@ -31,11 +31,11 @@ final class Liveness {
     private final Options options;
     private final Load load;
     private final HealthyQuorum healthyQuorum;
-    private final CoreState state;
+    private final QuorumView state;
     private final long healed;
     private final long timeout;
-    private long ledAfter = -1;
-    private long restedAfter = -1;
+    private long electedAfter = -1;
+    private long idleAfter = -1;
     private boolean wasLed;
 
     Liveness(Simulation simulation, Options options, Model model, Load load, HealthyQuorum healthyQuorum) {
@@ -43,53 +43,53 @@ final class Liveness {
         this.options = options;
         this.load = load;
         this.healthyQuorum = healthyQuorum;
-        this.state = new CoreState(simulation, options, model, healthyQuorum);
+        this.state = new QuorumView(simulation, options, model, healthyQuorum);
         this.healed = simulation.now();
         this.timeout = options.timings.followerTimeout().toNanos();
     }
 
     void check(long until) {
         wasLed = state.leader() != null;
-        List<Asked> asked = askAll();
-        if (!isLed(until) || !comesToRest(healed, until)) {
+        List<Probe> asked = submitEverywhere();
+        if (!hasLeader(until) || !runUntilIdle(healed, until)) {
             return;
         }
-        restedAfter = simulation.now() - healed;
+        idleAfter = simulation.now() - healed;
         requireAnswered(asked);
-        if (restartRotten() && !comesToRest(until)) {
+        if (restartCorrupt() && !runUntilIdle(until)) {
             return;
         }
         if (isServed(until)) {
-            staysSo(until);
+            checkStability(until);
         }
     }
 
-    private record Asked(SimProcess process, SimRequest request, SimRead read) {}
+    private record Probe(SimProcess process, SimRequest request, SimRead read) {}
 
     /**
      * Submits a request and a read at each peer with no effective deadline, so that a timeout cannot hide a stuck one.
      */
-    private List<Asked> askAll() {
-        List<Asked> asked = new ArrayList<>();
+    private List<Probe> submitEverywhere() {
+        List<Probe> asked = new ArrayList<>();
         for (int id : healthyQuorum.peers()) {
             SimProcess process = simulation.process(id);
             if (process != null && !process.leaving()) {
-                asked.add(new Asked(process, load.submit(process, 1L << 50), load.read(process, 1L << 50)));
+                asked.add(new Probe(process, load.submit(process, 1L << 50), load.read(process, 1L << 50)));
             }
         }
         return asked;
     }
 
     /** Requires that they completed, except at processes that ended or that an outside leader cannot reach. */
-    private void requireAnswered(List<Asked> asked) {
+    private void requireAnswered(List<Probe> asked) {
         List<Integer> served = state.servedBy(leader());
-        for (Asked each : asked) {
-            boolean concerned = !each.process.ends() && !each.process.dead() && served.contains(each.process.id());
+        for (Probe each : asked) {
+            boolean concerned = !each.process.isEnding() && !each.process.dead() && served.contains(each.process.id());
             if (concerned && !(each.request.isApplied() && each.read.hasRun())) {
                 throw new Violation(
-                        Goal.ALL_IS_ANSWERED.toString(),
+                        LivenessGoal.ALL_IS_ANSWERED.toString(),
                         "L2",
-                        each.request + " was not applied or " + each.read + " has not run: " + state.told());
+                        each.request + " was not applied or " + each.read + " has not run: " + state.describeAll());
             }
         }
     }
@@ -98,10 +98,10 @@ final class Liveness {
      * Restarts peers whose directories were corrupted while they ran, so that recovery detects it. Until now the
      * corruption must not have blocked any other peer.
      */
-    private boolean restartRotten() {
+    private boolean restartCorrupt() {
         boolean any = false;
         for (int id : healthyQuorum.peers()) {
-            if (simulation.model().peer(id).rotten() && simulation.process(id) != null) {
+            if (simulation.model().peer(id).corrupt() && simulation.process(id) != null) {
                 simulation.machines().kill(id, false, false);
                 simulation.machines().heal(id);
                 any = true;
@@ -121,7 +121,7 @@ final class Liveness {
                 reads.put(id, load.read(process, 1L << 50));
             }
         }
-        if (!comesToRest(until)) {
+        if (!runUntilIdle(until)) {
             return false;
         }
         // The leader may have changed to one that cannot reach the same peers.
@@ -130,7 +130,7 @@ final class Liveness {
         if (!requests.values().stream().allMatch(SimRequest::isApplied)
                 || !reads.values().stream().allMatch(SimRead::hasRun)) {
             throw new Violation(
-                    Goal.ALL_IS_ANSWERED.toString(),
+                    LivenessGoal.ALL_IS_ANSWERED.toString(),
                     "L2",
                     "some of the requests " + requests + " or reads " + reads + " did not succeed");
         }
@@ -140,40 +140,40 @@ final class Liveness {
     /** Returns the recovery times, or null if the run ended first. */
     @Nullable
     HealTime time() {
-        return restedAfter < 0 ? null : new HealTime(options, healthyQuorum.isAll(), wasLed, ledAfter, restedAfter);
+        return idleAfter < 0 ? null : new HealTime(options, healthyQuorum.isAll(), wasLed, electedAfter, idleAfter);
     }
 
     /** Runs until there is a leader. Returns false if the run ends first. */
-    private boolean isLed(long until) {
+    private boolean hasLeader(long until) {
         while (state.leader() == null) {
             for (int i = 0; i < 10; i++) {
-                if (!simulation.stepOn(until)) {
+                if (!simulation.stepLiveness(until)) {
                     return false;
                 }
             }
-            if (simulation.now() > healed + LED * timeout + slackNanos() + 2 * options.snapshotNanos()) {
-                throw miss(healed);
+            if (simulation.now() > healed + ELECTION_TIMEOUTS * timeout + slackNanos() + 2 * options.snapshotNanos()) {
+                throw missedGoal(healed);
             }
         }
-        ledAfter = simulation.now() - healed;
+        electedAfter = simulation.now() - healed;
         return true;
     }
 
     /** Runs until the cluster is idle. Returns false if the run ends first. */
-    private boolean comesToRest(long until) {
-        return comesToRest(simulation.now(), until);
+    private boolean runUntilIdle(long until) {
+        return runUntilIdle(simulation.now(), until);
     }
 
-    private boolean comesToRest(long begun, long until) {
-        long end = begun + RESTED * timeout + slackNanos() + workNanos();
-        while (state.unmet(Goal.AT_REST) != null) {
+    private boolean runUntilIdle(long begun, long until) {
+        long end = begun + IDLE_TIMEOUTS * timeout + slackNanos() + workNanos();
+        while (state.unmet(LivenessGoal.IDLE) != null) {
             for (int i = 0; i < 50; i++) {
-                if (!simulation.stepOn(until)) {
+                if (!simulation.stepLiveness(until)) {
                     return false;
                 }
             }
             if (simulation.now() > end) {
-                throw miss(begun);
+                throw missedGoal(begun);
             }
         }
         return true;
@@ -198,48 +198,49 @@ final class Liveness {
                 + 2 * options.snapshotNanos();
     }
 
-    private Violation miss(long since) {
-        Goal unmet = state.unmet(Goal.AT_REST);
-        Goal goal = unmet == null ? Goal.SOMEBODY_LEADS : unmet; // A leader appeared only after the deadline.
+    private Violation missedGoal(long since) {
+        LivenessGoal unmet = state.unmet(LivenessGoal.IDLE);
+        LivenessGoal goal =
+                unmet == null ? LivenessGoal.LEADER_EXISTS : unmet; // A leader appeared only after the deadline.
         long millis = (simulation.now() - since) / 1_000_000;
         return new Violation(
                 goal.toString(),
                 goal.rule(),
                 millis + " ms or " + (simulation.now() - since) / timeout + " follower timeouts after " + healthyQuorum
-                        + ": " + state.told());
+                        + ": " + state.describeAll());
     }
 
     /**
      * Checks stability. A leader in the healthy quorum must stay. One outside it may lose its quorum, and so may its
      * successor, but not indefinitely.
      */
-    private void staysSo(long until) {
+    private void checkStability(long until) {
         for (int i = 0; i < CHANGES; i++) {
-            NothingChanges changes = new NothingChanges(simulation, healthyQuorum, leader());
+            StableLeaderCheck changes = new StableLeaderCheck(simulation, healthyQuorum, leader());
             IdleTrafficCheck quiet = new IdleTrafficCheck(simulation, options, healthyQuorum);
             long end = simulation.now() + QUIET * timeout;
             while (simulation.now() < end) {
-                if (!simulation.stepOn(until)) {
+                if (!simulation.stepLiveness(until)) {
                     return;
                 }
             }
             // Peers outside the healthy quorum may still have requests in flight.
-            if (!healthyQuorum.isAll() && !comesToRest(until)) {
+            if (!healthyQuorum.isAll() && !runUntilIdle(until)) {
                 return;
             }
-            if (changes.check(state) && changes.nothing()) {
+            if (changes.check(state) && changes.isUnchanged()) {
                 quiet.check();
-                answersAtOnce(until);
+                checkLatency(until);
                 return;
             }
         }
-        throw new Violation("NothingChanges", "L4", "peers outside the healthy quorum keep causing leader changes");
+        throw new Violation("StableLeaderCheck", "L4", "peers outside the healthy quorum keep causing leader changes");
     }
 
-    private void answersAtOnce(long until) {
-        Promptness promptness = new Promptness(simulation, options, state);
-        if (healthyQuorum.isAll() && promptness.isMeasurable()) {
-            promptness.check(load, until);
+    private void checkLatency(long until) {
+        LatencyCheck latencyCheck = new LatencyCheck(simulation, options, state);
+        if (healthyQuorum.isAll() && latencyCheck.isMeasurable()) {
+            latencyCheck.check(load, until);
         }
     }
 
@@ -247,7 +248,9 @@ final class Liveness {
         SimProcess leader = state.leader();
         if (leader == null) {
             throw new Violation(
-                    Goal.SOMEBODY_LEADS.toString(), "L1", "the cluster lost its leader after healing: " + state.told());
+                    LivenessGoal.LEADER_EXISTS.toString(),
+                    "L1",
+                    "the cluster lost its leader after healing: " + state.describeAll());
         }
         return leader;
     }

@@ -26,7 +26,7 @@ final class Load {
 
     void start() {
         for (int id = 1; id <= options.peers; id++) {
-            later(id);
+            scheduleNext(id);
         }
         reads.start();
     }
@@ -42,11 +42,11 @@ final class Load {
         }
     }
 
-    private void later(int id) {
+    private void scheduleNext(int id) {
         simulation.after(random.nextLong(1, 2 * options.loadNanos), () -> {
             if (on) {
                 burst(id);
-                later(id);
+                scheduleNext(id);
             }
         });
     }
@@ -85,12 +85,12 @@ final class Load {
 
     private SimRequest submit(SimProcess process, long waitNanos, RandomGenerator source) {
         long number = Predicates.request(
-                process.id(), process.life(), process.clients().submitted());
+                process.id(), process.incarnation(), process.clients().submitted());
         byte[] asked = workload.request(source, options.payloadMax);
         ByteBuffer payload =
                 ByteBuffer.allocate(Long.BYTES + asked.length).putLong(number).put(asked);
         return process.clients()
-                .submit(payload.flip(), number, process.clock() + waitNanos, reads.tellsClientOf(number));
+                .submit(payload.flip(), number, process.clock() + waitNanos, reads.clientCallback(number));
     }
 
     /** Submits one linearizable read, ignoring the in-flight limit. */

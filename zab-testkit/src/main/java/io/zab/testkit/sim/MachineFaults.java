@@ -8,32 +8,32 @@ import java.util.random.RandomGenerator;
 final class MachineFaults {
     private final Simulation simulation;
     private final Options options;
-    private final Victims victims;
+    private final FaultTargets targets;
     private final RandomGenerator random;
     private final ProtocolFaults protocol;
-    private final Later later;
-    private final DamageFault damage;
+    private final FaultScheduler scheduler;
+    private final CorruptionFault corruption;
     private final ClockFault clock;
 
     MachineFaults(
             Simulation simulation,
             Options options,
-            Victims victims,
+            FaultTargets targets,
             RandomGenerator random,
             ProtocolFaults protocol,
-            Later later) {
+            FaultScheduler scheduler) {
         this.protocol = protocol;
-        this.later = later;
+        this.scheduler = scheduler;
         this.simulation = simulation;
         this.options = options;
-        this.victims = victims;
+        this.targets = targets;
         this.random = random;
-        this.damage = new DamageFault(simulation, options, victims, random);
-        this.clock = new ClockFault(simulation, victims, random);
+        this.corruption = new CorruptionFault(simulation, options, targets, random);
+        this.clock = new ClockFault(simulation, targets, random);
     }
 
     /** Injects a fault and returns whether it had an effect. */
-    boolean strike(Fault fault, int id) {
+    boolean inject(Fault fault, int id) {
         Machines machines = simulation.machines();
         boolean running = machines.process(id) != null;
         switch (fault) {
@@ -57,12 +57,12 @@ final class MachineFaults {
                 return emptyDirectory(id);
             }
             case DAMAGE -> {
-                return damage.strike(id);
+                return corruption.inject(id);
             }
-            case DISK_FULL -> fill(victims.leaderOr(id));
-            case NO_DESCRIPTORS -> openNothing(id);
+            case DISK_FULL -> fill(targets.leaderOr(id));
+            case NO_DESCRIPTORS -> exhaustDescriptors(id);
             case IO_ERROR -> machines.disk(id).failNextTransfer();
-            case SLOW_APPLY -> machines.stallApply(victims.leaderOr(id), 3 * victims.aWhile());
+            case SLOW_APPLY -> machines.stallApply(targets.leaderOr(id), 3 * targets.duration());
             case APPLY_FAILURE -> {
                 SimProcess process = machines.process(id);
                 if (process != null) {
@@ -70,9 +70,9 @@ final class MachineFaults {
                 }
                 return running;
             }
-            case CLOCK -> clock.strike(id);
-            case PAUSE -> machines.pause(id, victims.aWhile());
-            case DISK_STALL -> machines.stallDisk(victims.leaderOr(id), 2 * victims.aWhile());
+            case CLOCK -> clock.inject(id);
+            case PAUSE -> machines.pause(id, targets.duration());
+            case DISK_STALL -> machines.stallDisk(targets.leaderOr(id), 2 * targets.duration());
             default -> throw new IllegalArgumentException("not a machine fault: " + fault);
         }
         return true;
@@ -80,7 +80,7 @@ final class MachineFaults {
 
     private void kill(int id, boolean power) {
         simulation.machines().kill(id, power, false);
-        simulation.machines().restartLater(id, victims.aWhile());
+        simulation.machines().restartLater(id, targets.duration());
     }
 
     /** Keeps the peer down while the others continue, so that their logs may no longer hold the records it needs. */
@@ -88,8 +88,8 @@ final class MachineFaults {
         long away = random.nextLong(1, 3 * options.timings.followerTimeout().toNanos());
         simulation.machines().kill(id, random.nextBoolean(), false);
         simulation.machines().restartLater(id, away);
-        later.lieInWait(away);
-        later.after(away / 2, () -> protocol.burstAtTheLeader(away));
+        scheduler.suppressUntargeted(away);
+        scheduler.after(away / 2, () -> protocol.burstAtTheLeader(away));
     }
 
     /** Limits the disk's free space for a while, so that writes fail immediately or soon. */
@@ -100,15 +100,15 @@ final class MachineFaults {
         simulation.note(
                 id, "disk", "has room for " + room + " bytes" + (atSync ? ", and says so at a sync" : ""), room);
         disk.fill(room, atSync);
-        simulation.after(3 * victims.aWhile(), disk::makeRoom);
+        simulation.after(3 * targets.duration(), disk::makeRoom);
     }
 
     /** Exhausts the machine's file descriptors for a while. */
-    private void openNothing(int id) {
+    private void exhaustDescriptors(int id) {
         SimDisk disk = simulation.machines().disk(id);
         simulation.note(id, "disk", "opens nothing", 1);
         disk.mayOpen(false);
-        simulation.after(3 * victims.aWhile(), () -> disk.mayOpen(true));
+        simulation.after(3 * targets.duration(), () -> disk.mayOpen(true));
     }
 
     /**
@@ -124,17 +124,18 @@ final class MachineFaults {
         }
         if (simulation.model().mayForget(victim)) {
             simulation.machines().kill(victim.id(), random.nextBoolean(), true);
-            long down = victims.aWhile();
+            long down = targets.duration();
             simulation.machines().restartLater(victim.id(), down);
             long back = down + random.nextLong(1, options.linkedNanos());
-            Aim.Beginning aimedAt = options.aim == null ? null : options.aim.beginning();
-            if (random.nextInt(4) == 0 || aimedAt == Aim.Beginning.DISCOVERY) {
+            FaultTrigger.Beginning targetedAt = options.trigger == null ? null : options.trigger.beginning();
+            if (random.nextInt(4) == 0 || targetedAt == FaultTrigger.Beginning.DISCOVERY) {
                 // Make it try to lead although it is no longer a voting member.
                 int id = victim.id();
-                later.after(back, () -> protocol.coupOfAll(id));
-                later.lieInWait(back);
-            } else if (aimedAt == Aim.Beginning.REBINDING) {
-                later.lieInWait(back + 2 * options.timings.followerTimeout().toNanos());
+                scheduler.after(back, () -> protocol.forceLeaderOnAll(id));
+                scheduler.suppressUntargeted(back);
+            } else if (targetedAt == FaultTrigger.Beginning.PROMOTION) {
+                scheduler.suppressUntargeted(
+                        back + 2 * options.timings.followerTimeout().toNanos());
             }
             return true;
         }

@@ -39,8 +39,8 @@ final class Machines {
         private final SimClock clock;
         private @Nullable SimProcess process;
         private final Deque<Parked> parked = new ArrayDeque<>();
-        private int lives;
-        private Proof proof = Proof.NONE;
+        private int incarnations;
+        private DurabilityProof proof = DurabilityProof.NONE;
         private boolean restartPlanned;
         private boolean staysDown;
         private long pausedUntil;
@@ -88,13 +88,13 @@ final class Machines {
     }
 
     /** Returns a lower bound on what this peer's directory proves to be durable. */
-    Proof proof(int id) {
+    DurabilityProof proof(int id) {
         SimProcess process = machines[id].process;
         return process == null ? machines[id].proof : process.proof();
     }
 
     /** Returns a classifier for corruptions of this peer's disk in its current state. */
-    CorruptionClassifier judge(int id) {
+    CorruptionClassifier classifier(int id) {
         return new CorruptionClassifier(
                 disk(id),
                 PeerId.of(id),
@@ -147,32 +147,32 @@ final class Machines {
             restartLater(machine.id, machine.stalledUntil - simulation.now()); // wait for the disk
             return;
         }
-        machine.lives++;
+        machine.incarnations++;
         boolean wasRolledBack = model.peer(machine.id).rolledBack();
-        SplittableRandom own = Randoms.of(options.seed, "peer" + machine.id + "life" + machine.lives);
-        simulation.opens(machine.id, machine.lives);
+        SplittableRandom own = Randoms.of(options.seed, "peer" + machine.id + "life" + machine.incarnations);
+        simulation.beforeOpen(machine.id, machine.incarnations);
         try {
             Store store = SimDirectories.PRODUCTION.open(
                     machine.disk,
                     PeerId.of(machine.id),
                     options.segmentBytes,
-                    Randoms.of(options.seed, "storage" + machine.id + "life" + machine.lives));
+                    Randoms.of(options.seed, "storage" + machine.id + "life" + machine.incarnations));
             BootId boot = new BootId(new UUID(identities.nextLong(), identities.nextLong()));
             PeerSettings settings = deployment.settings(machine.id, boot, store.recovered());
-            SimProcess process = new SimProcess(simulation, machine.id, settings, machine.lives, store, own);
-            starts.beside(machine.disk, PeerId.of(machine.id), settings, store.recovered());
+            SimProcess process = new SimProcess(simulation, machine.id, settings, machine.incarnations, store, own);
+            starts.maybeRun(machine.disk, PeerId.of(machine.id), settings, store.recovered());
             machine.process = process;
             if (wasRolledBack && !process.model().rolledBack()) {
-                simulation.coverage().hit(RollBack.SET_ASIDE);
+                simulation.coverage().hit(RollbackEvent.QUARANTINED);
             }
-            if (process.model().rotten() && Inspection.of(machine.disk).isSound()) {
-                model.sound(process.model());
+            if (process.model().corrupt() && Inspection.of(machine.disk).isSound()) {
+                model.foundIntact(process.model());
             }
             simulation.note(
                     machine.id,
                     "starts",
                     store.recovered().range() + " " + store.recovered().promise(),
-                    machine.lives);
+                    machine.incarnations);
             process.startClient(simulation);
             process.start();
         } catch (SimulatedCrash crash) {
@@ -260,7 +260,7 @@ final class Machines {
     private void resume(Machine machine) {
         List<Parked> parked = List.copyOf(machine.parked);
         machine.parked.clear();
-        parked.forEach(one -> simulation.whenItRuns(one.process, one.work, one.action));
+        parked.forEach(one -> simulation.whenRunnable(one.process, one.work, one.action));
     }
 
     void kill(int id, boolean power, boolean wipe) {
@@ -280,7 +280,7 @@ final class Machines {
     }
 
     /** Kills this process and schedules a restart, unless it has already ended. */
-    void killIfStill(SimProcess process, boolean power) {
+    void killIfRunning(SimProcess process, boolean power) {
         if (!process.dead()) {
             kill(process.id(), power, false);
             restartSoon(process.id());
@@ -313,7 +313,7 @@ final class Machines {
         machine.stalledUntil = 0;
         machine.applyStalledUntil = 0;
         machine.staysDown = false;
-        machine.clock.goesAsUsual(simulation.now());
+        machine.clock.resetRate(simulation.now());
         resume(machine);
         if (machine.process == null) {
             simulation.after(random.nextLong(1, options.timings.heartbeat().toNanos()), () -> start(machine));
@@ -352,7 +352,7 @@ final class Machines {
     }
 
     void failed(SimProcess process, String why) {
-        if (!why.contains(SimDisk.FAILURE) && !process.model().rotten()) {
+        if (!why.contains(SimDisk.FAILURE) && !process.model().corrupt()) {
             throw Violation.of("Storage", "%s failed without an injected fault: %s", process.model(), why);
         }
         if (!process.dead()) {

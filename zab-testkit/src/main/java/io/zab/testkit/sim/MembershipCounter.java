@@ -66,7 +66,7 @@ final class MembershipCounter implements Observer {
     public void established(ModelPeer peer, long epoch) {
         count(
                 MembershipEvent.REMOVED_VOTER_ESTABLISHED,
-                !peer.countsIn(peer.asked().tip()));
+                !peer.isVoterIn(peer.submitted().tip()));
     }
 
     @Override

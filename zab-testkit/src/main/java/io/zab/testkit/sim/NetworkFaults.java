@@ -9,34 +9,39 @@ import java.util.random.RandomGenerator;
 final class NetworkFaults {
     private final Simulation simulation;
     private final Options options;
-    private final Victims victims;
+    private final FaultTargets targets;
     private final RandomGenerator random;
-    private final Later later;
+    private final FaultScheduler scheduler;
 
-    NetworkFaults(Simulation simulation, Options options, Victims victims, RandomGenerator random, Later later) {
+    NetworkFaults(
+            Simulation simulation,
+            Options options,
+            FaultTargets targets,
+            RandomGenerator random,
+            FaultScheduler scheduler) {
         this.simulation = simulation;
         this.options = options;
-        this.victims = victims;
+        this.targets = targets;
         this.random = random;
-        this.later = later;
+        this.scheduler = scheduler;
     }
 
     /** Injects a fault and returns whether it had an effect. */
-    boolean strike(Fault fault, int id) {
+    boolean inject(Fault fault, int id) {
         if (options.peers == 1) {
             return false;
         }
         switch (fault) {
-            case BREAK_LINK -> simulation.network().breakLink(id, victims.otherThan(id), "broken");
+            case BREAK_LINK -> simulation.network().breakLink(id, targets.otherThan(id), "broken");
             case PARTITION -> partition();
-            case ONE_WAY -> simulation.network().block(id, victims.otherThan(id), true);
+            case ONE_WAY -> simulation.network().block(id, targets.otherThan(id), true);
             case ISOLATE -> isolate(id);
             case HEAL -> heal();
-            case SLOW_LINK -> slow(id, victims.otherThan(id));
+            case SLOW_LINK -> slow(id, targets.otherThan(id));
             case SWIZZLE -> swizzle();
-            case FLAP -> flap(victims.leaderOr(id));
+            case FLAP -> flap(targets.leaderOr(id));
             case LINK_GRAPH -> anyGraph();
-            case DELAY_SPIKE -> simulation.network().delaySpike(simulation.now() + victims.aWhile() / 4);
+            case DELAY_SPIKE -> simulation.network().delaySpike(simulation.now() + targets.duration() / 4);
             default -> throw new IllegalArgumentException("not a network fault: " + fault);
         }
         return true;
@@ -87,7 +92,7 @@ final class NetworkFaults {
                 peers.add(id);
             }
         }
-        long gap = victims.aWhile() / 4;
+        long gap = targets.duration() / 4;
         boolean oneWay = random.nextInt(3) == 0;
         long at = 0;
         for (int turn = 0; turn < 2; turn++) {
@@ -95,21 +100,21 @@ final class NetworkFaults {
             shuffle(peers);
             for (int id : peers) {
                 at += 1 + random.nextLong(2 * gap + 1);
-                later.after(at, () -> clog(id, blocked, oneWay));
+                scheduler.after(at, () -> clog(id, blocked, oneWay));
             }
         }
     }
 
     /** Toggles links periodically. A period close to a timeout interrupts the same attempt repeatedly. */
     private void flap(int id) {
-        int other = victims.otherThan(id);
+        int other = targets.otherThan(id);
         boolean all = random.nextBoolean();
         long timeout = options.timings.followerTimeout().toNanos();
         long beat = random.nextLong(timeout / 10, 3 * timeout / 2);
         int turns = 2 * random.nextInt(2, 6);
         for (int turn = 0; turn < turns; turn++) {
             boolean blocked = turn % 2 == 0;
-            later.after(turn * beat, all ? () -> clog(id, blocked, false) : () -> clogLink(id, other, blocked));
+            scheduler.after(turn * beat, all ? () -> clog(id, blocked, false) : () -> clogLink(id, other, blocked));
         }
     }
 

@@ -25,7 +25,7 @@ final class Operator {
     private final Machines machines;
     private final Deployment deployment;
     private final SplittableRandom times;
-    private final Dice dice;
+    private final DecisionRandom decisionRandom;
     private final VoterChanges changes;
     private final long intervalNanos;
     private int actions;
@@ -40,8 +40,8 @@ final class Operator {
         this.machines = simulation.machines();
         this.deployment = machines.deployment();
         this.times = Randoms.of(options.seed, "operator");
-        this.dice = new Dice(options.seed);
-        this.changes = new VoterChanges(simulation, options, dice);
+        this.decisionRandom = new DecisionRandom(options.seed);
+        this.changes = new VoterChanges(simulation, options, decisionRandom);
         long heartbeat = options.timings.heartbeat().toNanos();
         this.intervalNanos = Options.log(times, heartbeat / 3, 3 * heartbeat);
     }
@@ -53,38 +53,38 @@ final class Operator {
                 machines.switchOff(id, false);
             }
         }
-        later();
+        scheduleNext();
     }
 
-    private void later() {
+    private void scheduleNext() {
         simulation.after(times.nextLong(1, 2 * intervalNanos), () -> {
             if (faults.areOn()) {
                 String id = "o" + ++actions;
                 if (model.committed().sealed() && options.reduction.allows(id)) {
-                    dice.take(id);
+                    decisionRandom.select(id);
                     faults.decisions().add(new Decision(id, act()));
                 }
-                later();
+                scheduleNext();
             }
         });
     }
 
     private String act() {
-        int what = dice.nextInt(10);
-        int founder = 1 + dice.nextInt(layout.founders());
+        int what = decisionRandom.nextInt(10);
+        int founder = 1 + decisionRandom.nextInt(layout.founders());
         if (what < 3 && layout.observers() > 0) {
-            churn(layout.listening() + 1 + dice.nextInt(layout.observers()));
+            churn(layout.listening() + 1 + decisionRandom.nextInt(layout.observers()));
             return "OBSERVER_CHURN";
         }
         if (what < 6 && runsAtLevelOne(founder)) {
             upgrade(founder);
             return "UPGRADE";
         }
-        if (what == 6 && mayDowngrade() && deployment.level(founder) == 2 && dice.nextBoolean()) {
+        if (what == 6 && mayDowngrade() && deployment.level(founder) == 2 && decisionRandom.nextBoolean()) {
             restartAt(founder, 1, MembershipEvent.LEVEL_TWO_DOWNGRADED);
             return "DOWNGRADE";
         }
-        if (dice.nextInt(4) == 0) {
+        if (decisionRandom.nextInt(4) == 0) {
             // Most faults block the guards, so some requests get a period without new ones.
             faults.pauseTimedFaults(options.timings.followerTimeout().toNanos());
         }
@@ -96,15 +96,15 @@ final class Operator {
 
     /** Stops an observer, or replaces it with an empty one. The new one may take the id of another machine. */
     private void churn(int machine) {
-        if (simulation.process(machine) != null && dice.nextInt(4) == 0) {
+        if (simulation.process(machine) != null && decisionRandom.nextInt(4) == 0) {
             machines.switchOff(machine, false);
-        } else if (simulation.process(machine) == null && dice.nextBoolean()) {
+        } else if (simulation.process(machine) == null && decisionRandom.nextBoolean()) {
             machines.switchOn(machine);
         } else {
-            int first = (dice.nextInt(4) == 0 ? layout.founders() : layout.listening()) + 1;
+            int first = (decisionRandom.nextInt(4) == 0 ? layout.founders() : layout.listening()) + 1;
             // An application that needs all peers healed also needs each to have its own id.
-            boolean ownId = options.healsAll || dice.nextInt(3) == 0;
-            replace(machine, ownId ? machine : dice.nextInt(first, layout.size() + 1));
+            boolean ownId = options.healsAll || decisionRandom.nextInt(3) == 0;
+            replace(machine, ownId ? machine : decisionRandom.nextInt(first, layout.size() + 1));
         }
     }
 
@@ -138,7 +138,7 @@ final class Operator {
         deployment.setLevel(machine, level);
         SimProcess process = simulation.process(machine);
         if (process != null) {
-            machines.killIfStill(process, false);
+            machines.killIfRunning(process, false);
         }
         simulation.coverage().hit(event);
     }
@@ -168,12 +168,12 @@ final class Operator {
      */
     @Nullable
     HealthyQuorum awaitSuccess(long until) {
-        dice.take("end");
-        int ending = model.committed().sealed() && !options.healsAll ? dice.nextInt(4) : 0;
+        decisionRandom.select("end");
+        int ending = model.committed().sealed() && !options.healsAll ? decisionRandom.nextInt(4) : 0;
         int before = changes.successes();
         if (ending == 1) {
             for (int i = 0; i < options.steps && changes.successes() == before; i++) {
-                if (!simulation.stepOn(until)) {
+                if (!simulation.stepLiveness(until)) {
                     return null;
                 }
             }
@@ -183,7 +183,7 @@ final class Operator {
         if (changes.successes() == before) {
             return null;
         }
-        HealthyQuorum majority = HealthyQuorum.bare(options, model, dice);
+        HealthyQuorum majority = HealthyQuorum.minimal(options, model, decisionRandom);
         for (int id = 1; id <= options.peers; id++) {
             machines.killForEver(id, true);
         }
@@ -197,16 +197,16 @@ final class Operator {
         // Observers exert no backpressure, so the load of some seeds would keep a new voter from ever catching up.
         simulation.load().stop();
         finish();
-        simulation.network().calm();
+        simulation.network().endDelays();
         HealthyQuorum all = HealthyQuorum.all(options.peers);
-        new Freeze(simulation, options, all, Randoms.of(options.seed, "freeze")).begin();
+        new HealPhase(simulation, options, all, Randoms.of(options.seed, "freeze")).begin();
         for (ModelPeer peer : model.peers()) {
-            if (peer.rotten()) {
+            if (peer.corrupt()) {
                 machines.kill(peer.id(), false, false); // The restart detects the corruption.
                 machines.heal(peer.id());
             }
         }
-        CoreState state = new CoreState(simulation, options, model, all);
+        QuorumView state = new QuorumView(simulation, options, model, all);
         long timeout = options.timings.followerTimeout().toNanos();
         long end = simulation.now() + CHANGE_TIMEOUTS * timeout + Liveness.FIXED_NANOS + 4 * options.snapshotNanos();
         long requestAt = 0;
@@ -224,9 +224,9 @@ final class Operator {
                         "ChangeSucceeds",
                         "M7",
                         "no voter change succeeds after healing. The last outcome is " + changes.lastOutcome() + "; "
-                                + state.told());
+                                + state.describeAll());
             }
-            if (!simulation.stepOn(until)) {
+            if (!simulation.stepLiveness(until)) {
                 return false;
             }
         }

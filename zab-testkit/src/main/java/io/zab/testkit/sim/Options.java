@@ -75,17 +75,17 @@ public final class Options {
     final int segmentBytes;
     final long faultNanos;
     final int[] faultWeights;
-    final boolean faultsWhileForming;
+    final boolean faultsDuringBootstrap;
     final int targeted;
     /** The trigger for targeted faults other than failover steps. */
-    final @Nullable Aim aim;
+    final @Nullable FaultTrigger trigger;
 
     /** The percentage of disk reads that are unusually slow. */
     final int slowReads;
 
-    final @Nullable DiskMoment diskMoment;
-    /** The probability of a fault at each {@link #diskMoment}, in percent. */
-    final int diskAimed;
+    final @Nullable DiskTrigger diskTrigger;
+    /** The probability of a fault at each {@link #diskTrigger}, in percent. */
+    final int diskTargeted;
 
     final int stale;
     final long readNanos;
@@ -143,11 +143,11 @@ public final class Options {
                 ? Layout.choose(Randoms.of(seed, "layout"), peers)
                 : new Layout(peers == 0 ? drawn : peers, 0, 0);
         this.peers = layout.size();
-        SplittableRandom aims = Randoms.of(seed, "aim");
-        this.aim = membership && aims.nextBoolean()
-                ? Aim.atChanges(aims)
-                : setup.faults() == null ? Aim.draw(aims, this.peers) : null;
-        Aim.Beginning beginning = aim == null ? null : aim.beginning();
+        SplittableRandom triggers = Randoms.of(seed, "aim");
+        this.trigger = membership && triggers.nextBoolean()
+                ? FaultTrigger.atChanges(triggers)
+                : setup.faults() == null ? FaultTrigger.choose(triggers, this.peers) : null;
+        FaultTrigger.Beginning beginning = trigger == null ? null : trigger.beginning();
         // Give rare procedures time to occur. A larger cluster needs more events for the same progress.
         this.steps = beginning == null && !membership ? steps : steps * Math.max(2, this.peers / 2 + 1);
         PeerSettings.Timings odd = oddTimings(random);
@@ -216,14 +216,15 @@ public final class Options {
         }
         // Always heal links from time to time, or the run would make little progress.
         faultWeights[Fault.HEAL.ordinal()] = 30 + random.nextInt(60);
-        this.faultsWhileForming = random.nextInt(4) == 0;
+        this.faultsDuringBootstrap = random.nextInt(4) == 0;
         int atSteps = random.nextBoolean() ? 1 + random.nextInt(25) : 0;
         this.targeted = setup.faults() == null ? atSteps : 0;
-        SplittableRandom diskAim = Randoms.of(seed, "aim at a disk");
-        boolean aimsAtDisks = diskAim.nextBoolean() && setup.faults() == null;
-        this.diskMoment = aimsAtDisks ? DiskMoment.values()[diskAim.nextInt(DiskMoment.values().length)] : null;
-        boolean rare = diskMoment != null && diskMoment.isRare();
-        this.diskAimed = rare ? 20 + diskAim.nextInt(80) : (int) log(diskAim, 5, 60);
+        SplittableRandom diskTriggerRandom = Randoms.of(seed, "aim at a disk");
+        boolean targetsDisks = diskTriggerRandom.nextBoolean() && setup.faults() == null;
+        this.diskTrigger =
+                targetsDisks ? DiskTrigger.values()[diskTriggerRandom.nextInt(DiskTrigger.values().length)] : null;
+        boolean rare = diskTrigger != null && diskTrigger.isRare();
+        this.diskTargeted = rare ? 20 + diskTriggerRandom.nextInt(80) : (int) log(diskTriggerRandom, 5, 60);
         SplittableRandom reads = Randoms.of(seed, "slow reads");
         this.slowReads = reads.nextBoolean() && setup.faults() == null ? (int) log(reads, 1, 30) : 0;
         this.stale = random.nextBoolean() ? random.nextInt(60) : 0;
@@ -320,9 +321,9 @@ public final class Options {
                 + "; clocks within " + clockDrift
                 + " permille\n  faults every " + faultNanos / 1000 + " us:"
                 + faults
-                + (aim == null ? "" : aim)
-                + (diskMoment == null ? "" : " at " + diskMoment + " " + diskAimed + "%")
-                + (faultsWhileForming ? " while forming" : "") + " targeted=" + targeted
+                + (trigger == null ? "" : trigger)
+                + (diskTrigger == null ? "" : " at " + diskTrigger + " " + diskTargeted + "%")
+                + (faultsDuringBootstrap ? " while forming" : "") + " targeted=" + targeted
                 + "% stale=" + stale + "% slow reads=" + slowReads + "%";
     }
 }

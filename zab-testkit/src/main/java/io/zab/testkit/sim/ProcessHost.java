@@ -48,10 +48,10 @@ public final class ProcessHost {
 
     /** Runs the action after this time on the machine's clock. A pause delays it, and the process's end cancels it. */
     public void after(long nanos, Runnable action) {
-        long delay = simulation.machines().clock(process.id()).untilItShows(Math.min(nanos, WAIT_MAX_NANOS)) + 1;
+        long delay = simulation.machines().clock(process.id()).virtualNanosFor(Math.min(nanos, WAIT_MAX_NANOS)) + 1;
         simulation.after(delay, () -> {
             if (!simulation.isSettled()) {
-                simulation.whenItRuns(process, Environment.Work.TICK, action);
+                simulation.whenRunnable(process, Environment.Work.TICK, action);
             }
         });
     }
@@ -65,7 +65,7 @@ public final class ProcessHost {
     public void propose(byte[] payload, long waitNanos, Runnable applied, Consumer<Outcome> failed) {
         if (!simulation.isSettled()) {
             SimClients clients = process.clients();
-            long number = Predicates.request(process.id(), process.life(), clients.submitted());
+            long number = Predicates.request(process.id(), process.incarnation(), clients.submitted());
             ByteBuffer numbered = ByteBuffer.allocate(Long.BYTES + payload.length)
                     .putLong(number)
                     .put(payload);

@@ -8,18 +8,18 @@ import java.util.random.RandomGenerator;
 final class ProtocolFaults {
     private final Simulation simulation;
     private final Options options;
-    private final Victims victims;
+    private final FaultTargets targets;
     private final RandomGenerator random;
 
-    ProtocolFaults(Simulation simulation, Options options, Victims victims, RandomGenerator random) {
+    ProtocolFaults(Simulation simulation, Options options, FaultTargets targets, RandomGenerator random) {
         this.simulation = simulation;
         this.options = options;
-        this.victims = victims;
+        this.targets = targets;
         this.random = random;
     }
 
     /** Injects a fault and returns whether it had an effect. */
-    boolean strike(Fault fault, int id) {
+    boolean inject(Fault fault, int id) {
         SimProcess process = simulation.process(id);
         if (fault == Fault.HAND_OVER) {
             return transfer(id);
@@ -28,8 +28,8 @@ final class ProtocolFaults {
             return false;
         }
         switch (fault) {
-            case COUP -> coup(victims.impairedOr(id));
-            case FOLLOW_ANYBODY -> follow(process, victims.otherThan(id));
+            case COUP -> forceLeader(targets.impairedOr(id));
+            case FOLLOW_ANYBODY -> follow(process, targets.otherThan(id));
             case BURST -> simulation.load().burst(process, 1 + random.nextInt(3 * options.outstandingMax), random);
             case CLOSE -> process.leave();
             default -> throw new IllegalArgumentException("not a protocol fault: " + fault);
@@ -40,7 +40,7 @@ final class ProtocolFaults {
     private static void follow(SimProcess process, int leader) {
         // An observer may have taken the leader's id, and would then be declared a leader.
         if (process.settings().self().value() != leader) {
-            process.input(core -> core.peer().declareFollower(PeerId.of(leader)));
+            process.input(quorumPeers -> quorumPeers.peer().declareFollower(PeerId.of(leader)));
         }
     }
 
@@ -56,18 +56,18 @@ final class ProtocolFaults {
 
     /** Requests a transfer to a random peer or, sometimes, to the best target. */
     private boolean transfer(int id) {
-        SimProcess process = simulation.process(victims.leaderOr(id));
+        SimProcess process = simulation.process(targets.leaderOr(id));
         if (process != null) {
-            process.clients().transfer(random.nextInt(5) == 0 ? null : PeerId.of(victims.anyPeer()));
+            process.clients().transfer(random.nextInt(5) == 0 ? null : PeerId.of(targets.anyPeer()));
         }
         return process != null;
     }
 
     /** Makes the peer a candidate and all running peers its followers. Consumes no random numbers. */
-    void coupOfAll(int id) {
+    void forceLeaderOnAll(int id) {
         SimProcess process = simulation.process(id);
         if (process != null && process.settings().listens()) {
-            process.input(core -> core.peer().declareCandidate());
+            process.input(quorumPeers -> quorumPeers.peer().declareCandidate());
             for (int other = 1; other <= options.peers; other++) {
                 SimProcess follower = simulation.process(other);
                 if (other != id && follower != null) {
@@ -77,12 +77,12 @@ final class ProtocolFaults {
         }
     }
 
-    void coup(int id) {
+    void forceLeader(int id) {
         SimProcess process = simulation.process(id);
         if (process == null || !process.settings().listens()) {
             return;
         }
-        process.input(core -> core.peer().declareCandidate());
+        process.input(quorumPeers -> quorumPeers.peer().declareCandidate());
         for (int other = 1; other <= options.peers; other++) {
             SimProcess follower = simulation.process(other);
             if (other != id && follower != null && random.nextInt(4) > 0) {

@@ -34,8 +34,8 @@ final class QuorumLossFault {
     private final Model model;
     private final SplittableRandom random;
     private final Map<Integer, SimDisk> before = new TreeMap<>();
-    private final TreeSet<Integer> saysSo = new TreeSet<>();
-    private final TreeSet<Integer> damaged = new TreeSet<>();
+    private final TreeSet<Integer> reportedLoss = new TreeSet<>();
+    private final TreeSet<Integer> corrupted = new TreeSet<>();
     private boolean dataIsSeen;
 
     QuorumLossFault(Simulation simulation, Options options, Model model) {
@@ -46,7 +46,7 @@ final class QuorumLossFault {
     }
 
     /** Destroys enough directories that the survivors are not a quorum. */
-    void strike() {
+    void inject() {
         model.lossesBeyondTheBudget();
         int survivors = random.nextInt(options.peers - options.peers / 2);
         ArrayList<Integer> peers = new ArrayList<>();
@@ -87,37 +87,37 @@ final class QuorumLossFault {
     }
 
     /** Corrupts or wipes a directory and returns whether it was corrupted. With {@code atAnyCost}, never wipes it. */
-    private boolean lose(int id, boolean damage, boolean atAnyCost) {
+    private boolean lose(int id, boolean corrupts, boolean atAnyCost) {
         SimDisk disk = simulation.machines().disk(id);
         // Cut the power too, so that corruption that shows only after a power loss is detected.
         simulation.machines().kill(id, true, false);
-        Rot rot = damage ? noticeable(disk, id) : null;
-        if (rot == null && atAnyCost) {
+        Rot corruption = corrupts ? detectableCorruption(disk, id) : null;
+        if (corruption == null && atAnyCost) {
             return false;
         }
         before.put(id, disk.copy(false, Randoms.of(options.seed, "put back " + id)));
-        if (rot == null) {
+        if (corruption == null) {
             simulation.machines().kill(id, false, true);
         } else {
-            damaged.add(id);
-            simulation.note(id, "rots", rot, 1);
-            disk.rot(rot);
-            model.rotted(model.peer(id));
+            corrupted.add(id);
+            simulation.note(id, "rots", corruption, 1);
+            disk.corrupt(corruption);
+            model.corrupted(model.peer(id));
         }
-        return rot != null;
+        return corruption != null;
     }
 
-    private @Nullable Rot noticeable(SimDisk disk, int id) {
+    private @Nullable Rot detectableCorruption(SimDisk disk, int id) {
         // A second corruption could hide the first, for example in the meta slot that records the log's end.
-        if (!disk.exists("identity") || model.peer(id).rotten()) {
+        if (!disk.exists("identity") || model.peer(id).corrupt()) {
             return null;
         }
-        CorruptionClassifier judge = simulation.machines().judge(id);
+        CorruptionClassifier judge = simulation.machines().classifier(id);
         // A new directory holds so little that most corruptions are harmless.
         for (int i = 0; i < TRIES; i++) {
-            Rot rot = disk.drawRot(random);
-            if (rot != null && judge.of(rot) == DamageVerdict.NOTICED) {
-                return rot;
+            Rot corruption = disk.chooseCorruption(random);
+            if (corruption != null && judge.of(corruption) == CorruptionVerdict.DETECTED) {
+                return corruption;
             }
         }
         return null;
@@ -128,21 +128,21 @@ final class QuorumLossFault {
         long end = simulation.now() + WAIT * timeout() + FIXED_NANOS;
         while (simulation.now() < end) {
             for (int i = 0; i < 20; i++) {
-                if (!simulation.stepOn(until)) {
+                if (!simulation.stepLiveness(until)) {
                     return false;
                 }
             }
-            listen();
+            collectReports();
         }
         return true;
     }
 
-    private void listen() {
+    private void collectReports() {
         for (int id = 1; id <= options.peers; id++) {
             SimProcess process = simulation.process(id);
             String missing = process == null ? null : process.status().notReadyReason();
             if (missing != null && missing.contains("director")) {
-                saysSo.add(id);
+                reportedLoss.add(id);
             }
         }
     }
@@ -166,7 +166,7 @@ final class QuorumLossFault {
                         before.keySet(),
                         status);
             }
-            if (!saysSo.contains(id) && mustKnow(process.model())) {
+            if (!reportedLoss.contains(id) && mustKnow(process.model())) {
                 throw Violation.of(
                         "Refusal",
                         "peer %d does not report the lost directories: %s",
@@ -181,11 +181,13 @@ final class QuorumLossFault {
      * that knows of a commit, or whose log does not end with an epoch record (any bootstrap attempt leaves one).
      */
     private boolean mustKnow(ModelPeer peer) {
-        return dataIsSeen || damaged.contains(peer.id()) || peer.durable().tip().sealed();
+        return dataIsSeen
+                || corrupted.contains(peer.id())
+                || peer.durable().tip().sealed();
     }
 
     /** Restores the directories, as the peers' status messages request. */
-    void putBack() {
+    void restoreDirectories() {
         simulation.note(0, "HEAL", "the directories of " + before.keySet() + " are put back", before.size());
         before.forEach((id, disk) -> {
             simulation.machines().kill(id, false, false);

@@ -28,7 +28,7 @@ final class ReadLoad {
 
     void start() {
         for (int id = 1; id <= options.peers; id++) {
-            later(id);
+            scheduleNext(id);
         }
     }
 
@@ -36,11 +36,11 @@ final class ReadLoad {
         on = false;
     }
 
-    private void later(int id) {
+    private void scheduleNext(int id) {
         simulation.after(random.nextLong(1, 2 * options.readNanos), () -> {
             if (on) {
                 burst(id);
-                later(id);
+                scheduleNext(id);
             }
         });
     }
@@ -52,7 +52,7 @@ final class ReadLoad {
             return;
         }
         if (options.eagerReads && process.clients().openReads() == 0) {
-            again(process);
+            readRepeatedly(process);
         }
         for (int i = 0; i < count && process.clients().openReads() < options.outstandingMax; i++) {
             long wait = random.nextInt(4) == 0
@@ -72,9 +72,9 @@ final class ReadLoad {
     }
 
     /** Issues reads back to back, so that read rounds run as fast as the quorum responds. */
-    private void again(SimProcess process) {
+    private void readRepeatedly(SimProcess process) {
         if (on && !process.dead() && begun++ < options.reduction.readsMax()) {
-            process.clients().read(0, null, process.clock() + options.deadlineNanos, zxid -> again(process));
+            process.clients().read(0, null, process.clock() + options.deadlineNanos, zxid -> readRepeatedly(process));
         }
     }
 
@@ -108,7 +108,7 @@ final class ReadLoad {
     }
 
     /** Returns a callback that records the request's zxid as seen by its client. */
-    Consumer<Zxid> tellsClientOf(long request) {
+    Consumer<Zxid> clientCallback(long request) {
         int client = Predicates.client(request);
         return zxid -> saw(client, zxid);
     }

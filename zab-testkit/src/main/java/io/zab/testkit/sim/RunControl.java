@@ -28,7 +28,7 @@ public final class RunControl {
 
     /** Injects no new faults for the given time. Existing ones, such as partitions, remain. */
     public void suspendFaults(long nanos) {
-        faults.calm(nanos);
+        faults.suppressAll(nanos);
     }
 
     /** Closes or kills the peer's process, if it has one. A new process starts soon afterwards. */
@@ -37,7 +37,7 @@ public final class RunControl {
         if (process != null && gracefully) {
             process.leave();
         } else if (process != null) {
-            simulation.machines().killIfStill(process, false);
+            simulation.machines().killIfRunning(process, false);
         }
     }
 

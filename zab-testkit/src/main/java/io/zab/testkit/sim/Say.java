@@ -102,8 +102,8 @@ public final class Say {
             return "install snapshot " + install.header().zxid();
         } else if (op instanceof StoreOp.PublishSnapshot publish) {
             return "publish snapshot " + publish.snapshot() + " keeping from " + publish.keepFrom();
-        } else if (op instanceof StoreOp.Condemn condemn) {
-            return "condemn (" + condemn.why() + ")";
+        } else if (op instanceof StoreOp.Condemn mark) {
+            return "condemn (" + mark.why() + ")";
         }
         return op.toString();
     }

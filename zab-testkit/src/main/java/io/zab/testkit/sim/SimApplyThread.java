@@ -72,7 +72,7 @@ final class SimApplyThread implements Applier.Sink {
         plan();
     }
 
-    void offer(SimReads.Pointed read) {
+    void offer(SimReads.IndexedRead read) {
         waiting.add(read);
         plan();
     }
@@ -112,7 +112,7 @@ final class SimApplyThread implements Applier.Sink {
             Zxid zxid = applier.applied();
             if (!zxid.equals(before)) {
                 @Nullable PeerEntry own = applier.own();
-                process.input(core -> core.peer().applied(zxid, own));
+                process.input(quorumPeers -> quorumPeers.peer().applied(zxid, own));
                 snapshotIfWorthWhile();
             }
         }
@@ -124,7 +124,7 @@ final class SimApplyThread implements Applier.Sink {
         if (next instanceof Batch batch) {
             apply(batch);
         } else {
-            reads.add((SimReads.Pointed) next);
+            reads.add((SimReads.IndexedRead) next);
         }
         if (unopened == null) {
             reads.runThrough(applier.applied());
@@ -147,7 +147,7 @@ final class SimApplyThread implements Applier.Sink {
             throw new ApplyFailure();
         }
         sinceSnapshot++;
-        environment.model().tell().effect(model, transaction);
+        environment.model().listeners().effect(model, transaction);
         answer = application.apply(transaction);
         return answer;
     }
@@ -157,7 +157,7 @@ final class SimApplyThread implements Applier.Sink {
     public void completed(long sequence, Zxid zxid, byte[] result) {
         if (result != answer) {
             throw new Violation(
-                    "ClientPromises", "S26", model + " completed " + zxid + " with the result of another request");
+                    "ClientGuarantees", "S26", model + " completed " + zxid + " with the result of another request");
         }
         process.clients().completed(sequence, zxid);
     }
@@ -184,7 +184,7 @@ final class SimApplyThread implements Applier.Sink {
         Zxid zxid = header.zxid();
         @Nullable PeerEntry own = applier.own();
         environment.note(process.id(), "restored", zxid, zxid.value());
-        process.input(core -> core.restored(zxid, own));
+        process.input(quorumPeers -> quorumPeers.restored(zxid, own));
         reads.runThrough(zxid);
     }
 
@@ -194,7 +194,7 @@ final class SimApplyThread implements Applier.Sink {
      */
     private void awaitLater(IOException e) {
         environment.schedule(process, Environment.Work.SNAPSHOT, () -> {
-            if (unopened == e && model.rotten()) {
+            if (unopened == e && model.corrupt()) {
                 process.storageFailed(e);
             } else if (unopened == e) {
                 awaitLater(e);
@@ -220,9 +220,9 @@ final class SimApplyThread implements Applier.Sink {
         Snapshot view = application.snapshot();
         snapshotting = true;
         sinceSnapshot = 0;
-        environment.model().tell().snapshotTaken(model, header);
+        environment.model().listeners().snapshotTaken(model, header);
         if (snapshots++ == 0) {
-            RepeatTrial.of(process, header);
+            DeduplicationTrial.of(process, header);
         }
         environment.schedule(process, Environment.Work.SNAPSHOT, () -> beginSnapshot(header, view));
     }
@@ -241,7 +241,7 @@ final class SimApplyThread implements Applier.Sink {
             snapshotting = false;
             Zxid zxid = header.zxid();
             environment.note(process.id(), "wrote snapshot", zxid, zxid.value());
-            process.input(core -> core.peer().snapshotWritten(zxid));
+            process.input(quorumPeers -> quorumPeers.peer().snapshotWritten(zxid));
         });
     }
 
@@ -251,7 +251,7 @@ final class SimApplyThread implements Applier.Sink {
             try {
                 work.run();
             } catch (IOException e) {
-                if (!String.valueOf(e.getMessage()).contains(SimDisk.FAILURE) && !model.rotten()) {
+                if (!String.valueOf(e.getMessage()).contains(SimDisk.FAILURE) && !model.corrupt()) {
                     throw Violation.of(
                             "Storage", "%s failed to write a snapshot without an injected disk fault: %s", model, e);
                 }

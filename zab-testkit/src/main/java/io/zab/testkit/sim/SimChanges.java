@@ -64,7 +64,7 @@ public final class SimChanges {
         open.add(request);
         environment.note(
                 process.id(), "CHANGE", change + (settingsUpdated ? ", settings updated" : ""), change.number());
-        process.input(core -> core.peer().change(request));
+        process.input(quorumPeers -> quorumPeers.peer().change(request));
     }
 
     /** Returns the number of changes without an outcome. */
@@ -92,7 +92,7 @@ public final class SimChanges {
                 : Collections.emptySet();
         environment.note(process.id(), "CHANGED", request.change + " " + outcome, result.ordinal());
         environment.model().voterSets().finished(request.change);
-        environment.model().tell().changed(request.change, result, voters);
+        environment.model().listeners().changed(request.change, result, voters);
         request.caller.accept(outcome);
     }
 }

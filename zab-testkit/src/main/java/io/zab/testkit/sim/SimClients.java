@@ -35,7 +35,7 @@ public final class SimClients {
     private record SimTransfer(@Nullable PeerId target) implements TransferRequest {}
 
     /** A trace detail that is formatted lazily. */
-    private record Told(Object first, String between, Object second) {
+    private record TraceDetail(Object first, String between, Object second) {
         @Override
         public String toString() {
             return first + between + second;
@@ -51,33 +51,34 @@ public final class SimClients {
 
     // ---- Submission
 
-    /** Submits a request. {@code told} receives the zxid at which it is applied. */
-    public SimRequest submit(ByteBuffer payload, long number, long deadlineNanos, Consumer<Zxid> told) {
-        SimRequest request = new SimRequest(number, payload, deadlineNanos, told);
+    /** Submits a request. {@code onApplied} receives the zxid at which it is applied. */
+    public SimRequest submit(ByteBuffer payload, long number, long deadlineNanos, Consumer<Zxid> onApplied) {
+        SimRequest request = new SimRequest(number, payload, deadlineNanos, onApplied);
         submitted++;
         outstanding++;
-        environment.model().tell().submitted(model, number);
+        environment.model().listeners().submitted(model, number);
         if (history != null) {
             history.submitted(number, environment.now());
         }
-        process.input(core -> core.peer().submit(request));
+        process.input(quorumPeers -> quorumPeers.peer().submit(request));
         return request;
     }
 
     /** Submits a read, which is linearizable if {@code atLeast} is null. */
-    public SimRead read(int client, @Nullable Zxid atLeast, long deadlineNanos, Consumer<Zxid> told) {
-        ModelRead asked = new ModelRead(Predicates.request(process.id(), process.life(), reads++), client, atLeast);
-        SimRead read = new SimRead(asked, deadlineNanos, told);
+    public SimRead read(int client, @Nullable Zxid atLeast, long deadlineNanos, Consumer<Zxid> onApplied) {
+        ModelRead asked =
+                new ModelRead(Predicates.request(process.id(), process.incarnation(), reads++), client, atLeast);
+        SimRead read = new SimRead(asked, deadlineNanos, onApplied);
         openReads++;
-        environment.model().tell().readAsked(model, asked);
+        environment.model().listeners().readAsked(model, asked);
         if (history != null && asked.linearizable()) {
-            history.asks(asked.number(), environment.now());
+            history.readSubmitted(asked.number(), environment.now());
         }
-        process.input(core -> {
+        process.input(quorumPeers -> {
             if (atLeast == null) {
-                core.peer().barrier(read);
+                quorumPeers.peer().barrier(read);
             } else {
-                core.peer().barrierAt(read, atLeast);
+                quorumPeers.peer().barrierAt(read, atLeast);
             }
         });
         return read;
@@ -87,7 +88,7 @@ public final class SimClients {
     public void transfer(@Nullable PeerId target) {
         SimTransfer transfer = new SimTransfer(target);
         transfers.add(transfer);
-        process.input(core -> core.peer().transfer(transfer));
+        process.input(quorumPeers -> quorumPeers.peer().transfer(transfer));
     }
 
     /** Returns the number of requests submitted. */
@@ -130,8 +131,8 @@ public final class SimClients {
             } else if (outcome instanceof Outcome.Unknown failed) {
                 requireTrue(failed.cause(), one, one.deadlineNanos());
             }
-            environment.note(process.id(), "settle", new Told(one, " ", outcome), one.number());
-            tellOutcome(one, outcome);
+            environment.note(process.id(), "settle", new TraceDetail(one, " ", outcome), one.number());
+            reportOutcome(one, outcome);
             one.failed(outcome);
             if (history != null && outcome instanceof Outcome.NotApplied) {
                 history.notApplied(one.number());
@@ -139,8 +140,8 @@ public final class SimClients {
         }
     }
 
-    private void tellOutcome(SimRequest request, Outcome outcome) {
-        Observer tell = environment.model().tell();
+    private void reportOutcome(SimRequest request, Outcome outcome) {
+        Observer tell = environment.model().listeners();
         if (outcome instanceof Outcome.NotApplied) {
             tell.notApplied(model, request.number());
         } else if (outcome instanceof Outcome.Unknown) {
@@ -157,7 +158,7 @@ public final class SimClients {
         if (request != null && request.complete()) {
             outstanding--;
             environment.note(process.id(), "applied", request, zxid.value());
-            environment.model().tell().completed(model, request.number(), zxid);
+            environment.model().listeners().completed(model, request.number(), zxid);
             request.applied(zxid);
             if (history != null) {
                 history.applied(request.number(), zxid, environment.now());
@@ -165,10 +166,10 @@ public final class SimClients {
         }
     }
 
-    void readPointed(SimRead read, Zxid point) {
+    void readIndexed(SimRead read, Zxid point) {
         if (read.read().linearizable()) {
-            environment.note(process.id(), "read pointed", new Told(read, " to ", point), point.value());
-            environment.model().tell().readPointed(model, read.read(), point);
+            environment.note(process.id(), "read pointed", new TraceDetail(read, " to ", point), point.value());
+            environment.model().listeners().readPointed(model, read.read(), point);
         }
     }
 
@@ -176,10 +177,10 @@ public final class SimClients {
      * Checks that the reported cause of a failure is true. A client could not tell an early timeout from a real one.
      */
     private void requireTrue(Outcome.Cause cause, Object asked, long deadlineNanos) {
-        boolean so = cause == Outcome.Cause.DEADLINE ? process.clock() - deadlineNanos >= 0 : process.ends();
+        boolean so = cause == Outcome.Cause.DEADLINE ? process.clock() - deadlineNanos >= 0 : process.isEnding();
         if (!so) {
             throw new Violation(
-                    "ClientPromises",
+                    "ClientGuarantees",
                     "L2",
                     model + " failed " + asked + " with cause " + cause + ", which did not occur");
         }
@@ -199,10 +200,10 @@ public final class SimClients {
         if (read.complete()) {
             openReads--;
             environment.note(process.id(), "read ran", read, seen.value());
-            environment.model().tell().readDone(model, read.read(), seen);
+            environment.model().listeners().readDone(model, read.read(), seen);
             read.saw(seen);
             if (history != null && application instanceof Register register) {
-                history.saw(read.read().number(), register, environment.now());
+                history.readCompleted(read.read().number(), register, environment.now());
             }
         }
     }

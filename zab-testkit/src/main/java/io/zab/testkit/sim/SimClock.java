@@ -5,46 +5,46 @@ package io.zab.testkit.sim;
  * forward.
  */
 final class SimClock {
-    private static final int RIGHT = 1000;
+    private static final int EXACT_RATE = 1000;
 
-    private final int usual;
+    private final int initialPermille;
     private int permille;
     private long since;
-    private long shown;
+    private long reading;
 
     /**
-     * @param shown the reading at virtual time zero
-     * @param usual the rate without faults, in permille of virtual time
+     * @param reading the reading at virtual time zero
+     * @param initialPermille the rate without faults, in permille of virtual time
      */
-    SimClock(long shown, int usual) {
-        this.shown = shown;
-        this.usual = usual;
-        this.permille = usual;
+    SimClock(long reading, int initialPermille) {
+        this.reading = reading;
+        this.initialPermille = initialPermille;
+        this.permille = initialPermille;
     }
 
     /** Returns the reading. Like {@link System#nanoTime}, it may overflow, so only differences are meaningful. */
     long at(long now) {
-        return shown + (now - since) * permille / RIGHT;
+        return reading + (now - since) * permille / EXACT_RATE;
     }
 
     /** Returns the virtual time that this clock needs to advance by {@code nanos}. */
-    long untilItShows(long nanos) {
-        return nanos * RIGHT / permille;
+    long virtualNanosFor(long nanos) {
+        return nanos * EXACT_RATE / permille;
     }
 
     /** Sets the rate, in permille. */
-    void goes(long now, int fast) {
-        shown = at(now);
+    void setRate(long now, int fast) {
+        reading = at(now);
         since = now;
         permille = fast;
     }
 
     /** Restores the initial rate. */
-    void goesAsUsual(long now) {
-        goes(now, usual);
+    void resetRate(long now) {
+        setRate(now, initialPermille);
     }
 
-    void jumps(long nanos) {
-        shown += nanos;
+    void jump(long nanos) {
+        reading += nanos;
     }
 }

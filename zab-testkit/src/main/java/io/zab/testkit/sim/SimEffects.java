@@ -34,7 +34,7 @@ final class SimEffects implements Effects {
     private final SimApplyThread apply;
     private final SimClients clients;
     private final int id;
-    private long stirred;
+    private long effectCount;
     private long drops;
     private boolean leads;
 
@@ -50,8 +50,8 @@ final class SimEffects implements Effects {
     }
 
     /** Returns a counter that increases with every observable effect. */
-    long stirred() {
-        return stirred;
+    long effectCount() {
+        return effectCount;
     }
 
     /** Returns the number of messages that the peer has dropped. */
@@ -64,8 +64,8 @@ final class SimEffects implements Effects {
         return leads;
     }
 
-    private void stir() {
-        stirred++;
+    private void countEffect() {
+        effectCount++;
         if (!process.inRound()) {
             throw new Violation("Effects", "core", model + " emitted an effect outside a round");
         }
@@ -75,14 +75,14 @@ final class SimEffects implements Effects {
 
     @Override
     public void send(PeerId to, long link, Message message) {
-        stir();
-        environment.model().tell().send(model, to, message);
+        countEffect();
+        environment.model().listeners().send(model, to, message);
         environment.transmit(process, to, link, message);
     }
 
     @Override
     public void disconnect(PeerId to, long link, String why) {
-        stir();
+        countEffect();
         environment.note(id, "disconnects " + to, why, link);
         environment.disconnect(process, to, link, why);
     }
@@ -91,7 +91,7 @@ final class SimEffects implements Effects {
 
     @Override
     public void store(long number, StoreOp op) {
-        stir();
+        countEffect();
         environment.note(id, "store", op, number);
         environment.model().asked(model, number, op);
         log.offer(number, op);
@@ -99,7 +99,7 @@ final class SimEffects implements Effects {
 
     @Override
     public void read(long read, ReadOp op) {
-        stir();
+        countEffect();
         log.offer(read, op);
     }
 
@@ -107,51 +107,51 @@ final class SimEffects implements Effects {
 
     @Override
     public void apply(Batch batch) {
-        stir();
-        environment.model().handedOver(model, batch);
+        countEffect();
+        environment.model().queuedForApply(model, batch);
         apply.offer(batch);
     }
 
     @Override
     public void restore(SnapshotHeader header) {
-        stir();
+        countEffect();
         apply.offer(header);
     }
 
     @Override
     public void numbered(WriteRequest request, Zxid incarnation, long sequence) {
-        stir();
+        countEffect();
         clients.numbered(request, sequence);
     }
 
     @Override
     public void settle(WriteRequest request, Outcome outcome) {
-        stirred++;
+        effectCount++;
         clients.settle(request, outcome);
     }
 
     @Override
     public void barrierReached(ReadRequest barrier, Zxid point) {
-        stir();
+        countEffect();
         SimRead read = (SimRead) barrier;
-        clients.readPointed(read, point);
-        apply.offer(new SimReads.Pointed(read, point));
+        clients.readIndexed(read, point);
+        apply.offer(new SimReads.IndexedRead(read, point));
     }
 
     @Override
     public void barrierFailed(ReadRequest barrier, Outcome.Cause cause, ReadRequest.Phase phase) {
-        stirred++;
+        effectCount++;
         clients.readFailed((SimRead) barrier, cause, phase);
     }
 
     @Override
-    public void transferred(TransferRequest wish, @Nullable String why) {
-        clients.transferred(wish, why);
+    public void transferred(TransferRequest transfer, @Nullable String why) {
+        clients.transferred(transfer, why);
     }
 
     @Override
     public void changed(ChangeRequest request, ChangeOutcome outcome) {
-        stirred++;
+        effectCount++;
         process.changes().changed(request, outcome);
     }
 
@@ -160,7 +160,7 @@ final class SimEffects implements Effects {
     @Override
     public void roleChanged(
             Role from, Role to, Reason reason, @Nullable PeerId leader, long epoch, Zxid last, String detail) {
-        stirred++;
+        effectCount++;
         environment.note(
                 id,
                 "role",
@@ -169,21 +169,21 @@ final class SimEffects implements Effects {
                 to.ordinal());
         leads = false;
         environment.model().role(model, from, to, reason);
-        environment.model().tell().turned(model, to, reason, leader);
+        environment.model().listeners().turned(model, to, reason, leader);
         if (reason == Reason.ROLLED_BACK || environment.stopsItself(process, reason)) {
-            process.condemned();
+            process.isMarkedRolledBack();
         }
     }
 
     @Override
     public void step(FailoverStep.Kind kind, @Nullable PeerId other, long epoch, Zxid zxid, String detail) {
-        stirred++;
+        effectCount++;
         String told = kind + (other == null ? "" : " peer " + other) + " epoch " + epoch + " " + zxid
                 + (detail.isEmpty() ? "" : " (" + detail + ")");
         environment.note(id, "step", told, kind.ordinal());
         if (kind == FailoverStep.Kind.ESTABLISHED) {
             leads = true;
-            environment.model().tell().established(model, epoch);
+            environment.model().listeners().established(model, epoch);
         }
         if (kind == FailoverStep.Kind.SYNCHRONISING && other != null) {
             process.synchronises(other);

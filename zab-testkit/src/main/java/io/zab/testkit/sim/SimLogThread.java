@@ -55,7 +55,7 @@ final class SimLogThread {
 
     void offer(long number, StoreOp op) {
         queue.add(new Waiting.Op(number, op));
-        queuedBytes += Queued.bytes(op);
+        queuedBytes += QueueLimits.bytes(op);
         process.queued("its log thread", queuedBytes, process.bounds().log());
         begin();
     }
@@ -82,8 +82,8 @@ final class SimLogThread {
                 Waiting next = queue.remove();
                 if (next instanceof Waiting.Op op) {
                     writes |= !(op.op instanceof StoreOp.ReceiveChunk || op.op instanceof StoreOp.PublishSnapshot);
-                    queuedBytes -= Queued.bytes(op.op);
-                    process.performs(op.op);
+                    queuedBytes -= QueueLimits.bytes(op.op);
+                    process.beforeStoreOp(op.op);
                     store.perform(op.op);
                     last = op.number;
                 } else if (next instanceof Waiting.Read read) {

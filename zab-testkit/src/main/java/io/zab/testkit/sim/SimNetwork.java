@@ -69,7 +69,7 @@ final class SimNetwork {
 
     /** Limits the bandwidth so that a full window takes {@code nanos}. Urgent messages are barely affected. */
     void slow(int from, int to, long nanos) {
-        long window = new Queued(options.limits, Long.BYTES + options.payloadMax).link();
+        long window = new QueueLimits(options.limits, Long.BYTES + options.payloadMax).link();
         channel(from, to).nanosPerByte = Math.max(1, nanos / window);
     }
 
@@ -80,11 +80,11 @@ final class SimNetwork {
     void heal(int a, int b) {
         block(a, b, false);
         block(b, a, false);
-        hurry(a, b);
+        restoreSpeed(a, b);
     }
 
     /** Restores the speed of a link. */
-    void hurry(int a, int b) {
+    void restoreSpeed(int a, int b) {
         boolean late = channel(a, b).isLate() || channel(b, a).isLate();
         channel(a, b).nanosPerByte = 0;
         channel(b, a).nanosPerByte = 0;
@@ -117,7 +117,7 @@ final class SimNetwork {
     void breakLink(int a, int b, String why) {
         Connection connection = pairs[a][b].connection;
         if (connection != null) {
-            connection.shatter(why, delay(), delay());
+            connection.breakConnection(why, delay(), delay());
         }
     }
 
@@ -126,7 +126,7 @@ final class SimNetwork {
     }
 
     /** Ends delay spikes and stragglers. */
-    void calm() {
+    void endDelays() {
         delaySpikeUntil = 0;
         stragglers = false;
     }
@@ -141,7 +141,7 @@ final class SimNetwork {
                             ? random.nextLong(
                                     1, 20 * options.timings.heartbeat().toNanos())
                             : delay();
-                    connection.shatter("process gone", id < other ? 0 : notice, id < other ? notice : 0);
+                    connection.breakConnection("process gone", id < other ? 0 : notice, id < other ? notice : 0);
                 }
             }
         }
@@ -170,7 +170,7 @@ final class SimNetwork {
         Connection connection = intact(from, link);
         if (connection != null) {
             boolean low = connection.low.process == from;
-            connection.shatter(why, low ? 0 : delay(), low ? delay() : 0);
+            connection.breakConnection(why, low ? 0 : delay(), low ? delay() : 0);
         }
     }
 
@@ -212,7 +212,7 @@ final class SimNetwork {
         private long freeAt;
         private long freeForUrgentAt;
         private final Deque<Flight> held = new ArrayDeque<>();
-        private final Echo echo = new Echo();
+        private final StaleMessageFault staleMessages = new StaleMessageFault();
 
         void send(Connection connection, End from, End to, Message message) {
             long at = simulation.now() + delay();
@@ -239,7 +239,7 @@ final class SimNetwork {
          * all.
          */
         private long slowed(long at, Message message) {
-            long takes = (HEADER_BYTES + Queued.bytes(message)) * nanosPerByte;
+            long takes = (HEADER_BYTES + QueueLimits.bytes(message)) * nanosPerByte;
             freeAt = Math.max(freeAt, simulation.now()) + takes;
             if (message instanceof Message.Urgent) {
                 freeForUrgentAt = Math.max(freeForUrgentAt, simulation.now()) + takes;
@@ -268,17 +268,17 @@ final class SimNetwork {
             if (blocked) {
                 held.add(flight);
             } else {
-                hand(flight);
+                handToReceiver(flight);
             }
         }
 
         private void release() {
             while (!held.isEmpty()) {
-                hand(held.remove());
+                handToReceiver(held.remove());
             }
         }
 
-        private void hand(Flight flight) {
+        private void handToReceiver(Flight flight) {
             flight.from.hasArrived(flight.message);
             flight.to.deliver(flight);
         }
@@ -299,9 +299,9 @@ final class SimNetwork {
         /** The bytes in flight from this end. */
         private long inFlight;
         /** The send times of the current session's heartbeats that are still in flight. */
-        private final Deque<Long> beats = new ArrayDeque<>();
+        private final Deque<Long> heartbeatTimes = new ArrayDeque<>();
 
-        private long beating;
+        private long heartbeatSession;
 
         End(SimProcess process, PeerId other) {
             this.process = process;
@@ -312,24 +312,24 @@ final class SimNetwork {
         }
 
         void sends(Message message) {
-            inFlight += Queued.bytes(message);
+            inFlight += QueueLimits.bytes(message);
             process.queued(name, inFlight, process.bounds().link());
             if (message instanceof Message.Heartbeat beat) {
-                if (beat.session() != beating) {
-                    beating = beat.session();
-                    beats.clear();
+                if (beat.session() != heartbeatSession) {
+                    heartbeatSession = beat.session();
+                    heartbeatTimes.clear();
                 }
-                beats.add(simulation.now());
-                long nanos = simulation.now() - beats.element();
+                heartbeatTimes.add(simulation.now());
+                long nanos = simulation.now() - heartbeatTimes.element();
                 long usual = nanos / options.timings.heartbeat().toNanos();
-                process.queued(name + ", as heartbeats,", beats.size(), Queued.heartbeats(usual));
+                process.queued(name + ", as heartbeats,", heartbeatTimes.size(), QueueLimits.heartbeats(usual));
             }
         }
 
         void hasArrived(Message message) {
-            inFlight -= Queued.bytes(message);
-            if (message instanceof Message.Heartbeat beat && beat.session() == beating) {
-                beats.remove();
+            inFlight -= QueueLimits.bytes(message);
+            if (message instanceof Message.Heartbeat beat && beat.session() == heartbeatSession) {
+                heartbeatTimes.remove();
             }
         }
 
@@ -357,19 +357,19 @@ final class SimNetwork {
             simulation.note(process.id(), from, flight.message, flight.hash);
             Message message = flight.message;
             Sender sender = flight.from.process.sender();
-            process.input(core -> simulation.model().delivered(process.model(), sender, message));
+            process.input(quorumPeers -> simulation.model().delivered(process.model(), sender, message));
             process.message(other, link, message);
             Message again = options.stale == 0
                     ? null
                     : channel(flight.from.process.id(), process.id())
-                            .echo
-                            .behind(message, flight.from.process, process);
+                            .staleMessages
+                            .staleAfter(message, flight.from.process, process);
             if (again != null) {
                 simulation.note(process.id(), "stale " + from, again, 0);
                 process.staleMessage(other, link, again);
             }
             if (random.nextInt(20) == 0) {
-                process.input(core -> core.heard(other, link));
+                process.input(quorumPeers -> quorumPeers.heard(other, link));
             }
         }
 
@@ -386,9 +386,9 @@ final class SimNetwork {
             }
             up = true;
             simulation.note(process.id(), "link up " + other, link, link);
-            process.input(core -> {
-                simulation.model().tell().linked(process.model(), other, true);
-                Handshake.linkUp(simulation.model(), core, link, process, theirs);
+            process.input(quorumPeers -> {
+                simulation.model().listeners().linked(process.model(), other, true);
+                Handshake.linkUp(simulation.model(), quorumPeers, link, process, theirs);
             });
             while (!early.isEmpty()) {
                 deliver(early.remove());
@@ -402,9 +402,9 @@ final class SimNetwork {
             down = true;
             if (up && !process.dead()) {
                 simulation.note(process.id(), "link down " + other, why, link);
-                process.input(core -> {
-                    core.linkDown(other, link, why);
-                    simulation.model().tell().linked(process.model(), other, false);
+                process.input(quorumPeers -> {
+                    quorumPeers.linkDown(other, link, why);
+                    simulation.model().listeners().linked(process.model(), other, false);
                 });
             }
         }
@@ -424,7 +424,7 @@ final class SimNetwork {
             this.high = new End(highProcess, lowProcess.settings().self());
         }
 
-        void shatter(String why, long lowNotices, long highNotices) {
+        void breakConnection(String why, long lowNotices, long highNotices) {
             if (broken) {
                 return;
             }

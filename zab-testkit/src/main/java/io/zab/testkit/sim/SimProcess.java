@@ -40,10 +40,10 @@ public final class SimProcess {
     private final ModelPeer model;
     private final PeerSettings settings;
     private final PeerId id;
-    private final int life;
+    private final int incarnation;
     private final Opening opening;
     private final boolean rolledBack;
-    private final Queued bounds;
+    private final QueueLimits bounds;
     private final SimClients clients;
     private final SimChanges changes;
     private final SimLogThread log;
@@ -60,20 +60,25 @@ public final class SimProcess {
     private boolean inRound;
     private boolean dead;
     private boolean leaving;
-    private boolean condemned;
+    private boolean markedRolledBack;
     private ModelBatch provenByGroups;
     private ModelBatch provenBySlot;
-    private boolean isMetaTwofold;
+    private boolean hasTwoMetaCopies;
 
     /** Creates a process on an opened directory. Its machine's number differs from its id only in an id collision. */
     public SimProcess(
-            Environment environment, int machine, PeerSettings settings, int life, Store store, RandomGenerator random)
+            Environment environment,
+            int machine,
+            PeerSettings settings,
+            int incarnation,
+            Store store,
+            RandomGenerator random)
             throws IOException {
         this.environment = environment;
         this.settings = settings;
         this.id = PeerId.of(machine);
         this.model = environment.model().peer(id.value());
-        this.life = life;
+        this.incarnation = incarnation;
         environment.model().runsAs(model, settings.self(), !settings.listens());
         Recovered found = store.recovered();
         this.opening = Opening.of(found, settings.boot());
@@ -81,7 +86,7 @@ public final class SimProcess {
         this.rolledBack = model.rolledBack();
         this.provenByGroups = model.durable().tip();
         this.provenBySlot = provenByGroups;
-        this.bounds = new Queued(settings.limits(), settings.payloadBytesMax());
+        this.bounds = new QueueLimits(settings.limits(), settings.payloadBytesMax());
         this.clients = new SimClients(this, environment);
         this.changes = new SimChanges(this, environment);
         this.apply = new SimApplyThread(this, environment, store, settings.self(), settings.boot());
@@ -116,8 +121,14 @@ public final class SimProcess {
     }
 
     /** Returns the incarnation number, starting at 1. */
+    public int incarnation() {
+        return incarnation;
+    }
+
+    /** @deprecated use {@link #incarnation()} */
+    @Deprecated
     public int life() {
-        return life;
+        return incarnation();
     }
 
     /** Returns the identity and recovered state of the directory. */
@@ -230,9 +241,9 @@ public final class SimProcess {
             host.afterRound(effects.leads());
         }
         if (effects.leads()) {
-            environment.model().tell().leads(model, hearing, epochRecordsMax);
+            environment.model().listeners().leads(model, hearing, epochRecordsMax);
         }
-        if (condemned && !dead && !log.busy()) {
+        if (markedRolledBack && !dead && !log.busy()) {
             // The log thread has drained its queue, as it does when a real node stops.
             guarded(() -> peer.close(Reason.CLOSED));
             environment.closed(this);
@@ -269,8 +280,8 @@ public final class SimProcess {
     }
 
     /** Called when the peer stops itself, for example because its directory was rolled back. */
-    void condemned() {
-        condemned = true;
+    void isMarkedRolledBack() {
+        markedRolledBack = true;
     }
 
     boolean inRound() {
@@ -279,22 +290,22 @@ public final class SimProcess {
 
     /** Delivers a message from a current link. */
     public void message(PeerId from, long link, Message message) {
-        input(core -> {
+        input(quorumPeers -> {
             hearing.heard(from, message);
-            core.message(from, link, message);
+            quorumPeers.message(from, link, message);
         });
     }
 
     /** Delivers a message from an outdated link or session. It must have no effect. */
     void staleMessage(PeerId from, long link, Message message) {
-        input(core -> {
-            long before = effects.stirred();
+        input(quorumPeers -> {
+            long before = effects.effectCount();
             long drops = effects.drops();
-            core.message(from, link, message);
+            quorumPeers.message(from, link, message);
             environment
                     .model()
-                    .tell()
-                    .staleMessage(model, message, effects.stirred() != before || effects.drops() == drops);
+                    .listeners()
+                    .staleMessage(model, message, effects.effectCount() != before || effects.drops() == drops);
         });
     }
 
@@ -315,8 +326,8 @@ public final class SimProcess {
     }
 
     /** Whether the process is shutting down or its peer has stopped. */
-    boolean ends() {
-        return leaving || condemned || model.role() == Role.STOPPED;
+    boolean isEnding() {
+        return leaving || markedRolledBack || model.role() == Role.STOPPED;
     }
 
     /** Ends the process immediately and discards its pending work. */
@@ -348,13 +359,13 @@ public final class SimProcess {
 
     // ---- Used by the other threads
 
-    Queued bounds() {
+    QueueLimits bounds() {
         return bounds;
     }
 
     /** Reports the current size of a queue to the model. */
     void queued(String queue, long bytes, long bound) {
-        environment.model().tell().queued(model, queue, bytes, bound);
+        environment.model().listeners().queued(model, queue, bytes, bound);
     }
 
     /** Runs disk work. A crash or an I/O error ends the process. */
@@ -385,25 +396,25 @@ public final class SimProcess {
         }
         environment.model().durable(model, number);
         environment.note(id.value(), "synced", number, number);
-        input(core -> core.stored(number));
+        input(quorumPeers -> quorumPeers.stored(number));
     }
 
     /** Called when the durable position has been recorded in {@code meta}. */
     void proved() {
         provenByGroups = model.durable().tip();
         provenBySlot = provenByGroups;
-        isMetaTwofold = true;
+        hasTwoMetaCopies = true;
     }
 
     /** Called before a storage operation. Any operation but an append may change {@code meta}. */
-    void performs(StoreOp op) {
-        isMetaTwofold &= op instanceof StoreOp.Append;
+    void beforeStoreOp(StoreOp op) {
+        hasTwoMetaCopies &= op instanceof StoreOp.Append;
         environment.performs(this, op);
     }
 
     /** Returns a lower bound on what the directory proves to be durable. */
-    Proof proof() {
-        return new Proof(held(provenByGroups), held(provenBySlot), isMetaTwofold);
+    DurabilityProof proof() {
+        return new DurabilityProof(held(provenByGroups), held(provenBySlot), hasTwoMetaCopies);
     }
 
     private Zxid held(ModelBatch proven) {
@@ -416,6 +427,6 @@ public final class SimProcess {
 
     /** Delivers the result of a log read. */
     void answer(long read, ReadResult result) {
-        input(core -> core.read(read, result));
+        input(quorumPeers -> quorumPeers.read(read, result));
     }
 }

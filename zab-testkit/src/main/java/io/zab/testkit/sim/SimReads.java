@@ -13,14 +13,14 @@ final class SimReads {
     private List<SimRead> passed = new ArrayList<>();
 
     /** A read that may run once {@code point} is applied. */
-    record Pointed(SimRead read, Zxid point) {}
+    record IndexedRead(SimRead read, Zxid point) {}
 
     SimReads(SimProcess process, Application application) {
         this.process = process;
         this.application = application;
     }
 
-    void add(Pointed next) {
+    void add(IndexedRead next) {
         waiting.add(next.point, next.read);
     }
 
@@ -34,7 +34,7 @@ final class SimReads {
     void report() {
         if (!passed.isEmpty()) {
             List<SimRead> done = passed;
-            process.input(core -> core.peer().barriersDone(done));
+            process.input(quorumPeers -> quorumPeers.peer().barriersDone(done));
             passed = new ArrayList<>();
         }
     }

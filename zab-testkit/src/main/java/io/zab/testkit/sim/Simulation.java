@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * One simulated run. The cluster runs under load and faults for a number of steps (events), with invariants checked
  * throughout. The run then heals a quorum and checks liveness.
  *
- * <p>A failed check throws {@link Violation}, and {@link #story(int)} returns the trace.
+ * <p>A failed check throws {@link Violation}, and {@link #trace(int)} returns the trace.
  */
 public final class Simulation implements Environment {
 
@@ -30,7 +30,7 @@ public final class Simulation implements Environment {
 
     private final Options options;
     private final Workload workload;
-    private final boolean beyondBudget;
+    private final boolean quorumLoss;
     private final EventQueue events = new EventQueue();
     private final Model model;
     private final Machines machines;
@@ -51,8 +51,8 @@ public final class Simulation implements Environment {
     private long hash;
     private long links;
     private boolean settled;
-    private @Nullable Message said;
-    private long saidHash;
+    private @Nullable Message lastHashed;
+    private long lastHash;
     private final long[][] messages;
     private @Nullable HealTime healTime;
 
@@ -76,16 +76,15 @@ public final class Simulation implements Environment {
         this(options, workload, trace, kept, false);
     }
 
-    private Simulation(
-            Options options, Workload workload, @Nullable PrintStream trace, int kept, boolean beyondBudget) {
+    private Simulation(Options options, Workload workload, @Nullable PrintStream trace, int kept, boolean quorumLoss) {
         this.workload = workload;
         this.history = workload == Workload.REGISTERS ? new ClientHistory() : null;
         this.options = options;
         this.to = new String[options.peers + 1];
         Arrays.setAll(to, id -> "to " + id);
         this.messages = new long[options.peers + 1][options.peers + 1];
-        this.beyondBudget = beyondBudget;
-        List<Observer> observers = new ArrayList<>(beyondBudget ? Predicates.whateverIsLost() : Predicates.all());
+        this.quorumLoss = quorumLoss;
+        List<Observer> observers = new ArrayList<>(quorumLoss ? Predicates.whateverIsLost() : Predicates.all());
         if (options.membership) {
             observers.add(new MembershipCounter(coverage));
         }
@@ -115,12 +114,12 @@ public final class Simulation implements Environment {
             runThrough(until);
         } catch (Violation e) {
             // A violation that follows an undetectable rollback is expected.
-            if (!isBeyond()) {
+            if (!areGuaranteesVoid()) {
                 throw e;
             }
         }
-        if (isBeyond()) {
-            coverage.hit(RollBack.BEYOND_NOTICE);
+        if (areGuaranteesVoid()) {
+            coverage.hit(RollbackEvent.UNDETECTABLE);
             note(0, "BEYOND", String.valueOf(model.beyond()), 0);
         }
     }
@@ -136,10 +135,10 @@ public final class Simulation implements Environment {
                 operator.start();
             }
         }
-        while ((steps < options.steps || workload.needsMoreTime()) && steps < until && !isBeyond()) {
+        while ((steps < options.steps || workload.needsMoreTime()) && steps < until && !areGuaranteesVoid()) {
             step();
         }
-        if (steps < until && !isBeyond() && (!beyondBudget || isBorne(until))) {
+        if (steps < until && !areGuaranteesVoid() && (!quorumLoss || runQuorumLoss(until))) {
             HealthyQuorum healthyQuorum = heal(until);
             settle(until);
             Liveness liveness = new Liveness(this, options, model, load, healthyQuorum);
@@ -149,7 +148,7 @@ public final class Simulation implements Environment {
                 operator.served();
             }
         }
-        if (isBeyond()) {
+        if (areGuaranteesVoid()) {
             return;
         }
         scan();
@@ -162,7 +161,7 @@ public final class Simulation implements Environment {
     private void settle(long until) {
         workload.onHealed();
         while (!workload.isSettled()) {
-            if (!stepOn(until)) {
+            if (!stepLiveness(until)) {
                 return;
             }
         }
@@ -185,27 +184,27 @@ public final class Simulation implements Environment {
      * bootstrap, when there is nothing to lose, and during an undetected rollback, which the restore guarantee does not
      * cover.
      */
-    private boolean isBorne(long until) {
+    private boolean runQuorumLoss(long until) {
         if (!model.committed().sealed() || model.peers().stream().anyMatch(ModelPeer::rolledBack)) {
             return true;
         }
         faults.stop();
-        network.calm();
+        network.endDelays();
         HealthyQuorum all = HealthyQuorum.all(options.peers);
-        new Freeze(this, options, all, Randoms.of(options.seed, "freeze")).begin();
+        new HealPhase(this, options, all, Randoms.of(options.seed, "freeze")).begin();
         for (ModelPeer peer : model.peers()) {
-            if (peer.rotten()) {
+            if (peer.corrupt()) {
                 machines.kill(peer.id(), false, false); // The restart detects the corruption.
                 machines.heal(peer.id());
             }
         }
         QuorumLossFault quorumLoss = new QuorumLossFault(this, options, model);
-        quorumLoss.strike();
+        quorumLoss.inject();
         if (!quorumLoss.isOver(until)) {
             return false;
         }
         quorumLoss.checkRefusal();
-        quorumLoss.putBack();
+        quorumLoss.restoreDirectories();
         return true;
     }
 
@@ -220,19 +219,19 @@ public final class Simulation implements Environment {
             violation.initCause(e);
             throw violation;
         }
-        if (steps % options.statusEvery == 0 && !isBeyond()) {
+        if (steps % options.statusEvery == 0 && !areGuaranteesVoid()) {
             scan();
         }
     }
 
     /** Whether the guarantees no longer apply because a quorum included an undetectably rolled-back directory. */
-    private boolean isBeyond() {
+    private boolean areGuaranteesVoid() {
         return model.beyond() != null;
     }
 
     /** Runs one step of the liveness phase. Returns false if the run has ended. */
-    boolean stepOn(long until) {
-        if (steps >= until || isBeyond()) {
+    boolean stepLiveness(long until) {
+        if (steps >= until || areGuaranteesVoid()) {
             return false;
         }
         step();
@@ -243,7 +242,7 @@ public final class Simulation implements Environment {
         for (int id = 1; id <= options.peers; id++) {
             SimProcess process = machines.process(id);
             if (process != null) {
-                model.tell().status(process.model(), process.status());
+                model.listeners().status(process.model(), process.status());
             }
         }
     }
@@ -252,18 +251,20 @@ public final class Simulation implements Environment {
     private HealthyQuorum heal(long until) {
         HealthyQuorum last = operator == null ? null : operator.awaitSuccess(until);
         faults.stop();
-        network.calm();
+        network.endDelays();
         if (operator != null) {
             operator.finish();
         } else {
-            last = beyondBudget ? HealthyQuorum.all(options.peers) : new LastQuorum(this, options, model).await(until);
+            last = quorumLoss
+                    ? HealthyQuorum.all(options.peers)
+                    : new LaggingPeerFault(this, options, model).await(until);
         }
         load.stop();
         HealthyQuorum healthyQuorum =
-                last != null ? last : HealthyQuorum.draw(options, model, Randoms.of(options.seed, "core"));
+                last != null ? last : HealthyQuorum.choose(options, model, Randoms.of(options.seed, "core"));
         note(0, "HEAL", healthyQuorum, healthyQuorum.hashCode());
-        new Freeze(this, options, healthyQuorum, Randoms.of(options.seed, "freeze")).begin();
-        faults.lastWish();
+        new HealPhase(this, options, healthyQuorum, Randoms.of(options.seed, "freeze")).begin();
+        faults.maybeRequestLastTransfer();
         return healthyQuorum;
     }
 
@@ -318,7 +319,7 @@ public final class Simulation implements Environment {
     public void schedule(SimProcess process, Work work, Runnable action) {
         long delay = switch (work) {
             case ROUND -> latencies.nextLong(1, 2 * options.hopNanos);
-            case TICK -> machines.clock(process.id()).untilItShows(options.tickNanos);
+            case TICK -> machines.clock(process.id()).virtualNanosFor(options.tickNanos);
             case LOG_READ -> latencies.nextLong(1, 2 * readNanos());
             case LOG_WRITE -> latencies.nextLong(1, 2 * options.writeNanos);
             case LOG_SYNC -> latencies.nextLong(1, 2 * options.syncNanos);
@@ -326,7 +327,7 @@ public final class Simulation implements Environment {
             case APPLY -> latencies.nextLong(1, 2 * options.applyNanos);
             case SNAPSHOT -> latencies.nextLong(1, 8 * options.syncNanos);
         };
-        after(delay, () -> whenItRuns(process, work, action));
+        after(delay, () -> whenRunnable(process, work, action));
     }
 
     private long readNanos() {
@@ -335,7 +336,7 @@ public final class Simulation implements Environment {
     }
 
     /** Runs the work now, or once the process is no longer paused or stalled. */
-    void whenItRuns(SimProcess process, Work work, Runnable action) {
+    void whenRunnable(SimProcess process, Work work, Runnable action) {
         if (process.dead() || !machines.mayRun(process, work, action)) {
             return;
         }
@@ -354,11 +355,11 @@ public final class Simulation implements Environment {
     /** Caches the last hash, because a message is often broadcast and is hashed again by the network. */
     @SuppressWarnings("ReferenceEquality") // an identity check avoids reading the message
     long hash(Message message) {
-        if (message != said) {
-            said = message;
-            saidHash = Say.hash(message);
+        if (message != lastHashed) {
+            lastHashed = message;
+            lastHash = Say.hash(message);
         }
-        return saidHash;
+        return lastHash;
     }
 
     @Override
@@ -410,17 +411,17 @@ public final class Simulation implements Environment {
 
     @Override
     public void performs(SimProcess process, StoreOp op) {
-        doesNow(process.id(), process.life(), DiskMoment.of(op));
+        beginDiskOperation(process.id(), process.incarnation(), DiskTrigger.of(op));
     }
 
     /** Called before a process opens its directory. */
-    void opens(int peer, int life) {
-        doesNow(peer, life, DiskMoment.OPENED);
+    void beforeOpen(int peer, int incarnation) {
+        beginDiskOperation(peer, incarnation, DiskTrigger.OPENED);
     }
 
-    private void doesNow(int peer, int life, @Nullable DiskMoment moment) {
+    private void beginDiskOperation(int peer, int incarnation, @Nullable DiskTrigger moment) {
         machines.trials().begins(peer, moment);
-        faults.atDisk(peer, life, moment);
+        faults.atDisk(peer, incarnation, moment);
     }
 
     @Override
@@ -498,12 +499,24 @@ public final class Simulation implements Environment {
     }
 
     /** Returns the options and at most {@code lines} trace lines: the last ones and the most important earlier ones. */
-    public String told(int lines) {
+    public String condensedTrace(int lines) {
         return options + "\n" + timeline.condensed(lines);
     }
 
+    /** @deprecated use {@link #condensedTrace(int)} */
+    @Deprecated
+    public String told(int lines) {
+        return condensedTrace(lines);
+    }
+
     /** Returns the options and the last {@code lines} trace lines. */
-    public String story(int lines) {
+    public String trace(int lines) {
         return options + "\n" + timeline.tail(lines);
+    }
+
+    /** @deprecated use {@link #trace(int)} */
+    @Deprecated
+    public String story(int lines) {
+        return trace(lines);
     }
 }

@@ -33,7 +33,7 @@ final class StartTrials {
         this.random = Randoms.of(options.seed, "starts that are tried");
     }
 
-    void beside(SimDisk disk, PeerId self, PeerSettings settings, Recovered found) throws IOException {
+    void maybeRun(SimDisk disk, PeerId self, PeerSettings settings, Recovered found) throws IOException {
         switch (random.nextInt(EVERY)) {
             case 0 -> requireRefused(disk.copy(false, random), PeerId.of(self.value() + 1), "belongs to peer " + self);
             case 1 -> requireRefused(upgraded(disk.copy(false, random)), self, "has format 2");
@@ -87,10 +87,10 @@ final class StartTrials {
                 right.timings(),
                 right.limits(),
                 right.level());
-        Peer twin = new Peer(wrong, found, new NoOpEffects(), random);
-        twin.start(0);
-        twin.endOfInput();
-        if (twin.status().bootstrapped() && twin.status().role() != Role.STOPPED) {
+        Peer misconfigured = new Peer(wrong, found, new NoOpEffects(), random);
+        misconfigured.start(0);
+        misconfigured.endOfInput();
+        if (misconfigured.status().bootstrapped() && misconfigured.status().role() != Role.STOPPED) {
             throw Violation.of(
                     "Refusal",
                     "peer %s would join with a payload limit of %d bytes, but the cluster's is %d",

@@ -78,8 +78,8 @@ final class Timeline {
         }
         StringBuilder text = new StringBuilder();
         int left = 0;
-        List<Boolean> chosen = Weight.choose(
-                all.stream().map(at -> Weight.of(verbs[at], details[at])).toList(), count - 1);
+        List<Boolean> chosen = TracePriority.choose(
+                all.stream().map(at -> TracePriority.of(verbs[at], details[at])).toList(), count - 1);
         for (int i = 0; i < all.size(); i++) {
             if (chosen.get(i)) {
                 text.append(line(all.get(i))).append("\n");

@@ -25,7 +25,7 @@ final class VoterChanges {
     private final Model model;
     private final Machines machines;
     private final RandomGenerator random;
-    private final Victims victims;
+    private final FaultTargets targets;
     /** The latest request whose outcome is not known to the operator, who may repeat it. */
     private @Nullable ModelChange unconfirmed;
 
@@ -38,7 +38,7 @@ final class VoterChanges {
         this.model = simulation.model();
         this.machines = simulation.machines();
         this.random = random;
-        this.victims = new Victims(simulation, options, random);
+        this.targets = new FaultTargets(simulation, options, random);
     }
 
     /** Returns the number of requests that have succeeded and added or removed a voter. */
@@ -52,7 +52,7 @@ final class VoterChanges {
 
     /** Requests a change of any kind, usually from a leader. It may be invalid or already in effect. */
     void requestAny() {
-        SimProcess process = simulation.process(victims.leaderOr(victims.anyPeer()));
+        SimProcess process = simulation.process(targets.leaderOr(targets.anyPeer()));
         if (process == null || model.voterSets().requests().size() >= REQUESTS_MAX) {
             return;
         }
@@ -85,7 +85,7 @@ final class VoterChanges {
         for (PeerId id : added) {
             SimProcess process = simulation.process(id.value());
             if (process != null && process.settings().voters().size() < options.layout.listening()) {
-                machines.killIfStill(process, false);
+                machines.killIfRunning(process, false);
             }
         }
     }
@@ -145,7 +145,7 @@ final class VoterChanges {
             return;
         }
         boolean wipe = random.nextInt(3) == 0;
-        simulation.after(random.nextBoolean() ? 1 : victims.aWhile(), () -> {
+        simulation.after(random.nextBoolean() ? 1 : targets.duration(), () -> {
             // Another request may have added it again.
             if (simulation.faultsAreOn() && !model.voterSets().mayVote(model.peer(id))) {
                 machines.switchOff(id, wipe);

@@ -72,9 +72,9 @@ abstract class LinkConformance extends TransportFixture {
 
     @Test
     void refusesAPeerOfAnotherClusterUntilItsHelloMatches() {
-        Hello stranger = hello(2, "other", null);
+        Hello foreign = hello(2, "other", null);
         TestPeer one = open(1);
-        TestPeer two = open(2, stranger);
+        TestPeer two = open(2, foreign);
 
         String reason = String.valueOf(one.next(
                         LinkEvent.Unreachable.class,

@@ -46,9 +46,9 @@ class MishandledTest {
     @ParameterizedTest
     @EnumSource
     @Tag("long")
-    void eachOperatorErrorOccursInSomeSeed(Mishandled.Deed deed) {
+    void eachOperatorErrorOccursInSomeSeed(Mishandled.FaultKind fault) {
         assertThat(LongStream.rangeClosed(1, SEEDS)
-                        .anyMatch(seed -> trace(seed).lines().anyMatch(line -> line.endsWith("FAULT " + deed))))
+                        .anyMatch(seed -> trace(seed).lines().anyMatch(line -> line.endsWith("FAULT " + fault))))
                 .isTrue();
     }
 

@@ -99,13 +99,13 @@ class SimDiskTest {
     }
 
     @Test
-    void twinKeepsSyncStateAndIsIndependent() throws IOException {
+    void exactCopyKeepsSyncStateAndIsIndependent() throws IOException {
         write("a", "text", true);
         disk.syncDirectory("");
         write("a", "next", false);
         write("b", "more", true);
         disk.rename("b", "c");
-        SimDisk copy = disk.twin(new SplittableRandom(1));
+        SimDisk copy = disk.exactCopy(new SplittableRandom(1));
         try (DiskFile file = copy.open("c", false)) {
             file.write(0, ByteBuffer.wrap("MORE".getBytes(StandardCharsets.UTF_8)));
         }
@@ -267,9 +267,9 @@ class SimDiskTest {
             test.write("a", "old.", true);
             test.write("b", "else", true);
             test.write("a", "new.", true);
-            Rot rot = test.disk.drawRot(new SplittableRandom(seed));
-            if (rot != null && rot.kind().equals(kind)) {
-                test.disk.rot(rot);
+            Rot corruption = test.disk.chooseCorruption(new SplittableRandom(seed));
+            if (corruption != null && corruption.kind().equals(kind)) {
+                test.disk.corrupt(corruption);
                 seen.add(test.read("a") + " " + test.read("b"));
             }
         }
@@ -340,7 +340,7 @@ class SimDiskTest {
             file.setSize(10_000);
             file.sync();
         }
-        disk.rot("a", 9_000, 0x41);
+        disk.corrupt("a", 9_000, 0x41);
         assertThat(read("a")).isEqualTo("\0".repeat(9_000) + "A" + "\0".repeat(999));
     }
 }

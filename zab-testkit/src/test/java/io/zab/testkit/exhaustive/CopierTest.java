@@ -10,15 +10,15 @@ import org.junit.jupiter.api.Test;
 
 /** The search relies on copies being equal to their originals and independent of them. */
 class CopierTest {
-    private final Shapes shapes = new Shapes();
-    private final Copier copier = new Copier(shapes);
-    private final Fingerprint fingerprint = new Fingerprint(shapes, Fingerprint.Filling.MATTERS);
+    private final ClassLayouts layouts = new ClassLayouts();
+    private final Copier copier = new Copier(layouts);
+    private final Fingerprint fingerprint = new Fingerprint(layouts, Fingerprint.InsertionOrder.SIGNIFICANT);
 
     @Test
     void copyEqualsOriginalAndIsIndependent() {
-        World world = new World(3);
-        Path path = new Path(world).allUp();
-        for (int next = world.usual(path.state()); next >= 0; next = world.usual(path.state())) {
+        TransitionSystem world = new TransitionSystem(3);
+        PathBuilder path = new PathBuilder(world).allUp();
+        for (int next = world.defaultChoice(path.state()); next >= 0; next = world.defaultChoice(path.state())) {
             for (int id = 1; id <= 3; id++) {
                 assertIndependentCopy(
                         world.members().copy(path.state()[world.at().member(id)]));
@@ -45,10 +45,10 @@ class CopierTest {
     /** Otherwise a state would depend on which other states were explored. */
     @Test
     void expandingAStateDoesNotModifyIt() {
-        World world = new World(3);
-        Path path = new Path(world).allUp();
-        for (int next = world.usual(path.state()); next >= 0; next = world.usual(path.state())) {
-            int[] state = path.allow(Budget.CRASH, 1).allow(Budget.COUP, 1).state();
+        TransitionSystem world = new TransitionSystem(3);
+        PathBuilder path = new PathBuilder(world).allUp();
+        for (int next = world.defaultChoice(path.state()); next >= 0; next = world.defaultChoice(path.state())) {
+            int[] state = path.allow(Budget.CRASH, 1).allow(Budget.FORCE_LEADER, 1).state();
             List<Long> before = hashes(world, state);
             world.choices(state, choice -> world.after(state, choice));
             assertThat(hashes(world, state)).isEqualTo(before);
@@ -56,9 +56,9 @@ class CopierTest {
         }
     }
 
-    private List<Long> hashes(World world, int[] state) {
+    private List<Long> hashes(TransitionSystem world, int[] state) {
         List<Long> all = new ArrayList<>();
-        all.add(fingerprint.of(world.checker().of(state[world.at().ghost()]), 0));
+        all.add(fingerprint.of(world.checker().of(state[world.at().modelState()]), 0));
         for (int id = 1; id <= 3; id++) {
             all.add(of(world.members().of(state[world.at().member(id)])));
         }
@@ -68,9 +68,10 @@ class CopierTest {
     /** With a cache of one, evicted states are rebuilt over many steps. */
     @Test
     void rebuiltStatesEqualTheOriginals() {
-        List<Integer> choices = new Path(new World(3)).allUp().settle().choices();
-        World all = new World(3);
-        World few = new World(3, 1);
+        List<Integer> choices =
+                new PathBuilder(new TransitionSystem(3)).allUp().settle().choices();
+        TransitionSystem all = new TransitionSystem(3);
+        TransitionSystem few = new TransitionSystem(3, 1);
         int[] state = all.initial();
         int[] same = few.initial();
         for (int choice : choices) {
@@ -78,9 +79,9 @@ class CopierTest {
             same = few.after(same, choice);
             assertThat(same).isEqualTo(state);
         }
-        for (int ghost = all.checker().count() - 1; ghost >= 0; ghost -= 7) {
-            assertThat(fingerprint.of(few.checker().of(ghost), 0))
-                    .isEqualTo(fingerprint.of(all.checker().of(ghost), 0));
+        for (int modelState = all.checker().count() - 1; modelState >= 0; modelState -= 7) {
+            assertThat(fingerprint.of(few.checker().of(modelState), 0))
+                    .isEqualTo(fingerprint.of(all.checker().of(modelState), 0));
         }
         for (int member = all.members().count() - 1; member >= 0; member -= 7) {
             assertThat(of(few.members().of(member))).isEqualTo(of(all.members().of(member)));
@@ -99,7 +100,7 @@ class CopierTest {
     @Test
     void crashKeepsAnyPrefixOfPendingOperations() {
         for (int kept = 0; kept <= 2; kept++) {
-            ValueLog log = new ValueLog(World.storage(1, 0));
+            ValueLog log = new ValueLog(TransitionSystem.storage(1, 0));
             log.offer(1, new StoreOp.SavePromise(new Promise(1, io.zab.PeerId.of(1))));
             log.offer(2, new StoreOp.SavePromise(new Promise(2, io.zab.PeerId.of(2))));
             log.crash(kept);

@@ -34,20 +34,20 @@ class RandomHistoriesTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void injectedStaleReadIsAlwaysDetected(boolean versions) {
-        int planted = 0;
+        int injected = 0;
         for (long seed = 1; seed <= 200; seed++) {
             List<Operation<KeyValueInput<String>, KeyValueOutput<String>>> history =
                     new ArrayList<>(new SimulatedStore(seed, versions).history(300, 3, 8, seed % 2 == 0 ? 0.05 : 0));
-            int stale = plant(history, new SplittableRandom(seed));
+            int stale = injectStaleRead(history, new SplittableRandom(seed));
             if (stale >= 0) {
-                planted++;
+                injected++;
                 HistoryReport report = checker.check(history);
                 assertThat(report.verdict())
                         .as("seed " + seed + ": " + history.get(stale) + ": " + report)
                         .isEqualTo(Verdict.NOT_LINEARIZABLE);
             }
         }
-        assertThat(planted).isGreaterThan(150);
+        assertThat(injected).isGreaterThan(150);
     }
 
     @ParameterizedTest
@@ -97,7 +97,7 @@ class RandomHistoriesTest {
      * Makes a read return a value that was certainly overwritten before its call. Returns its index, or -1 if no read
      * qualifies.
      */
-    private static int plant(
+    private static int injectStaleRead(
             List<Operation<KeyValueInput<String>, KeyValueOutput<String>>> history, SplittableRandom random) {
         int from = random.nextInt(history.size());
         for (int i = 0; i < history.size(); i++) {

@@ -17,10 +17,16 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedStore {
     private record Entry(String value, Zxid version) {}
 
-    private record Asked(
-            int process, String key, KeyValueInput<String> input, long called, long effect, long returned, Fate fate) {}
+    private record Call(
+            int process,
+            String key,
+            KeyValueInput<String> input,
+            long called,
+            long effect,
+            long returned,
+            Outcome outcome) {}
 
-    private enum Fate {
+    private enum Outcome {
         ANSWERED,
         ANSWER_LOST,
         NEVER_ARRIVED,
@@ -41,7 +47,7 @@ final class SimulatedStore {
 
     List<Operation<KeyValueInput<String>, KeyValueOutput<String>>> history(
             int operations, int keys, int processes, double unknown) {
-        List<Asked> asked = new ArrayList<>();
+        List<Call> asked = new ArrayList<>();
         long[] free = new long[processes];
         for (int i = 0; i < operations; i++) {
             int process = i % processes;
@@ -49,14 +55,14 @@ final class SimulatedStore {
             long effect = called + random.nextLong(1, 1_000);
             long returned = effect + random.nextLong(1, 1_000);
             free[process] = returned;
-            Fate fate = Fate.ANSWERED;
+            Outcome outcome = Outcome.ANSWERED;
             if (random.nextDouble() < unknown) {
-                fate = Fate.values()[random.nextInt(1, 4)];
-                effect += fate == Fate.ANSWER_LOST ? random.nextLong(0, 20_000) : 0;
+                outcome = Outcome.values()[random.nextInt(1, 4)];
+                effect += outcome == Outcome.ANSWER_LOST ? random.nextLong(0, 20_000) : 0;
             }
-            asked.add(new Asked(process, "key" + random.nextInt(keys), input(i), called, effect, returned, fate));
+            asked.add(new Call(process, "key" + random.nextInt(keys), input(i), called, effect, returned, outcome));
         }
-        asked.sort(Comparator.comparingLong(Asked::effect));
+        asked.sort(Comparator.comparingLong(Call::effect));
         return asked.stream().map(this::answer).toList();
     }
 
@@ -72,12 +78,12 @@ final class SimulatedStore {
         };
     }
 
-    private Operation<KeyValueInput<String>, KeyValueOutput<String>> answer(Asked asked) {
+    private Operation<KeyValueInput<String>, KeyValueOutput<String>> answer(Call asked) {
         KeyValueInput<String> input = asked.input;
         if (input instanceof KeyValueInput.Put<String> put && put.condition() instanceof Condition.VersionIs<String>) {
             input = compareAndSet(asked.key, put.value());
         }
-        Completion<KeyValueOutput<String>> completion = switch (asked.fate) {
+        Completion<KeyValueOutput<String>> completion = switch (asked.outcome) {
             case ANSWERED -> new Completion.Ok<>(perform(asked.key, input));
             case ANSWER_LOST -> {
                 perform(asked.key, input);

@@ -119,11 +119,11 @@ final class CountMutants {
         for (Mutant mutant : quick.subList(0, Math.min(rotating, quick.size()))) {
             to = from + mutant.within() - 1;
             SeedCount count = simulate(tree.with(mutant), mutant.simulate());
-            survived += count.caught() == 0 ? 1 : 0;
+            survived += count.killed() == 0 ? 1 : 0;
             out.printf(
                     "mutants: %s: %s%n",
                     mutant.name(),
-                    count.caught() == 0
+                    count.killed() == 0
                             ? "SURVIVED seeds " + from + ".." + to + (count.ended() ? "" : " (did not finish)")
                             : "killed after " + count.seeds() + " seeds by " + count.failedRules());
             from = to + 1;
@@ -159,7 +159,7 @@ final class CountMutants {
         for (Map.Entry<List<String>, Long> each : seedsUsed.entrySet()) {
             to = from + each.getValue() - 1;
             SeedCount unchanged = simulate(tree.unchanged(), each.getKey());
-            if (unchanged.caught() > 0 || !unchanged.ended()) {
+            if (unchanged.killed() > 0 || !unchanged.ended()) {
                 out.println("The same seeds fail without a mutant: " + unchanged.failedRules());
                 return false;
             }
@@ -171,12 +171,12 @@ final class CountMutants {
     private boolean count(Mutant mutant) throws IOException, InterruptedException {
         String classes = tree.with(mutant);
         SeedCount count = testsOnly || !mutant.unseen().isEmpty() ? skipped() : simulate(classes, mutant.simulate());
-        if (count.caught() > 0) {
+        if (count.killed() > 0) {
             seedsUsed.merge(mutant.simulate(), count.seeds(), Math::max);
         }
         List<String> killers = new ArrayList<>();
-        boolean killed = testsOnly || count.caught() > 0 || !mutant.unseen().isEmpty();
-        killers.add(count.caught() > 0 ? count.failedRules() : killed ? mutant.unseen() : "SURVIVED");
+        boolean killed = testsOnly || count.killed() > 0 || !mutant.unseen().isEmpty();
+        killers.add(count.killed() > 0 ? count.failedRules() : killed ? mutant.unseen() : "SURVIVED");
         List<String> named = named(mutant);
         List<String> failed = run(named, classes);
         for (String name : named) {
@@ -188,10 +188,10 @@ final class CountMutants {
                 "| `%s` | %s | %d of %d%s | %s | %s |%n",
                 mutant.name(),
                 mutant.rule(),
-                count.caught(),
+                count.killed(),
                 count.seeds(),
-                count.ended() || count.caught() >= catches ? "" : " (did not finish)",
-                count.caught() == 0 ? "-" : String.valueOf(count.medianGap()),
+                count.ended() || count.killed() >= catches ? "" : " (did not finish)",
+                count.killed() == 0 ? "-" : String.valueOf(count.medianGap()),
                 String.join("; ", killers));
         return killed;
     }
@@ -291,7 +291,7 @@ final class CountMutants {
                 .run(
                         line -> {
                             count.read(line);
-                            return count.caught() < catches;
+                            return count.killed() < catches;
                         },
                         rotating > 0 ? 1 : MINUTES_MAX,
                         TimeUnit.MINUTES);

@@ -18,7 +18,7 @@ final class SeedCount {
     private final long from;
     private final long to;
     private final Map<String, Integer> by = new HashMap<>();
-    private final List<Long> caught = new ArrayList<>();
+    private final List<Long> killed = new ArrayList<>();
     private boolean ended;
     private boolean skipped;
     private long seed = -1;
@@ -48,7 +48,7 @@ final class SeedCount {
 
     private void note(String what) {
         by.merge(what, 1, Integer::sum);
-        caught.add(seed);
+        killed.add(seed);
         seed = -1;
     }
 
@@ -58,8 +58,8 @@ final class SeedCount {
         ended = true;
     }
 
-    int caught() {
-        return caught.size();
+    int killed() {
+        return killed.size();
     }
 
     /** Returns whether all seeds were run. */
@@ -72,16 +72,16 @@ final class SeedCount {
         if (skipped) {
             return 0;
         }
-        return (ended || caught.isEmpty()
+        return (ended || killed.isEmpty()
                         ? to
-                        : caught.stream().mapToLong(Long::longValue).max().orElse(to))
+                        : killed.stream().mapToLong(Long::longValue).max().orElse(to))
                 - from
                 + 1;
     }
 
     /** Returns the median distance between failing seeds, or 0 if none failed. */
     long medianGap() {
-        List<Long> sorted = caught.stream().sorted().toList();
+        List<Long> sorted = killed.stream().sorted().toList();
         List<Long> gaps = new ArrayList<>();
         long before = from - 1;
         for (long each : sorted) {

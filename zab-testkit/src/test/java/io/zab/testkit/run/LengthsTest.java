@@ -8,7 +8,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class LengthsTest {
-    private static List<Integer> drawn(Lengths lengths) {
+    private static List<Integer> chosen(Lengths lengths) {
         return LongStream.range(0, 2000)
                 .mapToObj(seed -> lengths.of(Plan.of(seed)).steps())
                 .toList();
@@ -16,7 +16,7 @@ class LengthsTest {
 
     @Test
     void stepsAreLogUniform() {
-        List<Integer> steps = drawn(Lengths.parse("100..10000"));
+        List<Integer> steps = chosen(Lengths.parse("100..10000"));
         assertThat(steps).allMatch(each -> each >= 100 && each <= 10_000);
         assertThat(steps.stream().filter(each -> each < 1000)).hasSizeBetween(900, 1100);
         assertThat(steps.stream().filter(each -> each < 200)).hasSizeBetween(200, 400);
@@ -25,8 +25,8 @@ class LengthsTest {
 
     @Test
     void singleNumberAppliesToAllSeeds() {
-        assertThat(drawn(Lengths.parse("4000"))).containsOnly(4000);
-        assertThat(drawn(Lengths.parse("0"))).containsOnly(0);
+        assertThat(chosen(Lengths.parse("4000"))).containsOnly(4000);
+        assertThat(chosen(Lengths.parse("0"))).containsOnly(0);
     }
 
     @Test

@@ -159,9 +159,9 @@ class FaultsTest {
         simulation.run(1);
         List<Long> before = clocks(simulation);
         long began = simulation.now();
-        simulation.stepOn(Long.MAX_VALUE);
+        simulation.stepLiveness(Long.MAX_VALUE);
         while (simulation.steps() < Plan.STEPS) {
-            simulation.stepOn(Long.MAX_VALUE);
+            simulation.stepLiveness(Long.MAX_VALUE);
         }
         List<Long> after = clocks(simulation);
         Set<Long> passed = new TreeSet<>();
@@ -235,7 +235,7 @@ class FaultsTest {
         }
         long slow = simulation.now();
         while (simulation.steps() < 3000) {
-            simulation.stepOn(Long.MAX_VALUE);
+            simulation.stepLiveness(Long.MAX_VALUE);
         }
         List<Line> trace = parse(out);
         int found = 0;
@@ -264,7 +264,7 @@ class FaultsTest {
             Simulation simulation = new Simulation(options, null);
             simulation.run(1);
             while (simulation.steps() < Plan.STEPS) {
-                simulation.stepOn(Long.MAX_VALUE);
+                simulation.stepLiveness(Long.MAX_VALUE);
                 SimProcess process = simulation.process(1);
                 more |= process != null && process.clients().outstanding() > options.outstandingMax + 40;
             }

@@ -118,18 +118,18 @@ class LinkGraphRunsTest {
                 seed, graph.size, 1, Reduction.NONE.without(Set.of(Fault.HEAL)), new Setup(0, 0, Set.of(), true));
         Simulation simulation = new Simulation(options, null);
         simulation.run(1);
-        while (!isFormed(simulation)) {
-            simulation.stepOn(Long.MAX_VALUE);
+        while (!isBootstrapped(simulation)) {
+            simulation.stepLiveness(Long.MAX_VALUE);
         }
         cut(simulation, graph);
         long timeout = options.timings.followerTimeout().toNanos();
         long atTheLatest = simulation.now() + 10 * timeout + FIXED_NANOS;
         long atLeast = simulation.now() + 4 * timeout;
         while (simulation.now() < atLeast
-                || graph.anyReachesAQuorum() && !isLed(simulation, graph) && simulation.now() < atTheLatest) {
-            simulation.stepOn(Long.MAX_VALUE);
+                || graph.anyReachesAQuorum() && !hasLeader(simulation, graph) && simulation.now() < atTheLatest) {
+            simulation.stepLiveness(Long.MAX_VALUE);
         }
-        assertThat(isLed(simulation, graph))
+        assertThat(hasLeader(simulation, graph))
                 .as("seed %d, %s, led by %s", seed, graph, leaders(simulation))
                 .isEqualTo(graph.anyReachesAQuorum());
         assertThat(leaders(simulation)).allMatch(id -> graph.reachesAQuorum(id - 1));
@@ -149,14 +149,14 @@ class LinkGraphRunsTest {
     }
 
     /** Whether all peers hold the seal. Until then, every peer is needed. */
-    private static boolean isFormed(Simulation simulation) {
+    private static boolean isBootstrapped(Simulation simulation) {
         return IntStream.rangeClosed(1, simulation.peers()).allMatch(id -> {
             SimProcess process = simulation.process(id);
             return process != null && process.status().bootstrapped();
         });
     }
 
-    private static boolean isLed(Simulation simulation, Graph graph) {
+    private static boolean hasLeader(Simulation simulation, Graph graph) {
         return leaders(simulation).stream().anyMatch(id -> graph.reachesAQuorum(id - 1));
     }
 

@@ -49,7 +49,7 @@ class OptionsTest {
 
     private static List<Fault> chosen(long seed, Fault... faults) {
         Options options = new Options(seed, 3, 1, Reduction.NONE, new Setup(0, 0, Set.of(faults), true));
-        assertThat(options.aim).isNull();
+        assertThat(options.trigger).isNull();
         return Arrays.stream(Fault.values())
                 .filter(fault -> options.faultWeights[fault.ordinal()] > 0)
                 .toList();

@@ -99,7 +99,7 @@ class RetryStormTest {
                     asked.add(simulation.load().submit(process, timeoutNanos));
                 }
             }
-            simulation.stepOn(Long.MAX_VALUE);
+            simulation.stepLiveness(Long.MAX_VALUE);
         }
         return asked;
     }

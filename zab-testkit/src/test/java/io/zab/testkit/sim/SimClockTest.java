@@ -16,20 +16,20 @@ class SimClockTest {
 
     @Test
     void rateChangeKeepsTheReadingContinuous() {
-        clock.goes(2 * SECOND, 2000);
+        clock.setRate(2 * SECOND, 2000);
         assertThat(clock.at(2 * SECOND)).isEqualTo(-3 * SECOND);
         assertThat(clock.at(5 * SECOND)).isEqualTo(3 * SECOND);
-        clock.goes(5 * SECOND, 500);
+        clock.setRate(5 * SECOND, 500);
         assertThat(clock.at(9 * SECOND)).isEqualTo(5 * SECOND);
-        assertThat(clock.untilItShows(SECOND)).isEqualTo(2 * SECOND);
+        assertThat(clock.virtualNanosFor(SECOND)).isEqualTo(2 * SECOND);
     }
 
     @Test
     void keepsItsOffsetAfterRateIsRestored() {
-        clock.goes(0, 2000);
-        clock.goesAsUsual(SECOND);
+        clock.setRate(0, 2000);
+        clock.resetRate(SECOND);
         assertThat(clock.at(2 * SECOND)).isEqualTo(-2 * SECOND);
-        clock.jumps(7 * SECOND);
+        clock.jump(7 * SECOND);
         assertThat(clock.at(2 * SECOND)).isEqualTo(5 * SECOND);
     }
 

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 final class SharedDisk {
     private final SimDisk disk;
     private volatile boolean gone;
-    private volatile boolean hurt;
+    private volatile boolean failed;
 
     SharedDisk(SimDisk disk) {
         this.disk = disk;
@@ -32,14 +32,14 @@ final class SharedDisk {
         }
     }
 
-    void hurt(Consumer<SimDisk> fault) {
-        hurt = true;
+    void injectFailure(Consumer<SimDisk> fault) {
+        failed = true;
         change(fault);
     }
 
     /** Whether a fault was injected, so that the node may stop with a storage failure. */
-    boolean isHurt() {
-        return hurt;
+    boolean hasFailed() {
+        return failed;
     }
 
     boolean isGone() {
@@ -49,7 +49,7 @@ final class SharedDisk {
     /** Ends the process's access. Its threads may keep running, but all their I/O fails. */
     void end(Consumer<SimDisk> how) {
         synchronized (disk) {
-            hurt(how.andThen(SimDisk::makeRoom).andThen(each -> each.mayOpen(true)));
+            injectFailure(how.andThen(SimDisk::makeRoom).andThen(each -> each.mayOpen(true)));
             gone = true;
         }
     }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * reproducible. The checks hold for any schedule in which threads occasionally run within the timeouts.
  */
 final class ThreadedRun {
-    private static final int DEEDS = 16;
+    private static final int FAULTS = 16;
 
     /**
      * The limit for every wait. It far exceeds all deadlines, and the 10 s that a node waits for a replacement
@@ -35,14 +35,14 @@ final class ThreadedRun {
      */
     private static final Duration WAIT_MAX = Duration.ofSeconds(40);
 
-    private enum Deed {
+    private enum FaultKind {
         RESTART,
         POWER_LOSS,
         POWER_LOSS_OF_ALL,
         DISK_FAILS,
         DISK_LOW,
         CUT_OFF,
-        HAND_OVER,
+        TRANSFER,
         APPLY_HANGS,
         APPLY_THROWS,
         APPLY_CLOSES,
@@ -55,10 +55,10 @@ final class ThreadedRun {
     private final String cluster;
     private final SplittableRandom random;
     private final InMemoryNetwork network = new InMemoryNetwork();
-    private final Order order = new Order();
-    private final List<Life.Machine> machines = new ArrayList<>();
-    private final List<Life> lives = new ArrayList<>();
-    private final List<Deed> deeds = new ArrayList<>(List.of(Deed.RESTART));
+    private final ApplyOrderCheck order = new ApplyOrderCheck();
+    private final List<Incarnation.Machine> machines = new ArrayList<>();
+    private final List<Incarnation> incarnations = new ArrayList<>();
+    private final List<FaultKind> faults = new ArrayList<>(List.of(FaultKind.RESTART));
     private final List<String> done = new ArrayList<>();
     private int processes;
 
@@ -69,21 +69,21 @@ final class ThreadedRun {
         int size = random.nextInt(4) == 0 ? 1 : 3;
         for (int id = 1; id <= size; id++) {
             peers.put(PeerId.of(id), new PeerAddress(PeerId.of(id), "memory-" + id, 1));
-            machines.add(new Life.Machine(
+            machines.add(new Incarnation.Machine(
                     cluster, PeerId.of(id), peers, new SimDisk("disk" + id, random.split()), network.transport(id)));
         }
-        Arrays.stream(Deed.values()).filter(deed -> random.nextBoolean()).forEach(deeds::add);
+        Arrays.stream(FaultKind.values()).filter(fault -> random.nextBoolean()).forEach(faults::add);
     }
 
     /** Executes the run; call only once. Returns the violation, or null if it passed. */
     @Nullable
     Violation run() {
         try {
-            machines.forEach(machine -> lives.add(start(machine)));
+            machines.forEach(machine -> incarnations.add(start(machine)));
             serve();
-            for (int i = 0; i < DEEDS; i++) {
-                lives.forEach(incarnation -> incarnation.burst(random.split()));
-                commit(deeds.get(random.nextInt(deeds.size())), random.nextInt(lives.size()), random.split());
+            for (int i = 0; i < FAULTS; i++) {
+                incarnations.forEach(incarnation -> incarnation.burst(random.split()));
+                inject(faults.get(random.nextInt(faults.size())), random.nextInt(incarnations.size()), random.split());
                 if (random.nextBoolean()) {
                     serve();
                 }
@@ -91,8 +91,9 @@ final class ThreadedRun {
             serve();
             await(
                     "RoomComesBack",
-                    () -> lives.stream().allMatch(incarnation -> incarnation.isStopped() || isIdle(incarnation)));
-            lives.forEach(this::end);
+                    () -> incarnations.stream()
+                            .allMatch(incarnation -> incarnation.isStopped() || isIdle(incarnation)));
+            incarnations.forEach(this::end);
             await(
                     "NoThreadIsLeft",
                     () -> Thread.getAllStackTraces().keySet().stream()
@@ -105,7 +106,7 @@ final class ThreadedRun {
             order.check(false, "NeverThrows", "%s at %s", e, List.of(e.getStackTrace()));
             return order.broken();
         } finally {
-            for (Life incarnation : lives) {
+            for (Incarnation incarnation : incarnations) {
                 incarnation.node.close();
                 incarnation.endExecutor();
             }
@@ -115,76 +116,76 @@ final class ThreadedRun {
     /**
      * A node that is not ready counts as idle: a pending fault may have removed the quorum, leaving requests in flight.
      */
-    private static boolean isIdle(Life incarnation) {
+    private static boolean isIdle(Incarnation incarnation) {
         NodeStatus status = incarnation.node.status();
         return !status.ready() || status.outstandingRequests() == 0 && status.outstandingBytes() == 0;
     }
 
-    private void commit(Deed deed, int victim, SplittableRandom dice) {
-        done.add(deed + " " + (victim + 1));
-        Life incarnation = lives.get(victim);
-        int soon = dice.nextInt(12);
-        switch (deed) {
+    private void inject(FaultKind fault, int victim, SplittableRandom faultRandom) {
+        done.add(fault + " " + (victim + 1));
+        Incarnation incarnation = incarnations.get(victim);
+        int soon = faultRandom.nextInt(12);
+        switch (fault) {
             case RESTART -> restart(victim);
             case POWER_LOSS -> incarnation.ledger.whileApplying(soon, () -> incarnation.disk.end(SimDisk::powerLoss));
             case POWER_LOSS_OF_ALL -> {
-                List<Life> all = List.copyOf(lives);
+                List<Incarnation> all = List.copyOf(incarnations);
                 incarnation.ledger.whileApplying(soon, () -> all.forEach(each -> each.disk.end(SimDisk::powerLoss)));
             }
-            case DISK_FAILS -> incarnation.disk.hurt(anyFailure(dice));
-            case DISK_LOW -> runLow(incarnation, dice);
-            case CUT_OFF -> cutOff(victim, dice);
-            case HAND_OVER -> lives.forEach(Life::handOver);
-            case APPLY_HANGS -> hang(victim, dice, hanging -> incarnation.ledger.whileApplying(soon, hanging));
+            case DISK_FAILS -> incarnation.disk.injectFailure(anyFailure(faultRandom));
+            case DISK_LOW -> runLow(incarnation, faultRandom);
+            case CUT_OFF -> cutOff(victim, faultRandom);
+            case TRANSFER -> incarnations.forEach(Incarnation::transferLeadership);
+            case APPLY_HANGS -> hang(victim, faultRandom, hanging -> incarnation.ledger.whileApplying(soon, hanging));
             case APPLY_THROWS -> incarnation.ledger.whileApplying(soon, incarnation::fail);
             case APPLY_CLOSES -> incarnation.ledger.whileApplying(soon, incarnation.node::close);
-            case SNAPSHOT_HANGS -> hang(victim, dice, incarnation.ledger::whileWriting);
+            case SNAPSHOT_HANGS -> hang(victim, faultRandom, incarnation.ledger::whileWriting);
             case SNAPSHOT_FAILS -> {
-                Consumer<SimDisk> failure = anyFailure(dice);
-                incarnation.ledger.whileWriting(() -> incarnation.disk.hurt(failure));
+                Consumer<SimDisk> failure = anyFailure(faultRandom);
+                incarnation.ledger.whileWriting(() -> incarnation.disk.injectFailure(failure));
             }
             case CALLBACK_CLOSES ->
                 incarnation.propose(Long.BYTES, Duration.ofMillis(200), applied -> incarnation.node.close());
             case EXECUTOR_ENDS -> {
                 incarnation.endExecutor();
-                incarnation.burst(dice);
+                incarnation.burst(faultRandom);
                 restart(victim);
             }
         }
     }
 
-    private static Consumer<SimDisk> anyFailure(SplittableRandom dice) {
-        return switch (dice.nextInt(4)) {
+    private static Consumer<SimDisk> anyFailure(SplittableRandom faultRandom) {
+        return switch (faultRandom.nextInt(4)) {
             case 0 -> SimDisk::failNextSync;
             case 1 -> disk -> disk.mayOpen(false);
             default -> SimDisk::failNextTransfer;
         };
     }
 
-    private void runLow(Life incarnation, SplittableRandom dice) {
-        incarnation.disk.change(disk -> disk.fill(Life.RESERVE_BYTES / 2, false));
+    private void runLow(Incarnation incarnation, SplittableRandom faultRandom) {
+        incarnation.disk.change(disk -> disk.fill(Incarnation.RESERVE_BYTES / 2, false));
         await(
                 "LowDiskIsSeen",
                 () -> incarnation.isStopped()
                         || incarnation.disk.isGone()
                         || incarnation.node.status().diskLow());
-        load(dice);
+        load(faultRandom);
         incarnation.disk.change(SimDisk::makeRoom);
     }
 
     /** Isolates the peer for long enough that it may need a snapshot. */
-    private void cutOff(int victim, SplittableRandom dice) {
-        IntStream.range(0, lives.size())
+    private void cutOff(int victim, SplittableRandom faultRandom) {
+        IntStream.range(0, incarnations.size())
                 .filter(other -> other != victim)
                 .forEach(other -> network.cut(victim + 1, other + 1));
-        for (int left = 1 + dice.nextInt(4); left > 0; left--) {
-            load(dice);
+        for (int left = 1 + faultRandom.nextInt(4); left > 0; left--) {
+            load(faultRandom);
         }
         network.heal();
     }
 
     /** Blocks a thread in application code. All futures must still complete, and the node must still close. */
-    private void hang(int victim, SplittableRandom dice, Consumer<Runnable> where) {
+    private void hang(int victim, SplittableRandom faultRandom, Consumer<Runnable> where) {
         CountDownLatch over = new CountDownLatch(1);
         where.accept(() -> {
             try {
@@ -194,37 +195,37 @@ final class ThreadedRun {
             }
         });
         try {
-            load(dice);
-            switch (dice.nextInt(6)) {
+            load(faultRandom);
+            switch (faultRandom.nextInt(6)) {
                 case 0 -> restart(victim);
                 case 1, 2, 3 -> {
-                    cutOff(victim, dice);
-                    load(dice);
-                    lives.get(victim).disk.hurt(anyFailure(dice));
+                    cutOff(victim, faultRandom);
+                    load(faultRandom);
+                    incarnations.get(victim).disk.injectFailure(anyFailure(faultRandom));
                 }
-                default -> load(dice);
+                default -> load(faultRandom);
             }
         } finally {
             over.countDown();
         }
     }
 
-    private void load(SplittableRandom dice) {
-        lives.forEach(incarnation -> incarnation.burst(dice));
-        await("EveryFutureEnds", () -> lives.stream().allMatch(Life::hasAnsweredAll));
+    private void load(SplittableRandom faultRandom) {
+        incarnations.forEach(incarnation -> incarnation.burst(faultRandom));
+        await("EveryFutureEnds", () -> incarnations.stream().allMatch(Incarnation::hasAnsweredAll));
     }
 
     /** Waits until a request succeeds at each peer, restarting stopped nodes. */
     private void serve() {
-        for (int i = 0; i < lives.size(); i++) {
+        for (int i = 0; i < incarnations.size(); i++) {
             int peer = i;
             AtomicBoolean served = new AtomicBoolean();
             await("AllServeAgain", () -> {
-                IntStream.range(0, lives.size())
-                        .filter(each -> lives.get(each).isStopped()
-                                || lives.get(each).disk.isGone())
+                IntStream.range(0, incarnations.size())
+                        .filter(each -> incarnations.get(each).isStopped()
+                                || incarnations.get(each).disk.isGone())
                         .forEach(this::restart);
-                Life incarnation = lives.get(peer);
+                Incarnation incarnation = incarnations.get(peer);
                 if (incarnation.hasAnsweredAll() && !served.get()) {
                     incarnation.propose(Long.BYTES, Duration.ofSeconds(1), served::set);
                 }
@@ -233,16 +234,16 @@ final class ThreadedRun {
         }
     }
 
-    private Life start(Life.Machine machine) {
-        return new Life(++processes, machine, order, Randoms.of(processes, cluster));
+    private Incarnation start(Incarnation.Machine machine) {
+        return new Incarnation(++processes, machine, order, Randoms.of(processes, cluster));
     }
 
     private void restart(int peer) {
-        end(lives.get(peer));
-        lives.set(peer, start(machines.get(peer)));
+        end(incarnations.get(peer));
+        incarnations.set(peer, start(machines.get(peer)));
     }
 
-    private void end(Life incarnation) {
+    private void end(Incarnation incarnation) {
         incarnation.node.close();
         incarnation.endExecutor();
         await("EveryFutureEnds", incarnation::hasAnsweredAll);
@@ -253,7 +254,7 @@ final class ThreadedRun {
     private void await(String invariant, BooleanSupplier kept) {
         long until = System.nanoTime() + WAIT_MAX.toNanos();
         while (!kept.getAsBoolean()) {
-            order.check(System.nanoTime() - until < 0, invariant, "not within %s: %s", WAIT_MAX, lives);
+            order.check(System.nanoTime() - until < 0, invariant, "not within %s: %s", WAIT_MAX, incarnations);
             order.requireUnbroken();
             LockSupport.parkNanos(5_000_000);
         }

@@ -1,0 +1,61 @@
+package io.zab.testkit.sim;
+
+import io.zab.protocol.Mark;
+import io.zab.testkit.model.Violation;
+
+/**
+ * Checks L4: while the healthy quorum has no faults, its leader and epoch do not change, even if other peers are cut
+ * off, flapping or paused. The same leader may start a new epoch only to admit a voter with a higher accepted epoch
+ * (L5), or because the epoch is full.
+ */
+final class StableLeaderCheck {
+    private final Simulation simulation;
+    private final HealthyQuorum healthyQuorum;
+    private final int leader;
+    private final long epoch;
+    private final long permittedChanges;
+
+    /** Starts observing now. */
+    StableLeaderCheck(Simulation simulation, HealthyQuorum healthyQuorum, SimProcess leader) {
+        this.simulation = simulation;
+        this.healthyQuorum = healthyQuorum;
+        this.leader = leader.id();
+        this.epoch = leader.status().epoch();
+        this.permittedChanges = permittedChanges();
+    }
+
+    private long permittedChanges() {
+        Coverage taken = simulation.coverage();
+        return taken.count(Mark.LOCKED_OUT_VOTER) + taken.count(Mark.HANDED_OVER_TO_ITSELF);
+    }
+
+    /** Returns whether the leader is unchanged. Returns false for a permitted change, and throws for any other. */
+    boolean check(QuorumView state) {
+        SimProcess now = state.leader();
+        LivenessGoal unmet = state.unmet(LivenessGoal.LASTING);
+        boolean excused = !healthyQuorum.isAll() && permittedChanges() > permittedChanges;
+        boolean same = now != null && now.id() == leader && (isSameEpoch(now) || excused);
+        if (same && unmet == null) {
+            return true;
+        }
+        // A leader that starts a new epoch is re-elected, unless a healthy peer still trusts an outside leader.
+        if (healthyQuorum.has(leader) && !excused) {
+            throw new Violation(
+                    "StableLeaderCheck",
+                    "L4",
+                    "peer " + leader + " led in epoch " + epoch
+                            + ", but the cluster changed without a fault in the healthy quorum: "
+                            + state.describeAll());
+        }
+        return false;
+    }
+
+    private boolean isSameEpoch(SimProcess now) {
+        return now.status().epoch() == epoch;
+    }
+
+    /** Whether no permitted epoch change has occurred. */
+    boolean isUnchanged() {
+        return permittedChanges() == permittedChanges;
+    }
+}

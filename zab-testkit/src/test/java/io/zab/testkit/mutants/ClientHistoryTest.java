@@ -1,0 +1,59 @@
+package io.zab.testkit.mutants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that the public linearizability checker detects stale reads with all cluster invariants disabled. */
+@Tag("long")
+class ClientHistoryTest {
+    private static final Path ROOT = Path.of("..");
+    private static final String WITHOUT_INVARIANTS = """
+
+            @ zab-testkit/src/main/java/io/zab/testkit/predicate/Predicates.java
+              public static List<Predicate> all() {
+            - return List.of(
+            + return true ? List.of() : List.of(
+            """;
+
+    @TempDir
+    private Path work;
+
+    @Test
+    void checkerDetectsStaleReadsWithoutClusterInvariants() throws IOException, InterruptedException {
+        String stale = Files.readString(Path.of("mutants/read-run-too-early.txt"));
+        Mutant both = Mutant.parse("stale-reads-and-no-predicates", stale + WITHOUT_INVARIANTS);
+        String classes = new MutatedTree(ROOT, System.getProperty("java.class.path"), work, System.out).with(both);
+
+        List<String> output = new ArrayList<>();
+        List<String> simulate = List.of(
+                "-cp",
+                classes,
+                "io.zab.testkit.Simulate",
+                "--threads=1",
+                "--seeds=1..400",
+                "--lines=0",
+                "--failures=1");
+        new Jvm(Path.of("."), simulate)
+                .run(
+                        line -> {
+                            output.add(line);
+                            return !line.startsWith("==>");
+                        },
+                        2,
+                        TimeUnit.MINUTES);
+
+        assertThat(output).anyMatch(line -> line.startsWith("ClientHistory (S27): NOT_LINEARIZABLE"));
+        assertThat(output)
+                .as("the marked operation that cannot be linearized")
+                .anyMatch(line -> line.startsWith("==>"));
+    }
+}
