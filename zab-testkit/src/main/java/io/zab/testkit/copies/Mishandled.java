@@ -34,25 +34,25 @@ public final class Mishandled {
      */
     enum FaultKind {
         CRASH(20),
-        PUT_BACK(30),
-        PUT_ALL_BACK(8),
+        ROLL_BACK(30),
+        ROLL_BACK_ALL(8),
         WIPE(15),
         WIPE_ALL(4),
         CLONE(15),
         BREAK_LINK(150),
-        PART(30),
-        COUP(50),
+        PARTITION(30),
+        FORCE_LEADER(50),
         CLOSE(40),
         SLOW_SYNC(900),
         DISK_STALL(20),
-        LONG_DISCOVERY(40),
-        SCHISM(10),
-        RETIRE(20, 4),
+        SLOW_DISCOVERY(40),
+        SPLIT_BRAIN(10),
+        TRANSFER_AND_CLOSE(20, 4),
         MOVE(10, 4),
-        FORGOTTEN_PROMISE(30, 4),
-        DAWDLE(200, 4),
+        ROLL_BACK_ACCEPTED_EPOCH(30, 4),
+        DELAY_SNAPSHOTS(200, 4),
         // Rare, because directories that are always corrupt or refused test little else.
-        LYING_DRIVE(40, 8),
+        IGNORED_SYNCS(40, 8),
         OTHER_PEER_LIST(20, 8);
 
         final int countMax;
@@ -69,7 +69,7 @@ public final class Mishandled {
 
         /** Whether the error has no immediate effect, and is therefore allowed during bootstrap. */
         boolean isSilent() {
-            return this == DAWDLE || this == LYING_DRIVE;
+            return this == DELAY_SNAPSHOTS || this == IGNORED_SYNCS;
         }
     }
 
@@ -113,8 +113,8 @@ public final class Mishandled {
             int firstRound = random.nextInt(4) == 0 ? 0 : BOOTSTRAP_ROUNDS;
             while (runTrace.round() < ROUNDS) {
                 live(anyVoter());
-                if (firstRound > 0 && runTrace.round() == firstRound && permille.containsKey(FaultKind.SCHISM)) {
-                    inject(FaultKind.SCHISM, anyVoter()); // Now, while there is still a single history to split.
+                if (firstRound > 0 && runTrace.round() == firstRound && permille.containsKey(FaultKind.SPLIT_BRAIN)) {
+                    inject(FaultKind.SPLIT_BRAIN, anyVoter()); // Now, while there is still a single history to split.
                 }
                 for (Map.Entry<FaultKind, Integer> each : permille.entrySet()) {
                     if ((runTrace.round() >= firstRound || each.getKey().isSilent())
@@ -158,8 +158,8 @@ public final class Mishandled {
         runTrace.record(victim.id, "FAULT", fault);
         switch (fault) {
             case CRASH -> rounds.crash(victim);
-            case PUT_BACK -> crashed(victim).drive.rollBack();
-            case PUT_ALL_BACK ->
+            case ROLL_BACK -> crashed(victim).drive.rollBack();
+            case ROLL_BACK_ALL ->
                 voters().forEach(machine -> crashed(machine).drive.rollBack());
             case WIPE -> crashed(victim).drive.wipe();
             case WIPE_ALL -> voters().forEach(machine -> crashed(machine).drive.wipe());
@@ -168,10 +168,10 @@ public final class Mishandled {
                 rounds.start(spare());
             }
             case BREAK_LINK -> rounds.unlink(victim, anyVoter());
-            case PART -> partition();
-            case COUP -> forceLeader(victim);
-            case LONG_DISCOVERY -> new SlowDiscoveryFault(rounds, voters(), victim, random).play();
-            case SCHISM ->
+            case PARTITION -> partition();
+            case FORCE_LEADER -> forceLeader(victim);
+            case SLOW_DISCOVERY -> new SlowDiscoveryFault(rounds, voters(), victim, random).play();
+            case SPLIT_BRAIN ->
                 new SlowDiscoveryFault(rounds, voters(), new SplitBrainFault(rounds, voters(), random).play(), random)
                         .play();
             case CLOSE -> {
@@ -179,14 +179,14 @@ public final class Mishandled {
                     victim.leave();
                 }
             }
-            case RETIRE ->
+            case TRANSFER_AND_CLOSE ->
                 voters().stream()
                         .filter(machine -> machine.isAlive() && machine.role() == Role.LEADING)
                         .forEach(StoredPeer::transferAndClose);
             case MOVE -> crashed(victim).drive.moveFileByFile();
-            case FORGOTTEN_PROMISE -> new AcceptedEpochRollbackFault(rounds, voters(), random).play();
-            case DAWDLE -> victim.delaySnapshots();
-            case LYING_DRIVE -> victim.drive.ignoreSyncs();
+            case ROLL_BACK_ACCEPTED_EPOCH -> new AcceptedEpochRollbackFault(rounds, voters(), random).play();
+            case DELAY_SNAPSHOTS -> victim.delaySnapshots();
+            case IGNORED_SYNCS -> victim.drive.ignoreSyncs();
             case OTHER_PEER_LIST -> restartAsOwnCluster(victim);
             case SLOW_SYNC -> victim.stall(1 + random.nextInt(5));
             case DISK_STALL -> victim.stall(random.nextInt(200));

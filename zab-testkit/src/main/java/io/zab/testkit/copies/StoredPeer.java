@@ -184,7 +184,10 @@ final class StoredPeer extends NoOpEffects implements Applier.Sink {
             peer().close(Reason.CONFIGURATION_REFUSED); // A real node refuses to start.
         } else if (found.configurations().stream().anyMatch(this::isBootstrappedByOthers)) {
             throw Violation.of(
-                    "B2", "peer %d joins with peer list %s, but the cluster was formed by other peers", id, voters);
+                    "B2",
+                    "peer %d joins with peer list %s, but the cluster was bootstrapped by other peers",
+                    id,
+                    voters);
         }
     }
 

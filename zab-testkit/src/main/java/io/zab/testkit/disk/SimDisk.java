@@ -266,7 +266,7 @@ public final class SimDisk implements Disk {
      * @param ownRandom the copy's random source
      */
     public SimDisk exactCopy(SplittableRandom ownRandom) {
-        SimDisk copy = new SimDisk("a twin of " + description, ownRandom);
+        SimDisk copy = new SimDisk("an exact copy of " + description, ownRandom);
         copy.names.copyExactlyFrom(names);
         return copy;
     }

@@ -27,7 +27,7 @@ final class ClosesAfterTransfer extends PeerInvariant {
     private boolean mayClose;
 
     ClosesAfterTransfer(ProcessState situation) {
-        super(situation, "patience");
+        super(situation, "timeouts");
     }
 
     @Override

@@ -14,7 +14,7 @@ final class EnforcesTimeouts extends PeerInvariant {
     private long transferringSince;
 
     EnforcesTimeouts(ProcessState situation) {
-        super(situation, "patience");
+        super(situation, "timeouts");
     }
 
     @Override

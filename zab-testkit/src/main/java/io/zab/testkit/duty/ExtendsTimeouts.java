@@ -21,7 +21,7 @@ final class ExtendsTimeouts extends PeerInvariant {
     private long acknowledgedAt;
 
     ExtendsTimeouts(ProcessState situation) {
-        super(situation, "patience");
+        super(situation, "timeouts");
     }
 
     @Override

@@ -162,6 +162,6 @@ final class ProcessState {
 
     @Override
     public String toString() {
-        return "peer " + self + " (asked " + log.last() + ", promised " + log.promise() + ", " + period.role + ")";
+        return "peer " + self + " (asked " + log.last() + ", accepted " + log.promise() + ", " + period.role + ")";
     }
 }

@@ -50,7 +50,7 @@ final class TraceFormatter {
         }
         PeerStatus status = member.peer().status();
         return status.role() + (status.leader() == null ? "" : " " + status.leader()) + " epoch " + status.epoch()
-                + " promised " + status.promisedEpoch() + " last " + status.last() + " durable " + status.durable()
+                + " accepted " + status.promisedEpoch() + " last " + status.last() + " durable " + status.durable()
                 + " committed " + status.committed();
     }
 

@@ -164,8 +164,8 @@ public final class ModelPeer {
 
     @Override
     public String toString() {
-        return "peer " + id + " (asked " + submitted.last() + ", durable " + durable.last() + ", promised " + promised
-                + ", durable promise " + durablePromise + ", applied " + applied.last() + ", " + role + ")";
+        return "peer " + id + " (asked " + submitted.last() + ", durable " + durable.last() + ", accepted " + promised
+                + ", durably accepted " + durablePromise + ", applied " + applied.last() + ", " + role + ")";
     }
 
     /** Returns the last applied zxid. */

@@ -73,7 +73,7 @@ final class DialOnlyObserversStayPassive extends Predicate {
     private void checkHeard(ModelPeer from, PeerId to, Set<PeerId> heard) {
         for (PeerId other : heard) {
             if (!other.equals(to) && model().peer(other.value()).dialOnly()) {
-                throw broken("%s tells peer %s that it hears the dial-only peer %s", from, to, other);
+                throw broken("%s reports to peer %s that it hears the dial-only peer %s", from, to, other);
             }
         }
     }

@@ -94,7 +94,7 @@ final class VotesGoToViableCandidates extends Predicate {
                     word != null
                             && (word.state() == PeerState.LEADING_PROSPECTIVE
                                     || word.state() == PeerState.LEADING_ESTABLISHED),
-                    "%s follows peer %s, which has not said that it leads",
+                    "%s follows peer %s, which has not reported that it leads",
                     peer,
                     leader);
             check(linkState.isTwoWay(peer.peerId()), "%s follows peer %s, which does not hear it", peer, leader);

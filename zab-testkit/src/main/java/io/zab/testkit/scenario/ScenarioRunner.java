@@ -51,9 +51,9 @@ final class ScenarioRunner {
             case "fail" -> actor(words).disk.failNextSync();
             case "wipe" -> hostCommands.wipe(actor(words));
             case "remove" -> hostCommands.remove(actor(words), words.rest());
-            case "damage" -> hostCommands.corrupt(actor(words), words.at(1));
+            case "corrupt", "damage" -> hostCommands.corrupt(actor(words), words.at(1));
             case "copy" -> hostCommands.copy(actor(words));
-            case "putback" -> hostCommands.rollBack(actor(words));
+            case "rollback", "putback" -> hostCommands.rollBack(actor(words));
             case "restart" -> hostCommands.restart(actor(words), words);
             case "pause" -> actor(words).paused = true;
             case "resume" -> actor(words).paused = false;

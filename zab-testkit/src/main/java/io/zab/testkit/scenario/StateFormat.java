@@ -52,10 +52,10 @@ final class StateFormat {
             return "down";
         }
         PeerStatus status = process.status();
-        return role(actor) + "   promised "
+        return role(actor) + "   accepted "
                 + process.model().promised() + "   last "
                 + status.last() + "   durable " + status.durable() + "   committed " + status.committed()
                 + "   applied " + status.applied() + (status.voter() ? "" : "   does not count")
-                + (status.bootstrapped() ? "" : "   not formed");
+                + (status.bootstrapped() ? "" : "   not bootstrapped");
     }
 }

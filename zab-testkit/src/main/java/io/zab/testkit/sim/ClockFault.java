@@ -26,12 +26,12 @@ final class ClockFault {
                 clock.jump(nanos);
             }
             case 1 -> {
-                simulation.note(peer, "clock", "goes as usual", 0);
+                simulation.note(peer, "clock", "runs at its initial rate", 0);
                 clock.resetRate(simulation.now());
             }
             default -> {
                 int permille = PERMILLE[random.nextInt(PERMILLE.length)];
-                simulation.note(peer, "clock", "goes at " + permille + " permille", permille);
+                simulation.note(peer, "clock", "runs at " + permille + " permille", permille);
                 clock.setRate(simulation.now(), permille);
             }
         }

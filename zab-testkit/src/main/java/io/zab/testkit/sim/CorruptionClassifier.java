@@ -71,7 +71,7 @@ final class CorruptionClassifier {
             Zxid bound = cut ? inspection.bound() : Zxid.max(inspection.bound(), proof.byGroups());
             return new Intact(ofMedia, bound, cut ? Zxid.NONE : proof.bySlot(), tornSlot, opened);
         } catch (IOException | RuntimeException e) {
-            throw Violation.of("Damage", "peer %s cannot open its uncorrupted directory: %s", peer, e);
+            throw Violation.of("Corruption", "peer %s cannot open its uncorrupted directory: %s", peer, e);
         }
     }
 
@@ -93,7 +93,7 @@ final class CorruptionClassifier {
             after = open(corrupted);
         } catch (IOException | RuntimeException e) {
             throw Violation.of(
-                    "Damage", "peer %s cannot open its directory after corruption (%s): %s", peer, corruption, e);
+                    "Corruption", "peer %s cannot open its directory after corruption (%s): %s", peer, corruption, e);
         }
         Recovered was = intact.opened.recovered;
         Recovered is = after.recovered;
@@ -121,7 +121,7 @@ final class CorruptionClassifier {
         if (corruption.touches("meta") && leftByCrash.test(is, after.content)) {
             return CorruptionVerdict.LOOKS_TORN;
         }
-        throw Violation.of("Damage", "undetected corruption (%s): recovered %s instead of %s", corruption, is, was);
+        throw Violation.of("Corruption", "undetected corruption (%s): recovered %s instead of %s", corruption, is, was);
     }
 
     /** Compares recovered states, ignoring log records covered by the snapshot, which may be deleted at any time. */

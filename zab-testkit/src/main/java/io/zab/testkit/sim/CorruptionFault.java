@@ -51,7 +51,8 @@ final class CorruptionFault {
         }
         CorruptionVerdict verdict = simulation.machines().classifier(id).of(corruption);
         simulation.coverage().hit(verdict);
-        simulation.note(id, "rots", corruption + (running ? ", while it runs: " : ": ") + verdict, verdict.ordinal());
+        simulation.note(
+                id, "is corrupted", corruption + (running ? ", while it runs: " : ": ") + verdict, verdict.ordinal());
         if (verdict == CorruptionVerdict.LOOKS_TORN) {
             return false;
         }

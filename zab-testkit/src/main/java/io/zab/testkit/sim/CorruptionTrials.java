@@ -65,7 +65,7 @@ final class CorruptionTrials {
                 }
             }
         } catch (IOException e) {
-            throw Violation.of("Damage", "a copy of disk%d cannot be read: %s", id, e);
+            throw Violation.of("Corruption", "a copy of disk%d cannot be read: %s", id, e);
         }
     }
 
@@ -81,7 +81,7 @@ final class CorruptionTrials {
             return;
         }
         if (!found.equals(written)) {
-            throw Violation.of("Damage", "peer %d read corrupt data without an error (%s)", id, corruption);
+            throw Violation.of("Corruption", "peer %d read corrupt data without an error (%s)", id, corruption);
         }
     }
 
@@ -96,7 +96,8 @@ final class CorruptionTrials {
             ReadResult read = store.read(new ReadOp.ReadSnapshot(zxid, all.position(), PIECE));
             if (!(read instanceof ReadResult.SnapshotBytes piece)) {
                 // The receiver would retry forever, and the corruption would never be reported.
-                throw Violation.of("Damage", "the snapshot at %s was opened, but reading it returned %s", zxid, read);
+                throw Violation.of(
+                        "Corruption", "the snapshot at %s was opened, but reading it returned %s", zxid, read);
             }
             all.put(piece.bytes());
         }

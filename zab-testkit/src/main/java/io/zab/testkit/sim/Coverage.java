@@ -163,7 +163,8 @@ public final class Coverage {
                     faults[fault.ordinal()],
                     faultRuns[fault.ordinal()]));
         }
-        text.append(String.format(Locale.ROOT, "  fault %-22s %8d in %6d runs%n", "(aimed)", targeted, targetedRuns));
+        text.append(
+                String.format(Locale.ROOT, "  fault %-22s %8d in %6d runs%n", "(targeted)", targeted, targetedRuns));
         for (CorruptionVerdict verdict : CorruptionVerdict.values()) {
             text.append(String.format(
                     Locale.ROOT, "  directories corrupted: %-10s %5d%n", verdict, corruptions[verdict.ordinal()]));

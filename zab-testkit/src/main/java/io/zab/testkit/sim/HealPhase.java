@@ -66,7 +66,7 @@ final class HealPhase {
                 // Only if no other outside peer is up, since that peer could lead a quorum that needs this disk. See
                 // the limits in docs/internals/simulator.md.
                 outsideIsDown = true;
-                simulation.note(id, "stays", "with a disk that stands still", how);
+                simulation.note(id, "stays", "with a stalled disk", how);
                 simulation.machines().stallDisk(id, FOR_EVER);
             }
             default -> {

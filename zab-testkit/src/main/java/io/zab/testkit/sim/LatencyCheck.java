@@ -50,7 +50,7 @@ final class LatencyCheck {
             long passed = simulation.now() - begun;
             if (passed > nanos()) {
                 throw new Violation(
-                        "Promptness",
+                        "LatencyCheck",
                         "L2",
                         request + " is not applied everywhere, or " + read + " has not run, after " + passed / 1000
                                 + " us; only waiting for a timer can exceed " + nanos() / 1000

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 /** The liveness goals for each peer that the leader serves after healing. A violation names the first unmet goal. */
 enum LivenessGoal {
     /** L1: an established leader has a quorum of up-to-date followers. */
-    LEADER_EXISTS("SomebodyLeads", "L1") {
+    LEADER_EXISTS("LeaderExists", "L1") {
         @Override
         boolean isReached(SimProcess process, PeerStatus status, PeerStatus leader, Model model) {
             return true; // Goals are checked only once there is a leader.
         }
     },
     /** L5: no peer stays excluded because its accepted epoch is higher than the leader's epoch. */
-    NO_PEER_IS_LOCKED_OUT("NobodyIsLockedOut", "L5") {
+    NO_PEER_IS_LOCKED_OUT("NoPeerIsLockedOut", "L5") {
         @Override
         boolean isReached(SimProcess process, PeerStatus status, PeerStatus leader, Model model) {
             return status.promisedEpoch() <= leader.epoch();
@@ -51,7 +51,7 @@ enum LivenessGoal {
         }
     },
     /** B7: a voter is a voting member, even if its directory was replaced. An observer is not. */
-    IS_VOTING_MEMBER("ItsDirectoryCounts", "B7") {
+    IS_VOTING_MEMBER("IsVotingMember", "B7") {
         @Override
         boolean isReached(SimProcess process, PeerStatus status, PeerStatus leader, Model model) {
             return status.voter()

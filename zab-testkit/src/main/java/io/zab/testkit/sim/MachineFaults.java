@@ -98,7 +98,7 @@ final class MachineFaults {
         int room = random.nextInt(random.nextBoolean() ? 500 : 20_000);
         boolean atSync = random.nextBoolean();
         simulation.note(
-                id, "disk", "has room for " + room + " bytes" + (atSync ? ", and says so at a sync" : ""), room);
+                id, "disk", "has free space for " + room + " bytes" + (atSync ? ", reported at a sync" : ""), room);
         disk.fill(room, atSync);
         simulation.after(3 * targets.duration(), disk::makeRoom);
     }
@@ -106,7 +106,7 @@ final class MachineFaults {
     /** Exhausts the machine's file descriptors for a while. */
     private void exhaustDescriptors(int id) {
         SimDisk disk = simulation.machines().disk(id);
-        simulation.note(id, "disk", "opens nothing", 1);
+        simulation.note(id, "disk", "has no file descriptors", 1);
         disk.mayOpen(false);
         simulation.after(3 * targets.duration(), () -> disk.mayOpen(true));
     }

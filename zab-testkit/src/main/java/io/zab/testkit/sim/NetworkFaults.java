@@ -119,13 +119,13 @@ final class NetworkFaults {
     }
 
     private void clogLink(int a, int b, boolean blocked) {
-        simulation.note(a, blocked ? "is clogged" : "is let go", "towards " + b, b);
+        simulation.note(a, blocked ? "is blocked" : "is unblocked", "towards " + b, b);
         simulation.network().block(a, b, blocked);
         simulation.network().block(b, a, blocked);
     }
 
     private void clog(int id, boolean blocked, boolean oneWay) {
-        simulation.note(id, blocked ? "is clogged" : "is let go", "", 1);
+        simulation.note(id, blocked ? "is blocked" : "is unblocked", "", 1);
         for (int other = 1; other <= options.peers; other++) {
             if (other != id) {
                 simulation.network().block(id, other, blocked);

@@ -323,7 +323,7 @@ public final class Options {
                 + faults
                 + (trigger == null ? "" : trigger)
                 + (diskTrigger == null ? "" : " at " + diskTrigger + " " + diskTargeted + "%")
-                + (faultsDuringBootstrap ? " while forming" : "") + " targeted=" + targeted
+                + (faultsDuringBootstrap ? " during bootstrap" : "") + " targeted=" + targeted
                 + "% stale=" + stale + "% slow reads=" + slowReads + "%";
     }
 }

@@ -60,7 +60,7 @@ final class PostCorruptionTrials {
         Recovered again = open(copy).recovered();
         if (again.storage().equals(found.storage()) && !again.range().last().equals(second)) {
             throw Violation.of(
-                    "Damage",
+                    "Corruption",
                     "peer %s synced %s after corruption (%s), but its recovered log ends at %s",
                     peer,
                     second,
@@ -126,7 +126,7 @@ final class PostCorruptionTrials {
                     && corrupted.size(name) > 0
                     && !isKept(name, bytes(corrupted, name), copy)) {
                 throw Violation.of(
-                        "Damage",
+                        "Corruption",
                         "peer %s (%s) lost power during quarantine, and file %s is missing from %s",
                         peer,
                         corruption,

@@ -83,7 +83,7 @@ final class QuorumLossFault {
             }
             simulation.machines().restartLater(id, random.nextLong(1, 4 * timeout()));
         }
-        simulation.note(0, "DISASTER", before.keySet() + " are lost", survivors);
+        simulation.note(0, "QUORUM LOSS", before.keySet() + " are lost", survivors);
     }
 
     /** Corrupts or wipes a directory and returns whether it was corrupted. With {@code atAnyCost}, never wipes it. */
@@ -100,7 +100,7 @@ final class QuorumLossFault {
             simulation.machines().kill(id, false, true);
         } else {
             corrupted.add(id);
-            simulation.note(id, "rots", corruption, 1);
+            simulation.note(id, "is corrupted", corruption, 1);
             disk.corrupt(corruption);
             model.corrupted(model.peer(id));
         }
@@ -188,7 +188,7 @@ final class QuorumLossFault {
 
     /** Restores the directories, as the peers' status messages request. */
     void restoreDirectories() {
-        simulation.note(0, "HEAL", "the directories of " + before.keySet() + " are put back", before.size());
+        simulation.note(0, "HEAL", "the directories of " + before.keySet() + " are restored", before.size());
         before.forEach((id, disk) -> {
             simulation.machines().kill(id, false, false);
             Recovered found = open(disk.copy(false, Randoms.of(options.seed, "look " + id)), id);

@@ -144,8 +144,8 @@ final class QuorumView {
         PeerStatus status = process.status();
         return String.format(
                 Locale.ROOT,
-                "peer %d%s: %s%s leader %s epoch %d, ready %s (%s), counts %s,"
-                        + " last %s durable %s committed %s applied %s promised %d,"
+                "peer %d%s: %s%s leader %s epoch %d, ready %s (%s), voter %s,"
+                        + " last %s durable %s committed %s applied %s accepted %d,"
                         + " outstanding %d, reads %d, busy %s, linked with %s",
                 id,
                 simulation.machines().isPaused(id) ? " (paused)" : "",

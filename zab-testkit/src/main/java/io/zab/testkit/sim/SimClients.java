@@ -168,7 +168,7 @@ public final class SimClients {
 
     void readIndexed(SimRead read, Zxid point) {
         if (read.read().linearizable()) {
-            environment.note(process.id(), "read pointed", new TraceDetail(read, " to ", point), point.value());
+            environment.note(process.id(), "read indexed", new TraceDetail(read, " to ", point), point.value());
             environment.model().listeners().readPointed(model, read.read(), point);
         }
     }

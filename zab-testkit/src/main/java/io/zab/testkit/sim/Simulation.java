@@ -120,7 +120,7 @@ public final class Simulation implements Environment {
         }
         if (areGuaranteesVoid()) {
             coverage.hit(RollbackEvent.UNDETECTABLE);
-            note(0, "BEYOND", String.valueOf(model.beyond()), 0);
+            note(0, "NO GUARANTEES", String.valueOf(model.beyond()), 0);
         }
     }
 

@@ -33,7 +33,7 @@ enum TracePriority {
             case "FAULT",
                     "TARGET",
                     "HEAL",
-                    "DISASTER",
+                    "QUORUM LOSS",
                     "CHANGE",
                     "CHANGED",
                     "OBSERVER",
@@ -51,7 +51,7 @@ enum TracePriority {
                     "restored",
                     "clock",
                     "is rolled back",
-                    "BEYOND",
+                    "NO GUARANTEES",
                     "cannot start",
                     "disk",
                     "state machine failed" -> STATE_CHANGE;

@@ -247,7 +247,7 @@ class SimDiskTest {
                     () -> disk.open("b", true),
                     () -> disk.list(""),
                     () -> disk.syncDirectory(""),
-                    () -> disk.lock("somebody"))) {
+                    () -> disk.lock("a process"))) {
                 assertThatThrownBy(opening)
                         .hasMessageContaining(SimDisk.FAILURE)
                         .hasMessageContaining("too many open");

@@ -48,7 +48,8 @@ class CopierTest {
         TransitionSystem world = new TransitionSystem(3);
         PathBuilder path = new PathBuilder(world).allUp();
         for (int next = world.defaultChoice(path.state()); next >= 0; next = world.defaultChoice(path.state())) {
-            int[] state = path.allow(Budget.CRASH, 1).allow(Budget.FORCE_LEADER, 1).state();
+            int[] state =
+                    path.allow(Budget.CRASH, 1).allow(Budget.FORCE_LEADER, 1).state();
             List<Long> before = hashes(world, state);
             world.choices(state, choice -> world.after(state, choice));
             assertThat(hashes(world, state)).isEqualTo(before);

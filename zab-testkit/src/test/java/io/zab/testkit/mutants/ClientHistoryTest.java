@@ -30,7 +30,7 @@ class ClientHistoryTest {
     @Test
     void checkerDetectsStaleReadsWithoutClusterInvariants() throws IOException, InterruptedException {
         String stale = Files.readString(Path.of("mutants/read-run-too-early.txt"));
-        Mutant both = Mutant.parse("stale-reads-and-no-predicates", stale + WITHOUT_INVARIANTS);
+        Mutant both = Mutant.parse("stale-reads-and-no-invariants", stale + WITHOUT_INVARIANTS);
         String classes = new MutatedTree(ROOT, System.getProperty("java.class.path"), work, System.out).with(both);
 
         List<String> output = new ArrayList<>();

@@ -187,9 +187,9 @@ class FaultsTest {
             List<Integer> cut = new ArrayList<>();
             List<Integer> back = new ArrayList<>();
             for (Line one : trace(seed, 5, Fault.SWIZZLE)) {
-                if (one.what.startsWith("is clogged")) {
+                if (one.what.startsWith("is blocked")) {
                     cut.add(one.peer);
-                } else if (one.what.startsWith("is let go")) {
+                } else if (one.what.startsWith("is unblocked")) {
                     back.add(one.peer);
                 }
             }
@@ -205,7 +205,7 @@ class FaultsTest {
         for (long seed = 1; seed <= SEEDS; seed++) {
             trace(seed, 3, Fault.FLAP).stream()
                     .filter(one -> one.peer == 3 && one.what.contains("towards 1"))
-                    .forEach(one -> turns.add(one.what.startsWith("is clogged") ? "goes" : "comes"));
+                    .forEach(one -> turns.add(one.what.startsWith("is blocked") ? "goes" : "comes"));
         }
         assertThat(turns).containsSequence("goes", "comes", "goes", "comes");
     }

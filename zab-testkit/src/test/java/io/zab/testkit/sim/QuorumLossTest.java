@@ -42,8 +42,8 @@ class QuorumLossTest {
                     .run(Long.MAX_VALUE);
         }
         assertThat(out.toString(StandardCharsets.UTF_8))
-                .containsPattern("DISASTER +\\[\\d, \\d, \\d(, \\d)*] are lost")
-                .containsPattern("HEAL +the directories of \\[\\d, \\d, \\d(, \\d)*] are put back")
-                .doesNotContainPattern("DISASTER +\\[(\\d, )?\\d?] are lost");
+                .containsPattern("QUORUM LOSS +\\[\\d, \\d, \\d(, \\d)*] are lost")
+                .containsPattern("HEAL +the directories of \\[\\d, \\d, \\d(, \\d)*] are restored")
+                .doesNotContainPattern("QUORUM LOSS +\\[(\\d, )?\\d?] are lost");
     }
 }

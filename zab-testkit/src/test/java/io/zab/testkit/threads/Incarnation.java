@@ -81,7 +81,7 @@ final class Incarnation implements NodeListener {
                 /* level= */ 1,
                 /* idIsRandom= */ false));
         String quarantine = node.status().quarantine();
-        order.check(quarantine == null, "NoFalseDamage", "a start created %s without any corruption", quarantine);
+        order.check(quarantine == null, "NoFalseCorruption", "a start created %s without any corruption", quarantine);
     }
 
     /**
