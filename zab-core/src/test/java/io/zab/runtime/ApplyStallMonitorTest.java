@@ -33,10 +33,10 @@ class ApplyStallMonitorTest {
                 .singleElement()
                 .asString()
                 .contains("state machine stalled", "\tat ", "ApplyStallMonitorTest");
-        assertThat(monitor.check(ApplyThreadTest.status()).notReadyReason()).contains("10000 ms");
+        assertThat(monitor.check(PeerStatuses.looking()).notReadyReason()).contains("10000 ms");
         progress.onTransaction(1);
         assertThat(pass(1)).isZero();
-        assertThat(monitor.check(ApplyThreadTest.status())).isEqualTo(ApplyThreadTest.status());
+        assertThat(monitor.check(PeerStatuses.looking())).isEqualTo(PeerStatuses.looking());
     }
 
     @Test

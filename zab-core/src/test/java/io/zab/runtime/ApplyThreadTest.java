@@ -7,7 +7,6 @@ import io.zab.DeadlinePassedException;
 import io.zab.NodeListener;
 import io.zab.PeerId;
 import io.zab.Reason;
-import io.zab.Role;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
@@ -21,8 +20,6 @@ import io.zab.message.RecordKind;
 import io.zab.message.RequestBlock;
 import io.zab.message.SnapshotHeader;
 import io.zab.protocol.Applier;
-import io.zab.protocol.PeerMembers;
-import io.zab.protocol.PeerStatus;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -79,7 +76,7 @@ class ApplyThreadTest {
     private final Callbacks callbacks = new Callbacks(Runnable::run, new NodeListener() {}, permits, log);
     private final InflightProposals inflight = new InflightProposals(1000);
     private final OpenReads reads = new OpenReads();
-    private final StatusBoard board = new StatusBoard("test", SELF, permits, null, status());
+    private final StatusBoard board = new StatusBoard("test", SELF, permits, null, PeerStatuses.looking());
     private final List<Reason> failures = new CopyOnWriteArrayList<>();
     private final StateMachineRunner runner = new StateMachineRunner(
             new MountTable(stateMachine, List.of(), active -> {}), store, users, log, zxid -> {});
@@ -101,29 +98,6 @@ class ApplyThreadTest {
             new RoundRunner(protocol, new StopSignal(protocol, "test", log)),
             (reason, what, cause) -> failures.add(reason),
             new ApplyThread.Announcements() {});
-
-    static PeerStatus status() {
-        Zxid none = Zxid.NONE;
-        return new PeerStatus(
-                Role.LOOKING,
-                null,
-                0,
-                false,
-                0,
-                none,
-                none,
-                none,
-                none,
-                false,
-                true,
-                false,
-                null,
-                0,
-                0,
-                List.of(),
-                "",
-                PeerMembers.UNKNOWN);
-    }
 
     /** The epoch record and this process's registration record. */
     private static List<Batch> registration() {

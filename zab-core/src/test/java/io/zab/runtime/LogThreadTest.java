@@ -31,7 +31,7 @@ class LogThreadTest {
             new DiskSpace(
                     store,
                     0,
-                    new StatusBoard("test", PeerId.of(1), new Permits(1, 1), null, ApplyThreadTest.status()),
+                    new StatusBoard("test", PeerId.of(1), new Permits(1, 1), null, PeerStatuses.looking()),
                     protocol,
                     nodeLog),
             new RoundRunner(protocol, new StopSignal(protocol, "test", nodeLog)),

@@ -41,7 +41,7 @@ class RequestExceptionsTest {
     private static final String FATAL = "the disk is gone";
 
     private static final RequestExceptions EXCEPTIONS = new RequestExceptions(
-            new StatusBoard("orders", PeerId.of(1), new Permits(10, 1000), null, ApplyThreadTest.status()),
+            new StatusBoard("orders", PeerId.of(1), new Permits(10, 1000), null, PeerStatuses.looking()),
             new Permits(10, 1000),
             100);
 
@@ -109,7 +109,7 @@ class RequestExceptionsTest {
                     cases.add(new Case(
                             "read, " + phase + ", " + when,
                             EXCEPTIONS.readFailed(
-                                    cause, phase, Duration.ofMillis(50), ApplyThreadTest.status(), stoppedBy),
+                                    cause, phase, Duration.ofMillis(50), PeerStatuses.looking(), stoppedBy),
                             cause == Outcome.Cause.DEADLINE ? DeadlinePassedException.class : NodeClosedException.class,
                             switch (phase) {
                                 case WAITING -> "queued at peer 1";
@@ -130,7 +130,7 @@ class RequestExceptionsTest {
     }
 
     private static ZabException settled(Outcome outcome, long sequence, @Nullable String stoppedBy) {
-        return EXCEPTIONS.proposalFailed(outcome, Duration.ofMillis(50), sequence, ApplyThreadTest.status(), stoppedBy);
+        return EXCEPTIONS.proposalFailed(outcome, Duration.ofMillis(50), sequence, PeerStatuses.looking(), stoppedBy);
     }
 
     @ParameterizedTest

@@ -77,7 +77,7 @@ class SnapshotWriterTest {
     private final Mailbox<Input> protocol = new Mailbox<>();
     private final Applier applier = new Applier(SELF, new BootId(new UUID(1, 1)), sealed());
     private final NodeLog log = new NodeLog("test", SELF);
-    private final StatusBoard board = new StatusBoard("test", SELF, new Permits(1, 1), null, ApplyThreadTest.status());
+    private final StatusBoard board = new StatusBoard("test", SELF, new Permits(1, 1), null, PeerStatuses.looking());
     private final SnapshotWriter snapshots = writer(1);
 
     private SnapshotWriter writer(long everyTransactions) {
