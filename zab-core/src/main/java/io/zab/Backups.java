@@ -1,8 +1,8 @@
 package io.zab;
 
-import io.zab.runtime.BackupRestore;
-import io.zab.runtime.MountSpec;
-import io.zab.runtime.Salvage;
+import io.zab.runtime.backup.BackupRestore;
+import io.zab.runtime.backup.Salvage;
+import io.zab.runtime.mount.MountSpec;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.zab;
 
 import io.zab.runtime.MemoryBudget;
-import io.zab.runtime.MountSpec;
 import io.zab.runtime.NodeConfig;
+import io.zab.runtime.mount.MountSpec;
 import io.zab.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -15,6 +15,8 @@ import io.zab.protocol.Applier;
 import io.zab.protocol.NoOpEffects;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerSettings;
+import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.request.PendingTransfer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.SplittableRandom;

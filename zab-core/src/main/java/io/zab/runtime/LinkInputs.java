@@ -2,6 +2,11 @@ package io.zab.runtime;
 
 import io.zab.PeerId;
 import io.zab.message.Message;
+import io.zab.runtime.mount.MountEvents;
+import io.zab.runtime.mount.VoterCandidates;
+import io.zab.runtime.status.PeerErrors;
+import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.support.RoundRunner;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;

@@ -4,6 +4,7 @@ import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.protocol.PeerMembers;
 import io.zab.protocol.PeerStatus;
+import io.zab.runtime.support.NodeLog;
 import io.zab.transport.Endpoint;
 import java.util.HashSet;
 import java.util.Set;

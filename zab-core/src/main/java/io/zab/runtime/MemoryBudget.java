@@ -1,6 +1,7 @@
 package io.zab.runtime;
 
 import io.zab.protocol.PeerSettings;
+import io.zab.runtime.support.NodeLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -5,6 +5,8 @@ import io.zab.Members;
 import io.zab.NodeStatus;
 import io.zab.VoterChange;
 import io.zab.Zxid;
+import io.zab.runtime.backup.OnlineBackups;
+import io.zab.runtime.status.StatusBoard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

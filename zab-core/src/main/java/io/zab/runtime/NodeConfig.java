@@ -7,6 +7,7 @@ import io.zab.StateMachine;
 import io.zab.Timeouts;
 import io.zab.message.BootId;
 import io.zab.protocol.PeerSettings;
+import io.zab.runtime.mount.MountSpec;
 import io.zab.transport.Transport;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -6,6 +6,8 @@ import io.zab.PeerId;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.status.StatusBoard;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;

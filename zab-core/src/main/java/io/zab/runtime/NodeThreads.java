@@ -1,5 +1,16 @@
 package io.zab.runtime;
 
+import io.zab.runtime.apply.ApplyThread;
+import io.zab.runtime.apply.SnapshotWriter;
+import io.zab.runtime.backup.OnlineBackups;
+import io.zab.runtime.log.LogThread;
+import io.zab.runtime.request.CallbackStages;
+import io.zab.runtime.request.CallbackThread;
+import io.zab.runtime.request.Callbacks;
+import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.support.RuntimeMark;
+import io.zab.runtime.support.StopSignal;
+import io.zab.runtime.support.Threads;
 import io.zab.transport.Waiting;
 import java.util.ArrayList;
 import java.util.List;

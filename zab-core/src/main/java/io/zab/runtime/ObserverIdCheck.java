@@ -2,6 +2,7 @@ package io.zab.runtime;
 
 import io.zab.Reason;
 import io.zab.protocol.Peer;
+import io.zab.runtime.support.StopSignal;
 import io.zab.transport.Waiting;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -2,6 +2,12 @@ package io.zab.runtime;
 
 import io.zab.protocol.Outcome;
 import io.zab.protocol.ReadRequest;
+import io.zab.runtime.request.InflightProposals;
+import io.zab.runtime.request.OpenReads;
+import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.request.PendingRead;
+import io.zab.runtime.request.PendingTransfer;
+import io.zab.runtime.support.Input;
 import java.util.List;
 
 /**

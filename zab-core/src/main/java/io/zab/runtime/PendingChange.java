@@ -6,6 +6,9 @@ import io.zab.VoterChange;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Peer;
+import io.zab.runtime.mount.VoterCandidates;
+import io.zab.runtime.request.CallbackStages;
+import io.zab.runtime.support.Input;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 

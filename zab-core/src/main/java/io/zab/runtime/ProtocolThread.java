@@ -2,6 +2,10 @@ package io.zab.runtime;
 
 import io.zab.Reason;
 import io.zab.protocol.Peer;
+import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.support.Input;
+import io.zab.runtime.support.RoundRunner;
+import io.zab.runtime.support.StopSignal;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 

@@ -6,6 +6,16 @@ import io.zab.OverloadedException;
 import io.zab.ZabException;
 import io.zab.concurrent.Blocking;
 import io.zab.concurrent.ZabFuture;
+import io.zab.runtime.apply.LoadShedder;
+import io.zab.runtime.request.PendingOperation;
+import io.zab.runtime.request.PendingProposal;
+import io.zab.runtime.request.RequestExceptions;
+import io.zab.runtime.support.Input;
+import io.zab.runtime.support.Mailbox;
+import io.zab.runtime.support.Nanos;
+import io.zab.runtime.support.Permits;
+import io.zab.runtime.support.RuntimeMark;
+import io.zab.runtime.support.StopSignal;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 

@@ -2,6 +2,10 @@ package io.zab.runtime;
 
 import io.zab.Reason;
 import io.zab.protocol.Peer;
+import io.zab.runtime.support.Input;
+import io.zab.runtime.support.Mailbox;
+import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.support.StopSignal;
 import io.zab.transport.Endpoint;
 import java.util.ArrayList;
 import java.util.List;

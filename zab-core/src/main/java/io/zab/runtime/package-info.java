@@ -9,8 +9,8 @@
  * </pre>
  *
  * <p>Start with {@link io.zab.runtime.NodeStarter}, which assembles a node. Then read
- * {@link io.zab.runtime.ProtocolThread}, {@link io.zab.runtime.NodeEffects}, {@link io.zab.runtime.LogThread} and
- * {@link io.zab.runtime.ApplyThread}. {@link io.zab.runtime.StopSignal} stops a node. This package uses the protocol,
+ * {@link io.zab.runtime.ProtocolThread}, {@link io.zab.runtime.NodeEffects}, {@link io.zab.runtime.log.LogThread} and
+ * {@link io.zab.runtime.apply.ApplyThread}. {@link io.zab.runtime.support.StopSignal} stops a node. This package uses the protocol,
  * storage and transport packages, and makes no protocol decisions. Only the builder's {@code start()} and
  * {@link io.zab.Backups} use it.
  *

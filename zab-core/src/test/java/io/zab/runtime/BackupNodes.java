@@ -13,6 +13,7 @@ import io.zab.TypedStateMachine;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
+import io.zab.runtime.backup.BackupRestore;
 import io.zab.transport.InMemoryNetwork;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -15,6 +15,7 @@ import io.zab.Reason;
 import io.zab.Role;
 import io.zab.Transaction;
 import io.zab.ZabNode;
+import io.zab.runtime.support.RuntimeMark;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;

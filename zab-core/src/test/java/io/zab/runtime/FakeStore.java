@@ -22,24 +22,22 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
 /** A store that records its calls and fails on demand. Each snapshot contains its own zxid as text. */
-final class FakeStore implements Store {
-    final List<String> calls = new CopyOnWriteArrayList<>();
+public final class FakeStore implements Store {
+    public final List<String> calls = new CopyOnWriteArrayList<>();
 
     /** The size of {@link #calls} at each call of {@code prove}, which is kept apart because its timing varies. */
-    final BlockingQueue<Integer> proven = new LinkedBlockingQueue<>();
+    public final BlockingQueue<Integer> proven = new LinkedBlockingQueue<>();
 
-    @Nullable
-    String failAt;
+    public @Nullable String failAt;
 
     /** Makes a snapshot stream fail once, at {@code "first write"} or at {@code "close"}. */
-    @Nullable
-    String snapshotFailsAt;
+    public @Nullable String snapshotFailsAt;
 
-    long usableBytes = Long.MAX_VALUE;
-    boolean usableIsUnknown;
-    boolean deleted;
-    boolean lockLost;
-    List<String> lostFiles = List.of();
+    public long usableBytes = Long.MAX_VALUE;
+    public boolean usableIsUnknown;
+    public boolean deleted;
+    public boolean lockLost;
+    public List<String> lostFiles = List.of();
 
     private void call(String what) throws IOException {
         calls.add(what);

@@ -11,6 +11,8 @@ import io.zab.Role;
 import io.zab.Timeouts;
 import io.zab.Transaction;
 import io.zab.Zxid;
+import io.zab.runtime.status.HealthChecks;
+import io.zab.runtime.status.ReplicaTracker;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

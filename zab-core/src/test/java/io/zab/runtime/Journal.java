@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A thread-safe test state machine that keeps a list of lines. A transaction's result is its line number as text. */
-class Journal implements StateMachine {
+public class Journal implements StateMachine {
     /** An applied transaction's zxid and payload. */
     record Line(Zxid zxid, String text) {}
 
@@ -68,7 +68,7 @@ class Journal implements StateMachine {
         return snapshots;
     }
 
-    static byte[] bytes(String text) {
+    public static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.TreeMap;
 
 /** Creates a {@link NodeConfig} directly, for tests that supply their own disk. */
-final class NodeConfigs {
+public final class NodeConfigs {
     private NodeConfigs() {}
 
     /** Peer {@code id} of {@code size}, with the defaults. */
-    static NodeConfig of(int id, int size, InMemoryNetwork network, Disk disk, int payloadBytesMax, long reserve) {
+    public static NodeConfig of(
+            int id, int size, InMemoryNetwork network, Disk disk, int payloadBytesMax, long reserve) {
         TreeMap<PeerId, PeerAddress> addresses = new TreeMap<>();
         for (int peer = 1; peer <= size; peer++) {
             addresses.put(PeerId.of(peer), new PeerAddress(PeerId.of(peer), "memory-" + peer, 1));

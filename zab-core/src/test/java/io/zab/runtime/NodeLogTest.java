@@ -14,6 +14,7 @@ import io.zab.VoterChange;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
+import io.zab.runtime.support.NodeLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

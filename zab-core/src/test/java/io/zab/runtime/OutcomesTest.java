@@ -15,6 +15,7 @@ import io.zab.Timeouts;
 import io.zab.Transaction;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.runtime.support.RuntimeMark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every future completes and reports what is known about its request. */
 @Timeout(60)
-class OutcomesTest {
+public class OutcomesTest {
     /** Blocks in {@code apply} until released. */
     private static final class Held extends Journal {
         final CountDownLatch go = new CountDownLatch(1);
@@ -46,7 +47,7 @@ class OutcomesTest {
         }
     }
 
-    static Throwable failure(CompletableFuture<?> future) throws Exception {
+    public static Throwable failure(CompletableFuture<?> future) throws Exception {
         try {
             throw new AssertionError("it completed with " + future.get(20, TimeUnit.SECONDS));
         } catch (ExecutionException e) {

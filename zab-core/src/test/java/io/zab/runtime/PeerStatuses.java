@@ -7,10 +7,10 @@ import io.zab.protocol.PeerStatus;
 import java.util.List;
 
 /** Statuses for tests that run without a peer. */
-final class PeerStatuses {
+public final class PeerStatuses {
     private PeerStatuses() {}
 
-    static PeerStatus looking() {
+    public static PeerStatus looking() {
         Zxid none = Zxid.NONE;
         return new PeerStatus(
                 Role.LOOKING,

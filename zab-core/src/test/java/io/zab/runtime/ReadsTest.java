@@ -11,6 +11,7 @@ import io.zab.OverloadedException;
 import io.zab.Transaction;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.runtime.support.RuntimeMark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

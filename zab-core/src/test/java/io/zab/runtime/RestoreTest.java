@@ -17,6 +17,7 @@ import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.runtime.BackupNodes.Running;
 import io.zab.runtime.BackupNodes.State;
+import io.zab.runtime.backup.RestoreEpoch;
 import io.zab.storage.Inspection;
 import java.io.IOException;
 import java.nio.file.Files;

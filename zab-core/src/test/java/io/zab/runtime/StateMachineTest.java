@@ -17,6 +17,7 @@ import io.zab.Timeouts;
 import io.zab.Transaction;
 import io.zab.ZabException;
 import io.zab.ZabNode;
+import io.zab.runtime.support.RuntimeMark;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.time.Duration;

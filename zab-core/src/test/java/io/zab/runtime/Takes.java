@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.zab.runtime.support.RuntimeMark;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(Takes.Check.class)
-@interface Takes {
+public @interface Takes {
     RuntimeMark[] value();
 
     final class Check extends AppenderBase<ILoggingEvent> implements BeforeEachCallback, AfterEachCallback {

@@ -2,7 +2,7 @@ package io.zab.testkit.fuzz;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.runtime.SampleSections;
+import io.zab.runtime.mount.SampleSections;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskStore;
 import java.io.DataInputStream;

@@ -3,7 +3,7 @@ package io.zab.testkit.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.protocol.Mark;
-import io.zab.runtime.RuntimeMark;
+import io.zab.runtime.support.RuntimeMark;
 import io.zab.storage.StorageMark;
 import java.io.IOException;
 import java.nio.file.Files;

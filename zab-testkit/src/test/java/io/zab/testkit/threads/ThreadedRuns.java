@@ -4,7 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.zab.runtime.RuntimeMark;
+import io.zab.runtime.support.RuntimeMark;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

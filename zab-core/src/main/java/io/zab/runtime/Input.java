@@ -1,9 +1,0 @@
-package io.zab.runtime;
-
-import io.zab.protocol.Peer;
-
-/** An input for the protocol, queued in its mailbox. */
-interface Input {
-    /** Passes this input to the peer. Protocol thread. */
-    void deliverTo(Peer peer);
-}

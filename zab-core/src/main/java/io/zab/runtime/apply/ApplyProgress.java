@@ -1,0 +1,76 @@
+package io.zab.runtime.apply;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** What the apply thread is doing and how much it has left, for other threads to read. */
+public final class ApplyProgress {
+    /** A new transaction's duration has this share in the mean. */
+    private static final int SMOOTHING = 32;
+
+    // Each field has one writing thread, so ordered writes are enough.
+    private final AtomicLong steps = new AtomicLong();
+    private final AtomicLong queuedRecords = new AtomicLong();
+    private final AtomicLong finishedRecords = new AtomicLong();
+    private final AtomicLong meanNanos = new AtomicLong();
+    private volatile @Nullable Thread busy;
+
+    // Apply thread.
+    private long recordsOfEarlierBatches;
+
+    /** Protocol thread. */
+    void onQueued(int records) {
+        queuedRecords.lazySet(queuedRecords.get() + records);
+    }
+
+    // ---- Apply thread
+
+    /** Starts a piece of work that is expected to be short. */
+    void onBusy() {
+        steps.lazySet(steps.get() + 1);
+        if (busy == null) {
+            busy = Thread.currentThread();
+        }
+    }
+
+    /** Starts waiting for work, or restoring a snapshot, which may take any time. */
+    void onIdle() {
+        busy = null;
+    }
+
+    void onTransaction(long nanos) {
+        steps.lazySet(steps.get() + 1);
+        finishedRecords.lazySet(finishedRecords.get() + 1);
+        long mean = meanNanos.get();
+        meanNanos.lazySet(mean == 0 ? nanos : mean + (nanos - mean) / SMOOTHING);
+    }
+
+    /** Also counts the records of the batch that were not transactions. */
+    void onBatch(int records) {
+        recordsOfEarlierBatches += records;
+        finishedRecords.lazySet(recordsOfEarlierBatches);
+    }
+
+    // ---- Any thread
+
+    /** Returns a number that changes whenever the apply thread finishes a transaction or starts other work. */
+    long steps() {
+        return steps.get();
+    }
+
+    /** Returns the apply thread, or null while it is idle or restoring. */
+    @Nullable
+    Thread busyThread() {
+        return busy;
+    }
+
+    /** Returns the committed records of all nodes that wait for the apply thread. */
+    long backlog() {
+        return Math.max(0, queuedRecords.get() - finishedRecords.get());
+    }
+
+    /** Returns the mean duration of the recent transactions. */
+    long meanNanos() {
+        return meanNanos.get();
+    }
+}

@@ -1,0 +1,270 @@
+package io.zab.runtime.apply;
+
+import io.zab.PeerId;
+import io.zab.Reason;
+import io.zab.Transaction;
+import io.zab.Zxid;
+import io.zab.message.Batch;
+import io.zab.message.PeerEntry;
+import io.zab.message.SnapshotHeader;
+import io.zab.protocol.Applier;
+import io.zab.runtime.mount.StateMachineFailure;
+import io.zab.runtime.status.StatusBoard;
+import io.zab.runtime.support.FatalErrorHandler;
+import io.zab.runtime.support.Mailbox;
+import io.zab.runtime.support.RoundRunner;
+import io.zab.runtime.support.RuntimeMark;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the state machine. It applies committed batches in order, completes this node's own proposals, runs reads
+ * between batches, and reports its progress to the protocol.
+ *
+ * <p>A slow application does not delay heartbeats, and the protocol limits how much work is queued here.
+ */
+public final class ApplyThread implements Runnable {
+    /** The longest interval between progress reports while there is a backlog. */
+    private static final long REPORT_NANOS = 1_000_000;
+
+    /** How long to wait for a newer snapshot if the one to restore cannot be opened. */
+    private static final long LATER_SNAPSHOT_NANOS = 10_000_000_000L;
+
+    private static final byte[] NO_RESULT = {};
+
+    /** Receives the records that decide when a mount becomes active. */
+    public interface Announcements {
+        default void onAnnouncement(PeerId peer, ByteBuffer payload) {}
+
+        default void onRegistration(PeerId peer) {}
+
+        default void onRestore() {}
+    }
+
+    /** Thrown between two transactions to leave a long batch when the node closes. */
+    private static final class Stopped extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Stopped() {
+            super("the node is closing", null, false, false);
+        }
+    }
+
+    private final Applier applier;
+    private final StateMachineRunner runner;
+    private final Completions completions;
+    private final ReadRunner reads;
+    private final SnapshotWriter snapshots;
+    private final StatusBoard board;
+    private final Mailbox<List<ApplyWork>> work = new Mailbox<>();
+    private final RoundRunner protocol;
+    private final FatalErrorHandler fatalErrors;
+    private final Announcements announcements;
+    private final ApplyProgress progress = new ApplyProgress();
+    private final Applier.Sink sink;
+    private volatile boolean closed;
+
+    private long reportedNanos;
+    private boolean unreported;
+    /** Set if a snapshot could not be opened: either a newer one replaced it and will follow, or the store failed. */
+    private @Nullable SnapshotUnopened openFailure;
+
+    private long openFailureDeadlineNanos;
+
+    public ApplyThread(
+            Applier applier,
+            StateMachineRunner runner,
+            Completions completions,
+            ReadRunner reads,
+            SnapshotWriter snapshots,
+            StatusBoard board,
+            RoundRunner protocol,
+            FatalErrorHandler fatalErrors,
+            Announcements announcements) {
+        this.announcements = announcements;
+        this.applier = applier;
+        this.runner = runner;
+        this.completions = completions;
+        this.reads = reads;
+        this.snapshots = snapshots;
+        this.board = board;
+        this.protocol = protocol;
+        this.fatalErrors = fatalErrors;
+        this.sink = new OwnSink();
+    }
+
+    public ApplyProgress progress() {
+        return progress;
+    }
+
+    /** Queues the work of one protocol round. The caller must not modify the list afterwards. Protocol thread. */
+    public void enqueue(List<ApplyWork> round) {
+        for (ApplyWork each : round) {
+            if (each instanceof ApplyWork.Apply apply) {
+                progress.onQueued(apply.batch().count());
+            }
+        }
+        work.put(round);
+    }
+
+    /** Stops after the current transaction. The next start applies the remaining committed ones. Any thread. */
+    public void close() {
+        closed = true;
+        work.close();
+    }
+
+    @Override
+    public void run() {
+        try {
+            while (!work.ended()) {
+                SnapshotUnopened overdue = expiredOpenFailure();
+                for (List<ApplyWork> round : next()) {
+                    for (ApplyWork next : round) {
+                        execute(next);
+                    }
+                }
+                report();
+                if (overdue != null && overdue == openFailure && !work.ended()) {
+                    throw overdue;
+                }
+            }
+        } catch (Stopped e) {
+            RuntimeMark.CLOSED_WITHIN_A_BATCH.hit();
+        } catch (StateMachineFailure e) {
+            RuntimeMark.STATE_MACHINE_FAILED.hit();
+            fatalErrors.stop(Reason.STATE_MACHINE_FAILED, String.valueOf(e.getMessage()), cause(e));
+        } catch (StoreFailure e) {
+            fatalErrors.stop(Reason.STORAGE_FAILED, String.valueOf(e.getMessage()), cause(e));
+        } catch (Throwable t) {
+            fatalErrors.stop(Reason.INVARIANT_BROKEN, "the apply thread failed: " + t, t);
+        } finally {
+            // Complete the requests that were applied, even if a later one failed.
+            completions.flush();
+            reads.flush();
+        }
+    }
+
+    private List<List<ApplyWork>> next() {
+        progress.onIdle();
+        return openFailure == null ? work.take() : work.take(openFailureDeadlineNanos);
+    }
+
+    /** Returns the open failure once its wait has expired. Reads do not extend the wait, but queued work runs first. */
+    private @Nullable SnapshotUnopened expiredOpenFailure() {
+        return openFailure != null && System.nanoTime() - openFailureDeadlineNanos >= 0 ? openFailure : null;
+    }
+
+    private static Throwable cause(Throwable e) {
+        return e.getCause() == null ? e : e.getCause();
+    }
+
+    private void execute(ApplyWork next) {
+        progress.onBusy();
+        if (next instanceof ApplyWork.Apply apply) {
+            apply(apply.batch());
+        } else if (next instanceof ApplyWork.Restore restore) {
+            restore(restore.header());
+        } else if (next instanceof ApplyWork.Read read) {
+            reads.add(read);
+            runReads();
+        } else if (next instanceof ApplyWork.ForgetReads) {
+            reads.forgetExpired();
+        }
+    }
+
+    /** Runs the reads that are due, unless a restore is still outstanding. */
+    private void runReads() {
+        if (!closed && openFailure == null) {
+            reads.runThrough(applier.applied());
+        }
+    }
+
+    private void apply(Batch batch) {
+        if (openFailure != null) {
+            throw openFailure;
+        }
+        // Deliver finished reads first, because the batch may be slow or hang.
+        reads.flush();
+        applier.apply(batch, sink);
+        progress.onBatch(batch.count());
+        board.publishApplied(applier.applied());
+        unreported = true;
+        runReads();
+        if (System.nanoTime() - reportedNanos >= REPORT_NANOS) {
+            report();
+        }
+        snapshots.onApplied(batch, applier);
+    }
+
+    private void restore(SnapshotHeader header) {
+        report();
+        progress.onIdle();
+        try {
+            runner.restore(header.zxid());
+            openFailure = null;
+        } catch (SnapshotUnopened e) {
+            // While this restore was queued, a newer leader's snapshot may have replaced the file, so wait for that
+            // one. A restore that fails midway is fatal instead, because reads would see a partial state.
+            openFailure = e;
+            RuntimeMark.SNAPSHOT_UNOPENED.hit();
+            openFailureDeadlineNanos = System.nanoTime() + LATER_SNAPSHOT_NANOS;
+            return;
+        }
+        progress.onBusy();
+        applier.restored(header);
+        announcements.onRestore();
+        board.publishApplied(header.zxid());
+        snapshots.onRestored();
+        PeerEntry own = applier.own();
+        completions.releaseApplied(own);
+        protocol.deliver(peer -> peer.restored(header.zxid(), own));
+        runReads();
+    }
+
+    private void report() {
+        reportedNanos = System.nanoTime();
+        PeerEntry own = applier.own();
+        completions.releaseApplied(own);
+        completions.flush();
+        reads.flush();
+        if (unreported) {
+            unreported = false;
+            Zxid applied = applier.applied();
+            protocol.deliverProgress(peer -> peer.applied(applied, own));
+        }
+    }
+
+    private final class OwnSink implements Applier.Sink {
+        private long startedNanos;
+        private @Nullable Object mountResult;
+
+        @Override
+        public byte[] transaction(int mount, Transaction transaction) {
+            if (closed) {
+                throw new Stopped();
+            }
+            startedNanos = System.nanoTime();
+            completions.flushOverdue(startedNanos);
+            Object result = runner.apply(mount, transaction);
+            progress.onTransaction(System.nanoTime() - startedNanos);
+            mountResult = result;
+            return mount == 0 && result instanceof byte[] bytes ? bytes : NO_RESULT;
+        }
+
+        @Override
+        public void announced(PeerId peer, ByteBuffer payload) {
+            announcements.onAnnouncement(peer, payload);
+        }
+
+        @Override
+        public void registered(PeerId peer) {
+            announcements.onRegistration(peer);
+        }
+
+        @Override
+        public void completed(long sequence, Zxid zxid, byte[] result) {
+            completions.completed(sequence, zxid, result, mountResult, startedNanos);
+        }
+    }
+}

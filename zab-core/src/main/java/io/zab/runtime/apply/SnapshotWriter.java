@@ -1,0 +1,231 @@
+package io.zab.runtime.apply;
+
+import io.zab.Snapshot;
+import io.zab.Zxid;
+import io.zab.message.Batch;
+import io.zab.message.RecordKind;
+import io.zab.message.SnapshotHeader;
+import io.zab.protocol.Applier;
+import io.zab.runtime.log.DiskSpace;
+import io.zab.runtime.log.StoreUsers;
+import io.zab.runtime.support.Input;
+import io.zab.runtime.support.Mailbox;
+import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.support.NodeMetrics;
+import io.zab.runtime.support.RuntimeMark;
+import io.zab.runtime.support.Threads;
+import io.zab.storage.Store;
+import io.zab.storage.ViewOutput;
+import io.zab.transport.Waiting;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes a snapshot after a configured number of transactions or log bytes. The apply thread captures the view between
+ * batches, a temporary thread writes it, and the peer decides when to publish it. A failed snapshot is retried later;
+ * meanwhile the log grows.
+ */
+public final class SnapshotWriter {
+    /** The delay after the first failure. It doubles with each further failure. */
+    private static final long RETRY_SECONDS = 10;
+
+    private static final int DOUBLINGS_MAX = 6;
+
+    /** Warn if a snapshot has been in progress for this long when the next one is due. */
+    private static final long LONG_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /**
+     * The most transactions that an epoch or registration record counts as. Each leaves an entry or file that only a
+     * snapshot removes, and an idle cluster may write nothing else for years.
+     */
+    private static final long CHANGE_WEIGHT = 1000;
+
+    private final StateMachineRunner runner;
+    private final Store store;
+    private final StoreUsers users;
+    private final Mailbox<Input> protocol;
+    private final DiskSpace space;
+    private final NodeLog log;
+    private final long everyTransactions;
+    private final long everyBytes;
+
+    private volatile boolean closed;
+    private volatile @Nullable Thread writing;
+    private volatile boolean failed;
+    private final AtomicInteger failures = new AtomicInteger();
+    private volatile long failedNanos;
+
+    // Apply thread.
+    private long transactions;
+    private long bytes;
+    private long notBeforeNanos = System.nanoTime();
+    private long takenNanos;
+
+    public SnapshotWriter(
+            StateMachineRunner runner,
+            Store store,
+            StoreUsers users,
+            Mailbox<Input> protocol,
+            DiskSpace space,
+            NodeLog log,
+            long everyTransactions,
+            long everyBytes) {
+        this.runner = runner;
+        this.store = store;
+        this.users = users;
+        this.protocol = protocol;
+        this.space = space;
+        this.log = log;
+        this.everyTransactions = everyTransactions;
+        this.everyBytes = everyBytes;
+    }
+
+    /** Counts an applied batch and starts a snapshot if one is due. State machine failures propagate. Apply thread. */
+    void onApplied(Batch batch, Applier applier) {
+        transactions += weight(batch);
+        bytes += batch.lengthBytes();
+        if (failed) {
+            failed = false;
+            notBeforeNanos = failedNanos + TimeUnit.SECONDS.toNanos(retrySeconds());
+            // Restore the count, so that the snapshot is due as soon as the retry delay ends.
+            transactions = Math.max(transactions, everyTransactions);
+        }
+        if ((transactions >= everyTransactions || bytes >= everyBytes) && checkCanStart()) {
+            SnapshotHeader header = applier.snapshotHeader();
+            if (header != null) {
+                take(header);
+            }
+        }
+    }
+
+    private long weight(Batch batch) {
+        boolean change = batch.kind() == RecordKind.EPOCH || batch.kind() == RecordKind.BIRTH;
+        return change ? Math.max(batch.count(), Math.min(CHANGE_WEIGHT, everyTransactions / 100)) : batch.count();
+    }
+
+    private long retrySeconds() {
+        return RETRY_SECONDS << Math.min(Math.max(0, failures.get() - 1), DOUBLINGS_MAX);
+    }
+
+    /** Resets the counters after a snapshot was restored. Apply thread. */
+    void onRestored() {
+        transactions = 0;
+        bytes = 0;
+    }
+
+    private boolean checkCanStart() {
+        long now = System.nanoTime();
+        Thread thread = writing;
+        if (thread != null) {
+            RuntimeMark.SNAPSHOT_STILL_WRITTEN.hit();
+        }
+        if (thread != null && now - takenNanos >= LONG_NANOS) {
+            takenNanos = now;
+            log.warn(
+                    "a snapshot is due but the previous one is still being written; the log grows until it finishes; "
+                            + Waiting.at(thread),
+                    null);
+        }
+        return thread == null && !closed && now - notBeforeNanos >= 0;
+    }
+
+    private void take(SnapshotHeader header) {
+        Snapshot view = runner.snapshot(header.zxid());
+        int format = runner.snapshotFormat();
+        transactions = 0;
+        bytes = 0;
+        takenNanos = System.nanoTime();
+        Thread thread = Threads.daemon(log.threadName("snapshot"), () -> write(header, format, view));
+        writing = thread;
+        try {
+            thread.start();
+        } catch (OutOfMemoryError e) {
+            // No thread could be created. Treat it like any other failed snapshot.
+            writing = null;
+            log.metrics().beginSnapshot(header.zxid()).end(e);
+            onFailure(header.zxid(), e);
+        }
+    }
+
+    private void write(SnapshotHeader header, int format, Snapshot view) {
+        long began = System.nanoTime();
+        NodeMetrics.Span span = log.metrics().beginSnapshot(header.zxid());
+        try {
+            if (!users.enter()) {
+                return;
+            }
+            try {
+                writeFile(header, format, view);
+            } catch (Throwable t) {
+                discard(header.zxid(), t);
+                throw t;
+            } finally {
+                users.leave();
+            }
+            log.debug("snapshot at {} written in {} ms", header.zxid(), (System.nanoTime() - began) / 1_000_000);
+            Zxid zxid = header.zxid();
+            failures.set(0);
+            protocol.put(peer -> peer.snapshotWritten(zxid));
+            span.end(null);
+        } catch (Throwable t) {
+            if (!closed) {
+                span.end(t);
+            }
+            onFailure(header.zxid(), t);
+        } finally {
+            writing = null;
+        }
+    }
+
+    private void onFailure(Zxid zxid, Throwable cause) {
+        failures.incrementAndGet();
+        failedNanos = System.nanoTime();
+        failed = true;
+        if (closed) {
+            RuntimeMark.SNAPSHOT_GIVEN_UP.hit();
+        } else {
+            RuntimeMark.SNAPSHOT_FAILED.hit();
+            log.warn(
+                    "the snapshot at " + zxid
+                            + " could not be written; the node keeps running and its log grows. The next attempt is in "
+                            + retrySeconds() + " s at the earliest",
+                    cause);
+        }
+    }
+
+    /** Deletes a partial snapshot, which may be large and may have failed because the disk is full. */
+    private void discard(Zxid zxid, Throwable because) {
+        try {
+            store.discardSnapshot(zxid);
+        } catch (IOException e) {
+            because.addSuppressed(e);
+        }
+    }
+
+    private void writeFile(SnapshotHeader header, int format, Snapshot view) throws IOException {
+        long logReserveBytes = space.logReserveBytes();
+        // Closing makes the file durable. An abandoned snapshot is closed too, but never reported.
+        try (OutputStream file = store.writeSnapshot(header, format)) {
+            ViewOutput.writeView(view, file, this::requireOpen, () -> space.require(logReserveBytes));
+        }
+    }
+
+    private void requireOpen() throws IOException {
+        if (closed) {
+            throw new IOException("the node is closing");
+        }
+    }
+
+    /** Abandons the snapshot in progress. Any thread. */
+    public void close() {
+        closed = true;
+    }
+
+    /** The writing thread, or null if no snapshot is in progress. */
+    public @Nullable Thread thread() {
+        return writing;
+    }
+}

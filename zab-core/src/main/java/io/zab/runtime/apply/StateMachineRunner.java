@@ -1,0 +1,151 @@
+package io.zab.runtime.apply;
+
+import io.zab.Snapshot;
+import io.zab.Transaction;
+import io.zab.Zxid;
+import io.zab.runtime.log.StoreUsers;
+import io.zab.runtime.mount.MountTable;
+import io.zab.runtime.mount.StateMachineFailure;
+import io.zab.runtime.support.NodeLog;
+import io.zab.storage.Store;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls the application's state machine and wraps its failures in explanatory exceptions. Confined to the apply thread.
+ */
+public final class StateMachineRunner {
+    private final MountTable machines;
+    private final Store store;
+    private final StoreUsers users;
+    private final NodeLog log;
+    private final Consumer<Zxid> firstOfEpoch;
+    private long epoch;
+
+    /**
+     * Creates a runner.
+     *
+     * @param firstOfEpoch receives the zxid of each epoch's first transaction after it is applied
+     */
+    public StateMachineRunner(
+            MountTable machines, Store store, StoreUsers users, NodeLog log, Consumer<Zxid> firstOfEpoch) {
+        this.machines = machines;
+        this.store = store;
+        this.users = users;
+        this.log = log;
+        this.firstOfEpoch = firstOfEpoch;
+    }
+
+    /** Returns the result: a byte array from the untyped state machine (mount 0), or any value from a typed one. */
+    @Nullable
+    Object apply(int mount, Transaction transaction) {
+        Object result;
+        try {
+            result = machines.apply(mount, transaction);
+        } catch (StateMachineFailure e) {
+            throw e;
+        } catch (Throwable t) {
+            throw new StateMachineFailure(applyFailureMessage(mount, transaction, "threw " + t), t);
+        }
+        if (mount == 0 && result == null) {
+            throw new StateMachineFailure(
+                    applyFailureMessage(mount, transaction, "returned null"),
+                    new NullPointerException("apply returned null"));
+        }
+        if (transaction.zxid().epoch() != epoch) {
+            epoch = transaction.zxid().epoch();
+            firstOfEpoch.accept(transaction.zxid());
+        }
+        return result;
+    }
+
+    private String applyFailureMessage(int mount, Transaction transaction, String how) {
+        return machines.describe(mount) + " " + how + " while applying transaction " + transaction.zxid() + " of peer "
+                + transaction.proposer() + " (" + transaction.payload().limit()
+                + " bytes). This node stops because its state may now differ from the others'; its data is intact."
+                + " Fix the state machine and restart; the transaction will be applied again";
+    }
+
+    /** Captures the state after {@code zxid}. */
+    public Snapshot snapshot(Zxid zxid) {
+        Snapshot view;
+        try {
+            view = machines.snapshot();
+        } catch (Throwable t) {
+            throw new StateMachineFailure(snapshotFailureMessage(zxid, "threw " + t), t);
+        }
+        if (view == null) {
+            throw new StateMachineFailure(
+                    snapshotFailureMessage(zxid, "returned null"), new NullPointerException("snapshot returned null"));
+        }
+        return view;
+    }
+
+    /** The format of the view that {@link #snapshot} returns now. */
+    public int snapshotFormat() {
+        return machines.snapshotFormat();
+    }
+
+    private static String snapshotFailureMessage(Zxid zxid, String how) {
+        return "the state machine " + how + " while taking a snapshot after " + zxid
+                + ", so its state is unknown. This node stops; its data is intact. Fix the state machine and restart";
+    }
+
+    /**
+     * Replaces the whole state with a stored snapshot.
+     *
+     * @throws SnapshotUnopened if it cannot be opened; the state is unchanged
+     * @throws StoreFailure if it cannot be read completely; the state is then unknown
+     */
+    public void restore(Zxid zxid) {
+        if (!users.enter()) {
+            // Skipping the restore would apply later transactions to the wrong state.
+            throw new StoreFailure(
+                    "the snapshot at " + zxid + " cannot be restored: the data directory is closed",
+                    new IllegalStateException("closed"));
+        }
+        ReadErrorTracker failure = new ReadErrorTracker();
+        try {
+            int format = opening(zxid, () -> store.snapshotFormat(zxid));
+            try (DataInputStream in =
+                    new DataInputStream(failure.wrap(opening(zxid, () -> store.openSnapshot(zxid))))) {
+                long unread =
+                        machines.restore(format, in, () -> new DataInputStream(failure.wrap(store.openSnapshot(zxid))));
+                if (unread > 0) {
+                    log.warn(
+                            "the state machine left " + unread + " bytes of the snapshot at " + zxid
+                                    + " unread, so its state may be incomplete. Check that restore reads everything"
+                                    + " that writeTo wrote. If it ignores these bytes on purpose, skip them to silence"
+                                    + " this warning",
+                            null);
+                }
+            }
+        } catch (StoreFailure | StateMachineFailure e) {
+            throw e;
+        } catch (Throwable t) {
+            failure.rethrow(zxid);
+            throw new StateMachineFailure(
+                    "the state machine could not restore the snapshot at " + zxid + ": " + t
+                            + ". This node stops; its data is intact. Fix the state machine and restart",
+                    t);
+        } finally {
+            users.leave();
+        }
+        failure.rethrow(zxid); // the state machine may have swallowed a read error
+    }
+
+    private interface SnapshotAccess<T> {
+        T get() throws IOException;
+    }
+
+    private static <T> T opening(Zxid zxid, SnapshotAccess<T> access) {
+        try {
+            return access.get();
+        } catch (IOException | RuntimeException e) {
+            throw new SnapshotUnopened(
+                    "the snapshot at " + zxid + " cannot be read: " + e + ". Check the disk and file system", e);
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.zab.runtime.backup;
+
+import io.zab.DeadlinePassedException;
+import io.zab.NodeClosedException;
+import io.zab.OverloadedException;
+import io.zab.Reason;
+import io.zab.Snapshot;
+import io.zab.ZabException;
+import io.zab.Zxid;
+import io.zab.concurrent.ZabFuture;
+import io.zab.message.SnapshotHeader;
+import io.zab.protocol.Applier;
+import io.zab.runtime.apply.StateMachineRunner;
+import io.zab.runtime.mount.StateMachineFailure;
+import io.zab.runtime.request.Callbacks;
+import io.zab.runtime.request.PendingRead;
+import io.zab.runtime.request.RequestExceptions;
+import io.zab.runtime.support.Nanos;
+import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.support.StopSignal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Starts a node's backups, bounds their number, and ends them when the node stops. Thread-safe. */
+public final class OnlineBackups {
+    /** Each backup has two threads and keeps a view of the state in memory. */
+    private static final int RUNNING_MAX = 4;
+
+    static final String NOT_WRITTEN = "No backup was written: ";
+
+    /** The state of all state machines at one zxid. */
+    public record View(SnapshotHeader header, int format, Snapshot state) {}
+
+    /** Admits the read that captures the view, like any other read. */
+    public interface Admission {
+        /** Returns the read's future. The message of a rejection starts with {@code prefix}. */
+        CompletableFuture<@Nullable View> admit(PendingRead<@Nullable View> read, String prefix);
+    }
+
+    private final Applier applier;
+    private final StateMachineRunner runner;
+    private final Callbacks callbacks;
+    private final StopSignal stop;
+    private final NodeLog log;
+    private final long reserveBytes;
+
+    // Guarded by this.
+    private final List<BackupJob> jobs = new ArrayList<>();
+    private boolean closed;
+
+    public OnlineBackups(
+            Applier applier,
+            StateMachineRunner runner,
+            Callbacks callbacks,
+            StopSignal stop,
+            NodeLog log,
+            long reserveBytes) {
+        this.applier = applier;
+        this.runner = runner;
+        this.callbacks = callbacks;
+        this.stop = stop;
+        this.log = log;
+        this.reserveBytes = reserveBytes;
+    }
+
+    public synchronized CompletableFuture<Zxid> start(Path file, Duration deadline, Admission admission) {
+        jobs.removeIf(job -> job.threads().stream().noneMatch(Thread::isAlive));
+        ZabException refusal = refusal(deadline);
+        if (refusal != null) {
+            log.metrics().beginBackup().end(refusal);
+            return ZabFuture.failed(refusal);
+        }
+        long until = Nanos.until(deadline);
+        BackupJob job = new BackupJob(
+                file,
+                deadline,
+                until,
+                reserveBytes,
+                () -> admission.admit(
+                        new PendingRead<@Nullable View>(
+                                null, reached -> capture(), deadline, until, callbacks.stages()),
+                        NOT_WRITTEN),
+                callbacks,
+                log);
+        jobs.add(job);
+        job.start();
+        return job.future();
+    }
+
+    private @Nullable ZabException refusal(Duration deadline) {
+        if (closed) {
+            return closedException();
+        }
+        if (deadline.isNegative() || deadline.isZero()) {
+            return new DeadlinePassedException(
+                    NOT_WRITTEN + "the deadline of " + Nanos.millis(deadline) + " ms had already passed");
+        }
+        return jobs.stream().filter(BackupJob::isWriting).count() < RUNNING_MAX
+                ? null
+                : new OverloadedException(
+                        NOT_WRITTEN + RUNNING_MAX + " backups are being written. Retry when they have ended");
+    }
+
+    /** Takes the view, or returns null if the bootstrap has not been applied yet. Apply thread, between two batches. */
+    private @Nullable View capture() {
+        SnapshotHeader header = applier.snapshotHeader();
+        if (header == null) {
+            return null;
+        }
+        try {
+            return new View(header, runner.snapshotFormat(), runner.snapshot(header.zxid()));
+        } catch (StateMachineFailure e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            stop.stop(Reason.STATE_MACHINE_FAILED, String.valueOf(e.getMessage()), cause);
+            throw new NodeClosedException(NOT_WRITTEN + e.getMessage());
+        }
+    }
+
+    private NodeClosedException closedException() {
+        return new NodeClosedException(NOT_WRITTEN + RequestExceptions.describeEnd(stop.describeFailure()));
+    }
+
+    /** Fails the running backups and rejects new ones. */
+    public void close() {
+        List<BackupJob> running;
+        synchronized (this) {
+            closed = true;
+            running = List.copyOf(jobs);
+        }
+        running.forEach(job -> job.fail(closedException()));
+    }
+
+    /** Returns the threads that may still be running. */
+    public synchronized List<Thread> threads() {
+        return jobs.stream().flatMap(job -> job.threads().stream()).toList();
+    }
+}

@@ -1,0 +1,149 @@
+package io.zab.runtime.backup;
+
+import io.zab.DataDirectoryException;
+import io.zab.Snapshot;
+import io.zab.StateMachine;
+import io.zab.Transaction;
+import io.zab.ZabException;
+import io.zab.Zxid;
+import io.zab.message.BootId;
+import io.zab.message.SnapshotHeader;
+import io.zab.protocol.Applier;
+import io.zab.runtime.apply.ReadErrorTracker;
+import io.zab.runtime.mount.MountSpec;
+import io.zab.runtime.mount.MountTable;
+import io.zab.runtime.mount.SnapshotSection;
+import io.zab.runtime.mount.StateMachineFailure;
+import io.zab.storage.BackupFile;
+import io.zab.storage.StoredHistory;
+import io.zab.storage.disk.FileDisk;
+import io.zab.storage.disk.NewFile;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Replays a stopped node's snapshot and whole log into empty state machines, and writes the result as a backup. */
+public final class Salvage {
+    private static final Logger LOG = LoggerFactory.getLogger("io.zab.Backups");
+    private static final byte[] NO_RESULT = {};
+
+    private final Path directory;
+    private final MountTable machines;
+
+    private Salvage(Path directory, MountTable machines) {
+        this.directory = directory;
+        this.machines = machines;
+    }
+
+    /** Implements {@link io.zab.Backups#salvage}. */
+    public static Zxid run(Path directory, @Nullable StateMachine application, List<MountSpec> mounts, Path file) {
+        if (!Files.isDirectory(directory)) {
+            throw new DataDirectoryException(directory + " is not a directory");
+        }
+        try (FileDisk disk = FileDisk.readOnly(directory)) {
+            requireOutside(directory, file);
+            lock(disk);
+            try (NewFile target = NewFile.create(file);
+                    StoredHistory history = StoredHistory.open(disk)) {
+                return new Salvage(directory, new MountTable(application, mounts, active -> {})).write(history, target);
+            }
+        } catch (IOException e) {
+            throw new ZabException(
+                    "Cannot salvage " + directory + " into " + file + ": " + e
+                            + ". Check the disks, permissions and free space. The directory is unchanged",
+                    e);
+        }
+    }
+
+    private static void requireOutside(Path directory, Path file) throws IOException {
+        Path parent = file.toAbsolutePath().getParent();
+        if (parent != null && Files.isDirectory(parent) && parent.toRealPath().startsWith(directory.toRealPath())) {
+            throw new ZabException(
+                    file + " is inside " + directory + ", which a salvage never changes. Choose a file elsewhere");
+        }
+    }
+
+    private static void lock(FileDisk disk) throws IOException {
+        try {
+            disk.lock("a salvage");
+        } catch (DataDirectoryException e) {
+            throw new DataDirectoryException("Only a stopped node can be salvaged. " + e.getMessage(), e);
+        }
+    }
+
+    private Zxid write(StoredHistory history, NewFile target) throws IOException {
+        String rollback = history.rollback();
+        if (rollback != null) {
+            LOG.warn("{}: {}. Prefer another node's directory if one has survived", directory, rollback);
+        }
+        Applier applier = new Applier(history.peer(), new BootId(UUID.randomUUID()), history.snapshot());
+        history.readSnapshot(this::restore);
+        Applier.Sink sink = new Replay();
+        history.readLog(batch -> applier.apply(batch, sink));
+        SnapshotHeader header = applier.snapshotHeader();
+        if (header == null) {
+            throw new DataDirectoryException(directory + " has nothing to salvage, because its node never joined a"
+                    + " cluster. Use another node's directory, or a backup");
+        }
+        try {
+            Snapshot view = Objects.requireNonNull(machines.snapshot(), "snapshot returned null");
+            BackupFile.write(target, header, machines.snapshotFormat(), view, () -> {}, () -> {});
+        } catch (RuntimeException e) {
+            throw failed("write their snapshot", e);
+        }
+        target.publish();
+        return header.zxid();
+    }
+
+    private void restore(int format, StoredHistory.Source state) throws IOException {
+        ReadErrorTracker reads = new ReadErrorTracker();
+        SnapshotSection.Source source = () -> new DataInputStream(reads.wrap(state.open()));
+        long unread;
+        try (DataInputStream in = source.open()) {
+            unread = machines.restore(format, in, source);
+        } catch (IOException | RuntimeException e) {
+            reads.rethrow();
+            throw failed("restore the snapshot", e);
+        }
+        reads.rethrow(); // the state machine may have swallowed a read error
+        if (unread > 0) {
+            LOG.warn(
+                    "{}: the state machine left {} bytes of the snapshot unread, so the backup may be incomplete",
+                    directory,
+                    unread);
+        }
+    }
+
+    private ZabException failed(String action, Exception thrown) {
+        // The message of a StateMachineFailure gives a remedy for a running node.
+        Throwable cause =
+                thrown instanceof StateMachineFailure && thrown.getCause() != null ? thrown.getCause() : thrown;
+        return new ZabException(
+                "Cannot salvage " + directory + ": the state machines could not " + action + ": " + cause
+                        + ". Pass new instances of the state machine and of all mounts that the node ran with. The"
+                        + " directory is unchanged",
+                cause);
+    }
+
+    private final class Replay implements Applier.Sink {
+        @Override
+        public byte[] transaction(int mount, Transaction transaction) {
+            try {
+                machines.apply(mount, transaction);
+                return NO_RESULT;
+            } catch (IOException | RuntimeException e) {
+                throw failed("apply transaction " + transaction.zxid(), e);
+            }
+        }
+
+        @Override
+        public void completed(long sequence, Zxid zxid, byte[] result) {}
+    }
+}

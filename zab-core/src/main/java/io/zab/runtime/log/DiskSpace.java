@@ -1,0 +1,134 @@
+package io.zab.runtime.log;
+
+import io.zab.Role;
+import io.zab.runtime.request.PendingTransfer;
+import io.zab.runtime.status.DiskMeasurement;
+import io.zab.runtime.status.StatusBoard;
+import io.zab.runtime.support.Input;
+import io.zab.runtime.support.Mailbox;
+import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.support.RuntimeMark;
+import io.zab.storage.Store;
+import java.io.IOException;
+
+/**
+ * Monitors free disk space, because a write to a full disk stops the node. Below the reserve, the node rejects its own
+ * proposals and asks once to transfer leadership, but still stores other nodes' proposals. It recovers at
+ * {@link #resumeBytes}.
+ *
+ * <p>The log thread measures, because the call may block. Any thread may read the result.
+ */
+public final class DiskSpace {
+    private final Store store;
+    private final long reserveBytes;
+    private final StatusBoard board;
+    private final Mailbox<Input> protocol;
+    private final NodeLog log;
+    private volatile DiskMeasurement latest = new DiskMeasurement(Long.MAX_VALUE, false);
+
+    /** Confined to the log thread. */
+    private boolean transferRequested;
+
+    public DiskSpace(Store store, long reserveBytes, StatusBoard board, Mailbox<Input> protocol, NodeLog log) {
+        this.store = store;
+        this.reserveBytes = reserveBytes;
+        this.board = board;
+        this.protocol = protocol;
+        this.log = log;
+    }
+
+    public DiskMeasurement latest() {
+        return latest;
+    }
+
+    public long reserveBytes() {
+        return reserveBytes;
+    }
+
+    /** The free space at which proposals are accepted again. It exceeds the reserve to prevent flapping. */
+    public long resumeBytes() {
+        return reserveBytes + reserveBytes / 8;
+    }
+
+    /**
+     * Measures the free space. The log thread calls this every second, assuming the reserve outlasts a second of
+     * writes.
+     */
+    void measure() {
+        try {
+            if (store.exists()) { // DirectoryMonitor reports a deleted directory
+                update(store.usableBytes());
+            }
+        } catch (IOException e) {
+            // A failing disk is detected by writes, so this is only a warning.
+            log.warnRateLimited("disk-space", "cannot determine the free disk space: " + e);
+        }
+    }
+
+    /**
+     * The free space that a new snapshot must leave for the log. Any thread.
+     *
+     * <p>A snapshot that does not fit is retried, but a log write that does not fit stops the node, and all nodes take
+     * snapshots at the same zxid. On a low disk a snapshot may free space by replacing old segments, so it may use half
+     * of what remains.
+     */
+    public long logReserveBytes() {
+        return Math.min(reserveBytes, usable()) / 2;
+    }
+
+    /** Throws if fewer than {@code bytes} are free. Any thread. */
+    public void require(long bytes) throws IOException {
+        long usable = usable();
+        if (usable < bytes) {
+            throw new IOException(
+                    "only " + usable + " bytes of disk space are free, and they are reserved for the log");
+        }
+    }
+
+    /** Treats unknown free space as unlimited, because some file systems do not report it. */
+    private long usable() {
+        try {
+            return store.usableBytes();
+        } catch (IOException e) {
+            return Long.MAX_VALUE;
+        }
+    }
+
+    void update(long usable) {
+        boolean was = latest.low();
+        boolean low = usable < (was ? resumeBytes() : reserveBytes);
+        latest = new DiskMeasurement(usable, low);
+        if (low) {
+            RuntimeMark.DISK_LOW.hit();
+            log.warnRateLimited(
+                    "disk-low",
+                    "disk space is low: " + usable + " bytes are free, below the reserve of "
+                            + reserveBytes + " bytes. This node rejects proposals until "
+                            + resumeBytes()
+                            + " bytes are free. Free some space: the node still stores other nodes' proposals and"
+                            + " stops if the disk fills up");
+            requestTransfer();
+        } else if (was) {
+            RuntimeMark.DISK_NO_LONGER_LOW.hit();
+            transferRequested = false;
+            log.info("disk space has recovered to " + usable + " bytes: this node accepts proposals again");
+        }
+    }
+
+    /** Requests a leadership transfer once per low period, because the other nodes may be just as full. */
+    private void requestTransfer() {
+        if (!transferRequested
+                && board.peer().role() == Role.LEADING
+                && board.peer().ready()) {
+            RuntimeMark.TRANSFER_FOR_LOW_DISK.hit();
+            transferRequested = true;
+            PendingTransfer transfer = new PendingTransfer(null, () -> {}, null);
+            var unused = transfer.future().whenComplete((done, cause) -> {
+                if (cause != null) {
+                    log.info("this node keeps leading although its disk is low: " + cause.getMessage());
+                }
+            });
+            protocol.put(transfer);
+        }
+    }
+}

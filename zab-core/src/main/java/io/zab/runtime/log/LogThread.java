@@ -1,0 +1,158 @@
+package io.zab.runtime.log;
+
+import io.zab.Reason;
+import io.zab.message.ReadResult;
+import io.zab.message.StoreOp;
+import io.zab.runtime.support.FatalErrorHandler;
+import io.zab.runtime.support.Mailbox;
+import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.support.NodeMetrics;
+import io.zab.runtime.support.RoundRunner;
+import io.zab.runtime.support.RuntimeMark;
+import io.zab.storage.Store;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes the log with group commit: it performs all queued operations in order, fsyncs once, and reports them durable.
+ *
+ * <p>Any failure stops the node. A failed fsync is never retried, because the unwritten pages may already be marked
+ * clean; the next start rewrites the records that may not have been fsynced. This thread is never interrupted, because
+ * that would close the file being written.
+ */
+public final class LogThread implements Runnable {
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+
+    private final Store store;
+    private final Mailbox<List<LogWork>> work = new Mailbox<>();
+    private final RoundRunner protocol;
+    private final FatalErrorHandler fatalErrors;
+    private final NodeLog log;
+    private final StoreUsers users;
+    private final DiskSpace space;
+    private final DirectoryMonitor directory;
+    private List<List<LogWork>> inProgress = List.of();
+    private long nextPeriodicNanos = System.nanoTime();
+    private boolean rollbackMarkerWritten;
+    private volatile @Nullable Throwable failure;
+
+    public LogThread(
+            Store store,
+            StoreUsers users,
+            DiskSpace space,
+            RoundRunner protocol,
+            FatalErrorHandler fatalErrors,
+            NodeLog log) {
+        this.store = store;
+        this.space = space;
+        this.directory = new DirectoryMonitor(store, log);
+        this.users = users;
+        this.protocol = protocol;
+        this.fatalErrors = fatalErrors;
+        this.log = log;
+    }
+
+    /** Queues the work of one protocol round. The caller must not modify the list afterwards. Protocol thread. */
+    public void enqueue(List<LogWork> round) {
+        if (!work.put(round)) {
+            logIfMarkerUnwritten(List.of(round));
+        }
+    }
+
+    /** Makes the thread finish its queued work, close the store and end. Any thread. */
+    public void close() {
+        work.close();
+    }
+
+    @Override
+    public void run() {
+        try {
+            while (!work.ended()) {
+                if (System.nanoTime() - nextPeriodicNanos >= 0) {
+                    runPeriodicTasks();
+                }
+                inProgress = work.take(nextPeriodicNanos);
+                execute(inProgress);
+            }
+        } catch (Throwable t) {
+            failure = t;
+            work.close();
+            RuntimeMark.LOG_FAILED.hit();
+            fatalErrors.stop(
+                    Reason.STORAGE_FAILED,
+                    "the data directory failed: " + t
+                            + ". Nothing more is written to it. Check the disk and file system, then restart. If"
+                            + " files are corrupt, the restart quarantines them and this node fetches the state from"
+                            + " the others",
+                    t);
+            if (!rollbackMarkerWritten) {
+                logIfMarkerUnwritten(inProgress);
+                logIfMarkerUnwritten(work.poll());
+            }
+        } finally {
+            closeStore();
+        }
+    }
+
+    private void runPeriodicTasks() throws IOException {
+        directory.check();
+        store.prove(); // Lets recovery distinguish lost durable records from a torn write.
+        space.measure();
+        nextPeriodicNanos = System.nanoTime() + SECOND;
+    }
+
+    /**
+     * Logs an error if the unperformed work includes the rollback marker (rule B9), because the next start would then
+     * trust the directory. {@link FatalErrorHandler} cannot report this: the node has already stopped for the rollback.
+     */
+    private void logIfMarkerUnwritten(List<List<LogWork>> rounds) {
+        for (List<LogWork> round : rounds) {
+            for (LogWork next : round) {
+                if (next instanceof LogWork.Perform perform && perform.op() instanceof StoreOp.Condemn condemn) {
+                    log.fatal(
+                            "the data directory was rolled back, but the rollback marker could not be"
+                                    + " written, so the next start would trust it. Delete the directory or move it"
+                                    + " away before restarting. Evidence of the rollback: "
+                                    + condemn.why(),
+                            failure);
+                }
+            }
+        }
+    }
+
+    private void execute(List<List<LogWork>> rounds) throws Exception {
+        long performed = 0;
+        for (List<LogWork> round : rounds) {
+            for (LogWork next : round) {
+                if (next instanceof LogWork.Perform perform) {
+                    store.perform(perform.op());
+                    rollbackMarkerWritten |= perform.op() instanceof StoreOp.Condemn;
+                    performed = perform.number();
+                } else if (next instanceof LogWork.Read read) {
+                    // Answer before the sync: the data that is read need not be durable on this node.
+                    ReadResult result = store.read(read.op());
+                    protocol.deliver(peer -> peer.read(read.id(), result));
+                }
+            }
+        }
+        if (performed > 0) {
+            NodeMetrics.Span fsync = log.metrics().beginFsync();
+            store.sync();
+            fsync.end(null);
+            long durable = performed;
+            protocol.deliverHere(peer -> peer.stored(durable));
+        }
+    }
+
+    private void closeStore() {
+        users.closeAndAwait();
+        try {
+            store.close();
+        } catch (Exception e) {
+            // Everything reported durable is on disk, and recovery does not need a clean close.
+            log.warn("the data directory could not be closed cleanly; no durable data is lost", e);
+        }
+    }
+}

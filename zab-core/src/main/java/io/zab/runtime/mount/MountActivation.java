@@ -1,0 +1,136 @@
+package io.zab.runtime.mount;
+
+import io.zab.PeerId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Decides when a mount version may become active: when every voter has announced that it runs it.
+ *
+ * <p>An announcement is the payload of a no-op record, which versions without mounts ignore. Announcements are not
+ * replicated state, so a node repeats its own until its version is active. A peer's registration record erases its
+ * announcements, because its new process may run other code. Observers do not hold up an activation.
+ *
+ * <p>This class has no clock, thread or I/O. Confined to the protocol thread.
+ */
+public final class MountActivation {
+    public static final long REPEAT_NANOS = 1_000_000_000;
+
+    /** A record that this node should propose: an announcement, or else an activation. */
+    public record Proposal(MountVersion mount, boolean announcement) {}
+
+    private static final class Progress {
+        final MountVersion own;
+        final Map<PeerId, Integer> announced = new HashMap<>();
+        int active;
+        /** The highest version whose activation was proposed since the last announcement. */
+        int requested;
+
+        boolean announcedOnce;
+        long announcedAt;
+
+        Progress(MountVersion own) {
+            this.own = own;
+        }
+    }
+
+    private final Map<Integer, Progress> mounts = new TreeMap<>();
+    private List<PeerId> voters;
+
+    public MountActivation(Collection<PeerId> voters, List<MountVersion> own) {
+        this.voters = List.copyOf(voters);
+        own.forEach(mount -> mounts.put(mount.id(), new Progress(mount)));
+    }
+
+    /** Sets the nodes whose announcements are needed, and returns whether they have changed. */
+    public boolean setVoters(Collection<PeerId> current) {
+        List<PeerId> next = List.copyOf(current);
+        if (next.equals(voters)) {
+            return false;
+        }
+        voters = next;
+        mounts.values().forEach(mount -> mount.announced.keySet().retainAll(next));
+        return true;
+    }
+
+    public void onAnnouncement(PeerId peer, MountVersion announced) {
+        Progress mount = mounts.get(announced.id());
+        if (mount != null && voters.contains(peer) && mount.own.name().equals(announced.name())) {
+            mount.announced.put(peer, announced.version());
+        }
+    }
+
+    public void onRegistration(PeerId peer) {
+        mounts.values().forEach(mount -> mount.announced.remove(peer));
+    }
+
+    /** Forgets all announcements, because the snapshot may cover registration records that would have erased them. */
+    public void onRestore() {
+        mounts.values().forEach(mount -> mount.announced.clear());
+    }
+
+    public void onActive(MountVersion active) {
+        Progress mount = mounts.get(active.id());
+        if (mount != null) {
+            mount.active = Math.max(mount.active, active.version());
+        }
+    }
+
+    /** Returns 0 if no version is active. */
+    public int activeVersion(int id) {
+        Progress mount = mounts.get(id);
+        return mount == null ? 0 : mount.active;
+    }
+
+    /** Returns the mounts whose version on this node is not active yet. */
+    public List<MountVersion> pending() {
+        return mounts.values().stream()
+                .filter(mount -> mount.active < mount.own.version())
+                .map(mount -> mount.own)
+                .toList();
+    }
+
+    /** Returns what to propose now. Call it only while the node is ready, so that no stale announcement counts. */
+    public List<Proposal> poll(long nowNanos) {
+        List<Proposal> proposals = new ArrayList<>();
+        for (Progress mount : mounts.values()) {
+            if (mount.active >= mount.own.version()) {
+                continue;
+            }
+            if (!mount.announcedOnce || nowNanos - mount.announcedAt >= REPEAT_NANOS) {
+                mount.announcedOnce = true;
+                mount.announcedAt = nowNanos;
+                mount.requested = 0;
+                proposals.add(new Proposal(mount.own, true));
+            }
+            int common = mount.own.version();
+            for (PeerId voter : voters) {
+                common = Math.min(common, mount.announced.getOrDefault(voter, 0));
+            }
+            if (common > Math.max(mount.active, mount.requested)) {
+                mount.requested = common;
+                proposals.add(new Proposal(new MountVersion(mount.own.id(), mount.own.name(), common), false));
+            }
+        }
+        return proposals;
+    }
+
+    /** Explains why a version is not active, for an error message. */
+    public String describeMissing(int id, int version) {
+        Progress mount = mounts.get(id);
+        if (mount == null) {
+            return "this node has no mount " + id;
+        }
+        List<PeerId> missing = voters.stream()
+                .filter(voter -> mount.announced.getOrDefault(voter, 0) < version)
+                .toList();
+        return "version " + version + " of " + mount.own.label() + " is not active yet: "
+                + (missing.isEmpty()
+                        ? "its activation has not been committed"
+                        : "peers " + missing + " have not announced it. Every voting node must run with it once");
+    }
+}

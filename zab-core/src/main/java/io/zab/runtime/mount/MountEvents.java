@@ -1,0 +1,59 @@
+package io.zab.runtime.mount;
+
+import io.zab.MountListener;
+import io.zab.PeerId;
+import io.zab.runtime.support.NodeLog;
+import io.zab.transport.LinkLoss;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** Calls the listeners of a node's mounts, on the thread where the event occurs. */
+public final class MountEvents {
+    private final List<MountSpec> mounts;
+    private final NodeLog log;
+    /** Peers whose last link was reset, and which have not refused a connection since. */
+    private final Set<PeerId> reset = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean started;
+
+    public MountEvents(List<MountSpec> mounts, NodeLog log) {
+        this.mounts = mounts;
+        this.log = log;
+    }
+
+    /** Events are dropped until every mount has its host. */
+    public void start() {
+        started = true;
+    }
+
+    public void publish(Consumer<? super MountListener> event) {
+        if (!started) {
+            return;
+        }
+        for (MountSpec mount : mounts) {
+            try {
+                event.accept(mount.listener());
+            } catch (RuntimeException | Error e) {
+                log.warn("the listener of " + mount.descriptor().label() + " threw an exception", e);
+            }
+        }
+    }
+
+    public void onLinkUp(PeerId peer) {
+        reset.remove(peer);
+    }
+
+    public void onLinkDown(PeerId peer, LinkLoss loss) {
+        if (loss == LinkLoss.RESET) {
+            reset.add(peer);
+        }
+    }
+
+    public void onConnectionRefused(PeerId peer) {
+        if (reset.remove(peer)) {
+            publish(listener -> listener.onPeerGone(peer));
+        }
+    }
+}

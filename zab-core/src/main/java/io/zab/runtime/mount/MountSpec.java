@@ -1,0 +1,40 @@
+package io.zab.runtime.mount;
+
+import io.zab.Codec;
+import io.zab.MountHost;
+import io.zab.MountListener;
+import io.zab.Transaction;
+import io.zab.TypedStateMachine;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a {@link io.zab.Mount} that the runtime needs.
+ *
+ * @param attach connects the mount to its node, before the node's threads start
+ */
+public record MountSpec(
+        int id,
+        String name,
+        int version,
+        Codec<?> codec,
+        TypedStateMachine<?, ?> machine,
+        MountListener listener,
+        Consumer<MountHost> attach) {
+    public MountVersion descriptor() {
+        return new MountVersion(id, name, version);
+    }
+
+    Object decode(Transaction transaction) throws IOException {
+        byte[] bytes = new byte[transaction.payload().remaining()];
+        transaction.payload().duplicate().get(bytes);
+        return codec.decode(bytes);
+    }
+
+    @SuppressWarnings("unchecked") // Mount ties the codec to the state machine's command type.
+    @Nullable
+    Object apply(Object command, Transaction transaction) {
+        return ((TypedStateMachine<Object, ?>) machine).apply(command, transaction);
+    }
+}

@@ -1,0 +1,182 @@
+package io.zab.runtime.mount;
+
+import io.zab.Snapshot;
+import io.zab.StateMachine;
+import io.zab.Transaction;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's state machines, and the replicated record of which mounts are active. It routes transactions and combines
+ * the machines' snapshots. Confined to the apply thread.
+ *
+ * <p>A snapshot of format 1 is the bytes of the application's {@link StateMachine}. Format 2 is a 32-bit count, then a
+ * {@link MountVersion} and a {@link SnapshotSection} for each state machine.
+ */
+public final class MountTable {
+    static final MountVersion APPLICATION = new MountVersion(0, "", 1);
+
+    private final @Nullable StateMachine application;
+    private final Map<Integer, MountSpec> mounts = new TreeMap<>();
+    private final Map<Integer, MountVersion> active = new TreeMap<>();
+    private final Consumer<MountVersion> onActive;
+
+    public MountTable(@Nullable StateMachine application, List<MountSpec> mounts, Consumer<MountVersion> onActive) {
+        this.application = application;
+        this.onActive = onActive;
+        mounts.forEach(mount -> this.mounts.put(mount.id(), mount));
+    }
+
+    /** Applies a transaction and returns its result. What a state machine throws is passed on. */
+    public @Nullable Object apply(int id, Transaction transaction) throws IOException {
+        if (id == 0) {
+            return application().apply(transaction);
+        }
+        if (id == MountVersion.ACTIVATION_MOUNT) {
+            activate(MountVersion.decode(transaction.payload()));
+            return null;
+        }
+        // A correct node proposes nothing for an inactive mount. Every node ignores such a record alike.
+        MountSpec mount = active.containsKey(id) ? mounts.get(id) : null;
+        return mount == null ? null : mount.apply(decode(mount, transaction), transaction);
+    }
+
+    private static Object decode(MountSpec mount, Transaction transaction) {
+        try {
+            return mount.decode(transaction);
+        } catch (IOException | RuntimeException e) {
+            throw new StateMachineFailure(
+                    "the codec of " + mount.descriptor().label() + " cannot decode transaction " + transaction.zxid()
+                            + ": " + e + ". This node stops; its data is intact. Start it with a codec that reads"
+                            + " every command ever proposed",
+                    e);
+        }
+    }
+
+    private StateMachine application() {
+        if (application == null) {
+            throw mismatch("the cluster has data for stateMachine(...), but this node was started without one");
+        }
+        return application;
+    }
+
+    private MountSpec activate(MountVersion wanted) {
+        MountSpec mount = mounts.get(wanted.id());
+        String uses = "the cluster uses version " + wanted.version() + " of " + wanted.label() + ", but this node ";
+        if (mount == null) {
+            throw mismatch(uses + "was started without it");
+        } else if (!mount.name().equals(wanted.name())) {
+            throw mismatch(uses + "has \"" + mount.name() + "\" under that id");
+        } else if (mount.version() < wanted.version()) {
+            throw mismatch(uses + "has only version " + mount.version());
+        }
+        MountVersion before = active.get(wanted.id());
+        if (before == null || before.version() < wanted.version()) {
+            active.put(wanted.id(), wanted);
+            onActive.accept(wanted);
+        }
+        return mount;
+    }
+
+    private static StateMachineFailure mismatch(String what) {
+        return new StateMachineFailure(
+                what + ". This node stops; its data is intact. Start it with the same state machines as the other"
+                        + " nodes",
+                new IllegalStateException(what));
+    }
+
+    /** Names a state machine for an error message. */
+    public String describe(int id) {
+        MountSpec mount = mounts.get(id);
+        return mount == null
+                ? "the state machine"
+                : "the state machine of " + mount.descriptor().label();
+    }
+
+    /** Format 1 is kept until the first activation, so that a downgrade stays possible. */
+    public int snapshotFormat() {
+        return active.isEmpty() && application != null ? 1 : 2;
+    }
+
+    /** Takes the views of all state machines at the same zxid. Returns null if the only state machine does. */
+    public @Nullable Snapshot snapshot() {
+        if (snapshotFormat() == 1) {
+            return application().snapshot();
+        }
+        Map<MountVersion, Snapshot> views = new LinkedHashMap<>();
+        if (application != null) {
+            views.put(APPLICATION, Objects.requireNonNull(application.snapshot(), "snapshot returned null"));
+        }
+        for (MountVersion version : active.values()) {
+            Snapshot view =
+                    Objects.requireNonNull(mounts.get(version.id())).machine().snapshot();
+            views.put(version, Objects.requireNonNull(view, "snapshot of " + version.label() + " returned null"));
+        }
+        return out -> {
+            out.writeInt(views.size());
+            for (Map.Entry<MountVersion, Snapshot> view : views.entrySet()) {
+                view.getKey().write(out);
+                SnapshotSection.Writer section = new SnapshotSection.Writer(out);
+                view.getValue().writeTo(section);
+                section.finish();
+            }
+        };
+    }
+
+    /**
+     * Restores all state machines.
+     *
+     * @return the number of bytes that the application's {@link StateMachine} left unread; a mount must leave none
+     */
+    public long restore(int format, DataInputStream in, SnapshotSection.Source again) throws IOException {
+        if (format == 1) {
+            return restoreApplication(in);
+        }
+        SnapshotSection.Lengths lengths = new SnapshotSection.Lengths(again);
+        long unread = 0;
+        int count = in.readInt();
+        for (int i = 0; i < count; i++) {
+            MountVersion version = MountVersion.read(in);
+            SnapshotSection.Reader section = new SnapshotSection.Reader(in, lengths, i);
+            if (version.id() == 0) {
+                unread = restoreApplication(section);
+            } else {
+                restoreMount(version, section);
+            }
+        }
+        return unread;
+    }
+
+    private long restoreApplication(InputStream state) throws IOException {
+        application().restore(new DataInputStream(state) {
+            @Override
+            public void close() {
+                // The rest is counted below.
+            }
+        });
+        return state.transferTo(OutputStream.nullOutputStream());
+    }
+
+    private void restoreMount(MountVersion version, SnapshotSection.Reader section) throws IOException {
+        MountSpec mount = activate(version);
+        long unread;
+        try {
+            mount.machine().restore(new DataInputStream(section));
+            unread = section.skipRest();
+        } catch (IOException | RuntimeException e) {
+            throw new IOException(version.label() + " threw " + e, e);
+        }
+        if (unread > 0) {
+            throw new IOException(version.label() + " left " + unread + " bytes of its snapshot unread");
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.zab.runtime.mount;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+
+/**
+ * One version of a mount. It is the payload of announcements and activations, and the head of a snapshot section.
+ *
+ * <pre>
+ *   short id    short length of the name    name in ASCII    int version
+ * </pre>
+ */
+public record MountVersion(int id, String name, int version) {
+    /** The mount id of activation records. */
+    public static final int ACTIVATION_MOUNT = 65_535;
+
+    void write(DataOutput out) throws IOException {
+        out.writeShort(id);
+        out.writeUTF(name);
+        out.writeInt(version);
+    }
+
+    static MountVersion read(DataInput in) throws IOException {
+        return new MountVersion(in.readUnsignedShort(), in.readUTF(), in.readInt());
+    }
+
+    public byte[] encode() {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try {
+            write(new DataOutputStream(bytes));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    public static MountVersion decode(ByteBuffer payload) throws IOException {
+        byte[] bytes = new byte[payload.remaining()];
+        payload.duplicate().get(bytes);
+        return read(new DataInputStream(new ByteArrayInputStream(bytes)));
+    }
+
+    String label() {
+        return "mount " + id + " (\"" + name + "\")";
+    }
+}

@@ -1,0 +1,152 @@
+package io.zab.runtime.mount;
+
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The framing of one state machine's bytes within a snapshot of format 2: chunks with a 32-bit length, ended by a
+ * length of 0. A state machine can neither read nor close beyond its own section.
+ */
+public final class SnapshotSection {
+    private SnapshotSection() {}
+
+    /** Writes one section. {@link #finish} ends it; {@code close} only flushes. */
+    static final class Writer extends DataOutputStream {
+        private final DataOutputStream snapshot;
+
+        Writer(DataOutputStream snapshot) {
+            super(new BufferedOutputStream(new Chunks(snapshot), 1 << 16));
+            this.snapshot = snapshot;
+        }
+
+        void finish() throws IOException {
+            flush();
+            snapshot.writeInt(0);
+        }
+    }
+
+    private static final class Chunks extends OutputStream {
+        private final DataOutputStream snapshot;
+
+        Chunks(DataOutputStream snapshot) {
+            this.snapshot = snapshot;
+        }
+
+        @Override
+        public void write(int b) throws IOException {
+            write(new byte[] {(byte) b}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            if (length > 0) {
+                snapshot.writeInt(length);
+                snapshot.write(bytes, offset, length);
+            }
+        }
+    }
+
+    /** Opens another stream on the snapshot that is being restored. */
+    public interface Source {
+        DataInputStream open() throws IOException;
+    }
+
+    /**
+     * The lengths of a snapshot's sections. The format does not store them, so they are measured in a second pass over
+     * the snapshot, and only if a state machine calls {@code available()}.
+     */
+    static final class Lengths {
+        private final Source source;
+        private @Nullable List<Long> measured;
+
+        Lengths(Source source) {
+            this.source = source;
+        }
+
+        long of(int section) throws IOException {
+            if (measured == null) {
+                List<Long> lengths = new ArrayList<>();
+                try (DataInputStream in = source.open()) {
+                    for (int left = in.readInt(); left > 0; left--) {
+                        MountVersion.read(in);
+                        lengths.add(new Reader(in, this, lengths.size()).skipRest());
+                    }
+                }
+                measured = lengths;
+            }
+            return measured.get(section);
+        }
+    }
+
+    /** Reads one section. {@link #available} is exact, and a read is short only at the end of the section. */
+    static final class Reader extends InputStream {
+        private final DataInputStream snapshot;
+        private final Lengths lengths;
+        private final int section;
+        private long position;
+        private int leftInChunk;
+        private boolean ended;
+
+        Reader(DataInputStream snapshot, Lengths lengths, int section) {
+            this.snapshot = snapshot;
+            this.lengths = lengths;
+            this.section = section;
+        }
+
+        @Override
+        public int available() throws IOException {
+            return hasMore() ? (int) Math.min(Integer.MAX_VALUE, lengths.of(section) - position) : 0;
+        }
+
+        private boolean hasMore() throws IOException {
+            if (leftInChunk == 0 && !ended) {
+                leftInChunk = snapshot.readInt();
+                ended = leftInChunk == 0;
+                if (leftInChunk < 0) {
+                    throw new IOException("a snapshot section has a chunk of length " + leftInChunk);
+                }
+            }
+            return leftInChunk > 0;
+        }
+
+        @Override
+        public int read() throws IOException {
+            if (!hasMore()) {
+                return -1;
+            }
+            leftInChunk--;
+            position++;
+            return snapshot.readUnsignedByte();
+        }
+
+        @Override
+        public int read(byte[] bytes, int offset, int length) throws IOException {
+            Objects.checkFromIndexSize(offset, length, bytes.length);
+            int done = 0;
+            while (done < length && hasMore()) {
+                int count = snapshot.read(bytes, offset + done, Math.min(length - done, leftInChunk));
+                if (count < 0) {
+                    throw new EOFException("the snapshot ends within a section");
+                }
+                leftInChunk -= count;
+                position += count;
+                done += count;
+            }
+            return done == 0 && length > 0 ? -1 : done;
+        }
+
+        /** Skips to the end of the section and returns the number of bytes skipped. */
+        long skipRest() throws IOException {
+            return transferTo(OutputStream.nullOutputStream());
+        }
+    }
+}

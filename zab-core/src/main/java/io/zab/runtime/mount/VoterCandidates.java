@@ -1,0 +1,94 @@
+package io.zab.runtime.mount;
+
+import io.zab.PeerId;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps a node from becoming a voter unless it can apply the log. A node that lacks a state machine stops when it
+ * reaches a record for it, and two such voters of three would take the quorum with them.
+ *
+ * <p>A listening observer announces its state machines each time it becomes ready, that is, once it has applied the
+ * leader's log. The leader adds it only if it has announced all of the leader's own, in at least the same version. That
+ * covers every version that the current voters have activated or may still activate.
+ *
+ * <p>This class has no clock, thread or I/O. Confined to the protocol thread.
+ */
+public final class VoterCandidates {
+    private final PeerId self;
+    private final List<MountVersion> own;
+    /** What each peer has announced, by mount id. Only the ids in {@link #own} are kept. */
+    private final Map<PeerId, Map<Integer, MountVersion>> announced = new HashMap<>();
+
+    private boolean announcing;
+    private long announcedAt;
+
+    public VoterCandidates(PeerId self, List<MountVersion> mounts, boolean hasStateMachine) {
+        this.self = self;
+        this.own = new ArrayList<>(mounts);
+        if (hasStateMachine) {
+            own.add(MountTable.APPLICATION);
+        }
+    }
+
+    public void onAnnouncement(PeerId peer, MountVersion machine) {
+        Map<Integer, MountVersion> machines = announced.computeIfAbsent(peer, any -> new HashMap<>());
+        if (own.stream().anyMatch(each -> each.id() == machine.id())) {
+            machines.put(machine.id(), machine);
+        }
+    }
+
+    /** Forgets a peer whose link is down or whose process is new, because its next process may run other code. */
+    public void forget(PeerId peer) {
+        announced.remove(peer);
+    }
+
+    /**
+     * Returns what this node should announce now. It repeats an announcement until it has applied it.
+     *
+     * @param candidate whether this node is a ready, listening observer
+     */
+    public List<MountVersion> poll(boolean candidate, long nowNanos) {
+        if (!candidate) {
+            announcing = false;
+            return List.of();
+        }
+        if (!announcing) {
+            // The leader may be a new one, or may have forgotten this node.
+            announcing = true;
+            forget(self);
+        } else if (nowNanos - announcedAt < MountActivation.REPEAT_NANOS) {
+            return List.of();
+        }
+        announcedAt = nowNanos;
+        return missingAt(self);
+    }
+
+    /** Returns why the peer cannot become a voter yet, with the remedy, or null if it can. */
+    public @Nullable String unreadyReason(PeerId peer) {
+        List<MountVersion> missing = missingAt(peer);
+        if (missing.isEmpty()) {
+            return null;
+        }
+        MountVersion first = missing.get(0);
+        String machine = first.id() == 0 ? "stateMachine(...)" : "version " + first.version() + " of " + first.label();
+        String remedy = "Start it with the same state machines as the leader";
+        return announced.containsKey(peer)
+                ? "peer " + peer + " runs without " + machine + ". " + remedy
+                : "peer " + peer + " has not applied the log yet. " + remedy
+                        + ", and repeat the request when it is ready";
+    }
+
+    private List<MountVersion> missingAt(PeerId peer) {
+        Map<Integer, MountVersion> theirs = announced.getOrDefault(peer, Map.of());
+        return own.stream()
+                .filter(mine -> {
+                    MountVersion other = theirs.get(mine.id());
+                    return other == null || !other.name().equals(mine.name()) || other.version() < mine.version();
+                })
+                .toList();
+    }
+}

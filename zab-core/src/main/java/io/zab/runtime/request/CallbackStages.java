@@ -1,0 +1,61 @@
+package io.zab.runtime.request;
+
+import io.zab.concurrent.StageExecutor;
+import io.zab.concurrent.ZabFuture;
+import io.zab.runtime.support.NodeLog;
+import io.zab.runtime.support.Threads;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The node's {@link Callbacks} as its futures see them. It keeps a callback from waiting for itself. Thread-safe. */
+public final class CallbackStages extends StageExecutor {
+    private final Callbacks callbacks;
+    private final NodeLog log;
+    /** Bounded by the node's permits. */
+    private final Queue<ZabFuture<?>> watched = new ConcurrentLinkedQueue<>();
+
+    private final AtomicInteger watchedCount = new AtomicInteger();
+
+    CallbackStages(Callbacks callbacks, NodeLog log) {
+        this.callbacks = callbacks;
+        this.log = log;
+    }
+
+    @Override
+    public void execute(Runnable completion) {
+        callbacks.post(completion);
+    }
+
+    @Override
+    protected boolean isOrdered() {
+        return true;
+    }
+
+    @Override
+    protected boolean isOccupiedByCaller() {
+        return callbacks.isCurrent() || isSpareThread();
+    }
+
+    @Override
+    protected String spareThreadName() {
+        return log.threadName("callback-spare");
+    }
+
+    /**
+     * Watches a future whose request was made by the callback that is still running. That callback may wait for it in
+     * a way that zab cannot see, such as {@code allOf} or a latch. One spare thread then completes such futures in order.
+     */
+    void watch(ZabFuture<?> future) {
+        watched.add(future);
+        if (watchedCount.getAndIncrement() == 0) {
+            Threads.daemon(spareThreadName(), this::awaitWatched).start();
+        }
+    }
+
+    private void awaitWatched() {
+        do {
+            completeOnStall(watched.remove());
+        } while (watchedCount.decrementAndGet() > 0);
+    }
+}

@@ -1,0 +1,167 @@
+package io.zab.runtime.request;
+
+import io.zab.MountHost.Lane;
+import io.zab.concurrent.ZabFuture;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A proposal or read that the application is waiting for.
+ *
+ * <p>Two events end it, in either order. Its <em>outcome</em> is decided once, by the apply thread or the protocol
+ * thread, and delivered on the callback executor. The node is <em>done</em> with it once no queue holds it. Its permit
+ * is released only after both, so neither slow callbacks nor expired requests can pile up without bound.
+ *
+ * @param <T> the future's result type
+ */
+public abstract class PendingOperation<T extends @Nullable Object> {
+    private static final int DECIDED = 1;
+    private static final int DELIVERED = 2;
+    private static final int DONE = 4;
+    private static final int REPORTED = 8;
+
+    private final ZabFuture<T> future;
+    private final int size;
+    private final Duration deadline;
+    private final long deadlineNanos;
+    private final AtomicInteger marks = new AtomicInteger();
+    private Lane lane = Lane.DEFAULT;
+    /** The progress of the callback executor if one of its callbacks made this request, else -1. */
+    private long callback = -1;
+
+    // Written by the apply thread before it sets DECIDED, so any thread that sees DECIDED may deliver them.
+    private @Nullable T result;
+    private @Nullable Throwable thrown;
+    // Written by the deciding thread before it posts to the callback executor.
+    private @Nullable Supplier<? extends Throwable> failure;
+
+    /**
+     * Creates an operation.
+     *
+     * @param size the number of bytes that its permit covers
+     * @param deadlineNanos the deadline as a {@link System#nanoTime} value
+     * @param stages null for a request of the node itself
+     */
+    PendingOperation(int size, Duration deadline, long deadlineNanos, @Nullable CallbackStages stages) {
+        this.future = new ZabFuture<>(stages);
+        if (stages != null && stages.isOccupiedByCaller()) {
+            this.callback = stages.progress();
+        }
+        this.size = size;
+        this.deadline = deadline;
+        this.deadlineNanos = deadlineNanos;
+    }
+
+    public ZabFuture<T> future() {
+        return future;
+    }
+
+    /** Returns whether the callback that made this request is the latest that the executor has started. */
+    boolean isFromLatestCallback(CallbackStages stages) {
+        return callback >= 0 && callback == stages.progress();
+    }
+
+    public int size() {
+        return size;
+    }
+
+    /** Whether this is a local read, which has a separate limit. */
+    public boolean isLocal() {
+        return false;
+    }
+
+    public Lane lane() {
+        return lane;
+    }
+
+    /** To be called before it is admitted. */
+    public void useLane(Lane chosen) {
+        lane = chosen;
+    }
+
+    public Duration deadline() {
+        return deadline;
+    }
+
+    public long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    public boolean isDecided() {
+        return (marks.get() & DECIDED) != 0;
+    }
+
+    /** Sets a successful outcome; returns false if one was already decided. Apply thread. */
+    public boolean decide(T success) {
+        result = success;
+        return mark(DECIDED);
+    }
+
+    /** Like {@link #decide}, for an exception thrown by the application. */
+    boolean decideThrown(Throwable byApplication) {
+        thrown = byApplication;
+        return mark(DECIDED);
+    }
+
+    /**
+     * Sets a failure; returns false if an outcome was already decided. Protocol thread. The exception is created on
+     * delivery, because creating many is slow.
+     */
+    public boolean fail(Supplier<? extends Throwable> failed) {
+        if (!mark(DECIDED)) {
+            return false;
+        }
+        failure = failed;
+        return true;
+    }
+
+    /** Records that no queue holds it any more; returns true if the permit must now be released. */
+    boolean markDone() {
+        return markAndCheckBoth(DONE, DELIVERED);
+    }
+
+    /** Records that the outcome is being delivered; returns true if the permit must now be released. */
+    boolean markDelivering() {
+        return markAndCheckBoth(DELIVERED, DONE);
+    }
+
+    /** Completes the future. The application's dependent stages run inside this call. */
+    @SuppressWarnings("NullAway") // A result may be null if T says so.
+    public void deliver() {
+        Throwable cause = failure != null ? reason(failure) : thrown;
+        beforeDelivery(cause);
+        if (cause != null) {
+            future.completeExceptionally(cause);
+        } else {
+            future.complete(result);
+        }
+    }
+
+    /** Called before the future completes. An outcome can be delivered twice, by different threads. */
+    void beforeDelivery(@Nullable Throwable cause) {}
+
+    /** Returns true only for the first caller. */
+    boolean markReported() {
+        return mark(REPORTED);
+    }
+
+    private static Throwable reason(Supplier<? extends Throwable> failure) {
+        try {
+            return failure.get();
+        } catch (Throwable t) {
+            // For example, out of memory. Fail this future with that error, so that later ones still complete.
+            return t;
+        }
+    }
+
+    private boolean mark(int bit) {
+        return (marks.getAndUpdate(old -> old | bit) & bit) == 0;
+    }
+
+    private boolean markAndCheckBoth(int bit, int other) {
+        int old = marks.getAndUpdate(bits -> bits | bit);
+        return (old & bit) == 0 && (old & other) != 0;
+    }
+}

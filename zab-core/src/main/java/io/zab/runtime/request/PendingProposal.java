@@ -1,0 +1,100 @@
+package io.zab.runtime.request;
+
+import io.zab.Applied;
+import io.zab.protocol.Peer;
+import io.zab.protocol.WriteRequest;
+import io.zab.runtime.support.Input;
+import io.zab.runtime.support.Nanos;
+import io.zab.runtime.support.NodeMetrics;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Combines the protocol's {@link WriteRequest} with the application's future. The node is done with it once its sequence is
+ * consumed, by its own record or by a no-op record.
+ */
+public final class PendingProposal extends PendingOperation<Applied> implements WriteRequest, Input {
+    private static final ByteBuffer FREED = ByteBuffer.allocate(0);
+
+    // Confined to the protocol thread.
+    private ByteBuffer payload;
+    public long sequence;
+
+    // Links in the list of proposals without a sequence; confined to the protocol thread.
+    @Nullable
+    PendingProposal before;
+
+    @Nullable
+    PendingProposal after;
+
+    // Set before it is admitted.
+    private int mount;
+    private int since;
+    private boolean announcement;
+    private @Nullable NodeMetrics events;
+
+    /** The result of a typed state machine. The apply thread sets it before it decides the outcome. */
+    public @Nullable Object mountResult;
+
+    /** Creates a proposal of the node itself. */
+    public PendingProposal(byte[] payload, Duration deadline, long deadlineNanos) {
+        this(payload, deadline, deadlineNanos, null);
+    }
+
+    public PendingProposal(byte[] payload, Duration deadline, long deadlineNanos, @Nullable CallbackStages stages) {
+        super(payload.length, deadline, deadlineNanos, stages);
+        this.payload = ByteBuffer.wrap(payload);
+    }
+
+    @Override
+    public ByteBuffer payload() {
+        return payload;
+    }
+
+    /** Addresses it to a mount. It is held back until that version of the mount is active; 0 means not at all. */
+    public void target(int mountId, int version) {
+        mount = mountId;
+        since = version;
+    }
+
+    /** Makes it report its outcome to the metrics listeners. */
+    public void reportTo(NodeMetrics target) {
+        events = target;
+    }
+
+    @Override
+    public void beforeDelivery(@Nullable Throwable cause) {
+        if (events != null && markReported()) {
+            events.onProposal(deadlineNanos() - Nanos.of(deadline()), cause);
+        }
+    }
+
+    public void markAnnouncement() {
+        announcement = true;
+    }
+
+    @Override
+    public int mount() {
+        return mount;
+    }
+
+    public int since() {
+        return since;
+    }
+
+    @Override
+    public boolean isAnnouncement() {
+        return announcement;
+    }
+
+    @Override
+    public void deliverTo(Peer peer) {
+        peer.submit(this);
+    }
+
+    /** Drops the payload once the protocol has settled the proposal. Protocol thread. */
+    void freePayload() {
+        payload = FREED;
+    }
+}

@@ -1,0 +1,161 @@
+package io.zab.runtime.request;
+
+import io.zab.DeadlinePassedException;
+import io.zab.NodeClosedException;
+import io.zab.OutcomeUnknownException;
+import io.zab.OverloadedException;
+import io.zab.PayloadTooLargeException;
+import io.zab.PeerId;
+import io.zab.ResultLostException;
+import io.zab.StorageLowException;
+import io.zab.ZabException;
+import io.zab.protocol.Outcome;
+import io.zab.protocol.PeerStatus;
+import io.zab.protocol.ReadRequest;
+import io.zab.runtime.status.StatusBoard;
+import io.zab.runtime.support.Nanos;
+import io.zab.runtime.support.Permits;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the exceptions that fail futures. Each says what happened, how far the request got, and what to do. */
+public final class RequestExceptions {
+    public static final String NOT_APPLIED = "Not applied: ";
+    public static final String NOT_READ = "Not read: ";
+
+    private final StatusBoard board;
+    private final Permits permits;
+    private final int payloadBytesMax;
+
+    public RequestExceptions(StatusBoard board, Permits permits, int payloadBytesMax) {
+        this.board = board;
+        this.permits = permits;
+        this.payloadBytesMax = payloadBytesMax;
+    }
+
+    public ZabException tooLarge(int bytes) {
+        return new PayloadTooLargeException(
+                "Not applied: the payload has " + bytes + " bytes, but the cluster's limit is " + payloadBytesMax
+                        + " bytes. Split it, or set payloadBytesMax(...) on every peer of a new cluster");
+    }
+
+    /**
+     * Creates the exception for a request over the limit.
+     *
+     * @param prefix {@link #NOT_APPLIED} or {@link #NOT_READ}
+     * @param local whether it is a local read, which has a separate limit
+     */
+    public ZabException overloaded(String prefix, boolean local, String how) {
+        String taken = local
+                ? permits.localReads() + " local reads of " + nodeLabel() + " are outstanding, and the limit is "
+                        + permits.requestsMax()
+                : permits.requests() + " requests and reads with " + permits.bytes() + " bytes of " + nodeLabel()
+                        + " are outstanding, and the limit is " + permits.requestsMax() + " requests or "
+                        + permits.bytesMax() + " bytes";
+        return new OverloadedException(prefix + taken + how
+                + ". Phase: not accepted. Retry when some have completed, or raise outstandingMax(...) or"
+                + " memoryBudget(...)");
+    }
+
+    public ZabException storageLow(long usableBytes, long reserveBytes, long enoughAgainBytes) {
+        return new StorageLowException("Not applied: the disk of " + nodeLabel() + " has only " + usableBytes
+                + " bytes free, below the reserve of " + reserveBytes
+                + " bytes. Phase: not accepted. Retry on another node, or on this one once it has "
+                + enoughAgainBytes + " bytes free");
+    }
+
+    public ZabException closed(String prefix, @Nullable String stoppedBy) {
+        return new NodeClosedException(prefix + board.nodeLabel()
+                + (stoppedBy == null ? " is closed" : " has stopped: " + stoppedBy)
+                + ". Phase: not accepted. Retrying on another node is safe");
+    }
+
+    public ZabException deadlineBeforeStart(String prefix, Duration deadline) {
+        return new DeadlinePassedException(prefix + "the deadline of " + Nanos.millis(deadline)
+                + " ms had passed before the request was accepted. Phase: not accepted. Retrying is safe");
+    }
+
+    /**
+     * Creates the exception for a failed leadership transfer.
+     *
+     * @param reason the reason, as a clause
+     */
+    public ZabException transferFailed(@Nullable PeerId target, String reason) {
+        return new ZabException("Leadership of " + board.clusterLabel() + " was not transferred to "
+                + (target == null ? "another peer" : "peer " + target) + ": " + reason);
+    }
+
+    /**
+     * Creates the exception for a proposal that the protocol settled.
+     *
+     * @param sequence its sequence number, or 0 if it was never sent to a leader
+     * @param then the peer's status at that moment
+     */
+    public ZabException proposalFailed(
+            Outcome outcome, Duration deadline, long sequence, PeerStatus then, @Nullable String stoppedBy) {
+        if (outcome instanceof Outcome.NotApplied notApplied) {
+            if (notApplied.cause() == Outcome.Cause.DEADLINE) {
+                return new DeadlinePassedException("Not applied: the deadline of " + Nanos.millis(deadline)
+                        + " ms passed before a leader accepted the request. Phase: queued at " + position(then)
+                        + ". Retrying is safe");
+            }
+            return new NodeClosedException("Not applied: " + describeEnd(stoppedBy)
+                    + " before a leader accepted the request. Phase: queued at " + position(then)
+                    + ". Retrying on another node is safe");
+        }
+        if (outcome instanceof Outcome.Unknown unknown) {
+            String what = unknown.cause() == Outcome.Cause.DEADLINE
+                    ? "the deadline of " + Nanos.millis(deadline) + " ms passed"
+                    : describeEnd(stoppedBy);
+            return new OutcomeUnknownException("Outcome unknown: " + what
+                    + " after the request was sent to a leader. Phase: sent as request " + sequence + " of "
+                    + position(then)
+                    + ", not yet applied here. The request may still be applied, at most once. Retry only if"
+                    + " it is idempotent; otherwise wait until a later proposal from this node is applied,"
+                    + " then check the state");
+        }
+        return new ResultLostException("Applied, exactly once, but the result is unavailable: " + position(then)
+                + " caught up from a snapshot that includes request " + sequence
+                + ". Phase: applied. Do not retry; read the state instead");
+    }
+
+    /**
+     * Creates the exception for a read that did not run.
+     *
+     * @param then the peer's status at that moment
+     */
+    public ZabException readFailed(
+            Outcome.Cause cause,
+            ReadRequest.Phase phase,
+            Duration deadline,
+            PeerStatus then,
+            @Nullable String stoppedBy) {
+        String how = switch (phase) {
+            case WAITING -> "before a leader was asked. Phase: queued at ";
+            case ASKED -> "before the leader confirmed that it still leads. Phase: asked by ";
+            case WAITING_FOR_APPLY ->
+                "before the state machine reached the required zxid. Phase: waiting for the state machine of ";
+        };
+        return cause == Outcome.Cause.DEADLINE
+                ? new DeadlinePassedException(NOT_READ + "the deadline of " + Nanos.millis(deadline) + " ms passed "
+                        + how + position(then) + ". Retrying is safe")
+                : new NodeClosedException(NOT_READ + describeEnd(stoppedBy) + " " + how + position(then)
+                        + ". Retrying on another node is safe");
+    }
+
+    /** Describes how the node ended, as a clause. {@code stoppedBy} is null if it was closed. */
+    public static String describeEnd(@Nullable String stoppedBy) {
+        return stoppedBy == null ? "the node was closed" : "the node has stopped (" + stoppedBy + ")";
+    }
+
+    private String position(PeerStatus then) {
+        return nodeLabel() + " (" + then.role() + ", epoch " + then.epoch()
+                + (then.leader() == null ? "" : ", leader " + then.leader())
+                + (then.notReadyReason() == null ? "" : ", " + then.notReadyReason()) + ")";
+    }
+
+    /** The node's name for use in mid-sentence. */
+    private String nodeLabel() {
+        return board.nodeLabel().replaceFirst("^P", "p");
+    }
+}

@@ -1,0 +1,312 @@
+package io.zab.runtime.status;
+
+import io.zab.FailoverStep;
+import io.zab.Members;
+import io.zab.NodeStatus;
+import io.zab.PeerId;
+import io.zab.Role;
+import io.zab.RoleChange;
+import io.zab.ZabException;
+import io.zab.Zxid;
+import io.zab.concurrent.Blocking;
+import io.zab.protocol.PeerMembers;
+import io.zab.protocol.PeerStatus;
+import io.zab.runtime.support.Nanos;
+import io.zab.runtime.support.Permits;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds a node's published status, including recent role changes and failover steps. The protocol thread updates it,
+ * and any thread can read it without waiting for the protocol.
+ */
+public final class StatusBoard {
+    private static final int ROLE_CHANGES_MAX = 32;
+    private static final int STEPS_MAX = 128;
+
+    private final String cluster;
+    private final PeerId self;
+    private final Permits permits;
+    private final @Nullable String quarantine;
+    private final PeerErrors peerErrors = new PeerErrors();
+    private final ReplicaTracker replicas = new ReplicaTracker();
+
+    private record Published(PeerStatus peer, long atNanos) {}
+
+    private record Observers(List<PeerStatus.Other> all, long atNanos) {}
+
+    private volatile Published published;
+    private volatile Observers observers = new Observers(List.of(), 0);
+    private volatile Zxid applied;
+    private volatile @Nullable Throwable failure;
+
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+
+    // Guarded by the lock.
+    private final Deque<RoleChange> roleChanges = new ArrayDeque<>();
+    private final Deque<FailoverStep> steps = new ArrayDeque<>();
+
+    /**
+     * Creates a board.
+     *
+     * @param quarantine the folder of quarantined files, or null
+     * @param first the initial status, derived from the data directory
+     */
+    public StatusBoard(String cluster, PeerId self, Permits permits, @Nullable String quarantine, PeerStatus first) {
+        this.quarantine = quarantine;
+        this.cluster = cluster;
+        this.self = self;
+        this.permits = permits;
+        this.published = new Published(first, System.nanoTime());
+        this.applied = first.applied();
+    }
+
+    // ---- Written by the node's threads
+
+    /** Publishes the peer's status. Protocol thread. */
+    public void publish(PeerStatus peer, long nowNanos) {
+        PeerStatus before = published.peer;
+        published = new Published(peer, nowNanos);
+        peerErrors.dropStale(peer);
+        if (before.ready() != peer.ready() || before.role() != peer.role()) {
+            signal();
+        }
+    }
+
+    /** Publishes the progress of a leader's observers. Protocol thread. */
+    public void publishObservers(List<PeerStatus.Other> all, long nowNanos) {
+        observers = new Observers(all, nowNanos);
+    }
+
+    /** Publishes the last applied zxid. Apply thread. */
+    public void publishApplied(Zxid zxid) {
+        applied = zxid;
+    }
+
+    public void add(RoleChange change) {
+        lock.lock();
+        try {
+            keep(roleChanges, change, ROLE_CHANGES_MAX);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public void add(FailoverStep step) {
+        lock.lock();
+        try {
+            if (steps.size() == STEPS_MAX) {
+                evictObserverStep();
+            }
+            keep(steps, step, STEPS_MAX);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Drops the oldest step of a joining observer if such steps fill half the list, to keep those of elections. */
+    private void evictObserverStep() {
+        List<FailoverStep> synchronising = steps.stream()
+                .filter(step -> step.kind() == FailoverStep.Kind.SYNCHRONISING)
+                .filter(step ->
+                        peer().peers().stream().noneMatch(voter -> voter.peer().equals(step.peer())))
+                .toList();
+        if (synchronising.size() > STEPS_MAX / 2) {
+            steps.remove(synchronising.get(0));
+        }
+    }
+
+    private static <T> void keep(Deque<T> last, T next, int max) {
+        if (last.size() == max) {
+            last.removeFirst();
+        }
+        last.addLast(next);
+    }
+
+    /** Publishes the failure that stopped the node. */
+    public void publishFailure(Throwable cause) {
+        failure = cause;
+        signal();
+    }
+
+    private void signal() {
+        lock.lock();
+        try {
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    // ---- Read by any thread
+
+    public PeerStatus peer() {
+        return published.peer;
+    }
+
+    public Members members() {
+        return membersOf(published.peer.members());
+    }
+
+    public List<NodeStatus.Peer> observerProgress() {
+        Observers last = observers;
+        Role role = published.peer.role();
+        return role != Role.LEADING ? List.of() : List.copyOf(others(last.all, role, System.nanoTime() - last.atNanos));
+    }
+
+    public static Members membersOf(PeerMembers members) {
+        return Members.of(members.voters(), members.pendingVoters(), members.observers(), members.level());
+    }
+
+    /** Returns whether this node is in neither the current nor a pending set of voters. */
+    public boolean isObserver() {
+        return published.peer.members().observers().contains(self);
+    }
+
+    /** Returns whether a voter or observer follows this node and was heard from within the given time. */
+    public boolean isFollowedBy(PeerId id, Duration within) {
+        Published voters = published;
+        Observers others = observers;
+        long since = System.nanoTime() - within.toNanos();
+        return follows(id, voters.peer.peers(), voters.atNanos - since)
+                || follows(id, others.all, others.atNanos - since);
+    }
+
+    private static boolean follows(PeerId id, List<PeerStatus.Other> peers, long silenceMaxNanos) {
+        return peers.stream()
+                .anyMatch(other -> other.peer().equals(id)
+                        && other.acknowledged() != null
+                        && other.connected()
+                        && other.silentNanos() >= 0
+                        && other.silentNanos() < silenceMaxNanos);
+    }
+
+    public PeerErrors peerErrors() {
+        return peerErrors;
+    }
+
+    public ReplicaTracker replicas() {
+        return replicas;
+    }
+
+    /** Returns the time since the protocol thread last published the status. */
+    public Duration age() {
+        return Duration.ofNanos(System.nanoTime() - published.atNanos);
+    }
+
+    /** Returns why this node is not ready, including errors of other peers, or null if it is ready. */
+    public @Nullable String notReadyReason() {
+        return missing(published.peer);
+    }
+
+    private @Nullable String missing(PeerStatus peer) {
+        if (peer.ready()) {
+            return null;
+        }
+        return (peer.notReadyReason() == null ? "it is not up to date yet" : peer.notReadyReason())
+                + peerErrors.describeAll();
+    }
+
+    public void awaitReady(Duration timeout) throws TimeoutException, InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            long until = System.nanoTime() + Nanos.of(timeout);
+            while (true) {
+                long left = until - System.nanoTime();
+                Throwable cause = failure;
+                PeerStatus peer = published.peer;
+                if (cause != null) {
+                    throw new ZabException("Will not become ready: " + cause.getMessage(), cause);
+                }
+                if (peer.role() == Role.STOPPED) {
+                    throw new ZabException(nodeLabel() + " is closed and will not become ready. Build a new one");
+                }
+                if (peer.ready()) {
+                    return;
+                }
+                if (left <= 0) {
+                    throw new TimeoutException(
+                            nodeLabel() + " is not ready after " + Nanos.millis(timeout) + " ms: " + missing(peer));
+                }
+                Blocking.await(() -> changed.await(left, TimeUnit.NANOSECONDS));
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** {@code cluster "orders"}. */
+    public String clusterLabel() {
+        return "cluster \"" + cluster + "\"";
+    }
+
+    /** {@code Peer 1 of cluster "orders"}. */
+    public String nodeLabel() {
+        return "Peer " + self + " of cluster \"" + cluster + "\"";
+    }
+
+    public NodeStatus status(long syncs, DiskMeasurement measurement) {
+        Published now = published;
+        PeerStatus peer = now.peer;
+        // The apply and protocol threads publish at different times. Anything applied is also committed and logged.
+        Zxid isApplied = Zxid.max(applied, peer.applied());
+        Zxid committed = Zxid.max(peer.committed(), isApplied);
+        String missing = missing(peer);
+        lock.lock();
+        try {
+            return new NodeStatus(
+                    cluster,
+                    self,
+                    peer.role(),
+                    peer.leader(),
+                    peer.epoch(),
+                    Zxid.max(peer.last(), committed),
+                    peer.durable(),
+                    committed,
+                    isApplied,
+                    peer.ready(),
+                    peer.voter(),
+                    quarantine,
+                    peer.bootstrapped(),
+                    missing,
+                    permits.requests() + permits.localReads(),
+                    permits.bytes(),
+                    syncs,
+                    measurement.usableBytes(),
+                    measurement.low(),
+                    others(peer.peers(), peer.role(), System.nanoTime() - now.atNanos),
+                    List.copyOf(roleChanges),
+                    List.copyOf(steps),
+                    failure);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private List<NodeStatus.Peer> others(List<PeerStatus.Other> peers, Role role, long ageNanos) {
+        List<NodeStatus.Peer> others = new ArrayList<>();
+        for (PeerStatus.Other other : peers) {
+            // The final status is published just before the links are closed.
+            boolean connected = other.connected() && role != Role.STOPPED;
+            boolean linked = connected && other.silentNanos() >= 0;
+            others.add(new NodeStatus.Peer(
+                    other.peer(),
+                    connected,
+                    linked ? Duration.ofNanos(other.silentNanos() + ageNanos) : null,
+                    other.acknowledged(),
+                    other.voter() && !peerErrors.wasRolledBack(other.peer()),
+                    other.diskWaitNanos() < 0 ? null : Duration.ofNanos(other.diskWaitNanos()),
+                    peerErrors.of(other.peer())));
+        }
+        return others;
+    }
+}

@@ -1,0 +1,154 @@
+package io.zab.runtime.support;
+
+import io.zab.MountHost;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * Limits the number and total size of outstanding requests. This is the node's backpressure: it bounds every queue that
+ * the application can fill. Thread-safe.
+ *
+ * <p>Local reads have a separate limit of the same size. Without a quorum, other requests hold their permits until
+ * their deadline and would starve the only kind of request that still works.
+ */
+public final class Permits {
+    private final int requestsMax;
+    private final long bytesMax;
+    private final AtomicInteger requests = new AtomicInteger();
+    private final AtomicInteger localReads = new AtomicInteger();
+    private final AtomicInteger control = new AtomicInteger();
+    private final AtomicLong bytes = new AtomicLong();
+
+    private final ReentrantLock lock = new ReentrantLock(true);
+    private final Condition capacityAvailable = lock.newCondition();
+    private final AtomicInteger waiting = new AtomicInteger();
+    private volatile boolean closed;
+
+    public Permits(int requestsMax, long bytesMax) {
+        this.requestsMax = requestsMax;
+        this.bytesMax = bytesMax;
+    }
+
+    /** Takes a permit if one is available. */
+    public boolean tryTake(int size, boolean local) {
+        if (tryAcquire(size, local)) {
+            return true;
+        }
+        // The failed attempt briefly raised the counters. A waiter may have checked just then, so wake it.
+        if (waiting.get() > 0) {
+            wakeAll();
+        }
+        return false;
+    }
+
+    /** Returns whether a proposal of this size would get a permit now. */
+    public boolean isAvailable(int size) {
+        return requests.get() < requestsMax && bytes.get() + Math.min(size, bytesMax) <= bytesMax;
+    }
+
+    /**
+     * Takes a permit of the control lane, which no other request can use up.
+     *
+     * @param reserve how far this caller may exceed {@link MountHost#CONTROL_PERMITS}
+     */
+    public boolean tryTakeControl(int reserve) {
+        int limit = MountHost.CONTROL_PERMITS + reserve;
+        return control.getAndUpdate(taken -> taken < limit ? taken + 1 : taken) < limit;
+    }
+
+    public void releaseControl(int count) {
+        control.addAndGet(-count);
+    }
+
+    private boolean tryAcquire(int size, boolean local) {
+        AtomicInteger taken = local ? localReads : requests;
+        if (taken.incrementAndGet() <= requestsMax) {
+            // A request without a payload must not fail because an oversized one briefly raised the byte count.
+            if (size == 0 || bytes.addAndGet(size) <= bytesMax) {
+                return true;
+            }
+            bytes.addAndGet(-size);
+        }
+        taken.decrementAndGet();
+        return false;
+    }
+
+    /**
+     * Takes a permit, waiting until {@code untilNanos}, a {@link System#nanoTime} value.
+     *
+     * @return false on timeout or if the node has closed
+     */
+    public boolean take(int size, boolean local, long untilNanos) throws InterruptedException {
+        if (tryTake(size, local)) {
+            return true;
+        }
+        lock.lockInterruptibly();
+        try {
+            // Register before checking again, so that any later release sees the waiter.
+            waiting.incrementAndGet();
+            while (!closed) {
+                if (tryAcquire(size, local)) {
+                    return true;
+                }
+                long left = untilNanos - System.nanoTime();
+                if (left <= 0) {
+                    return false;
+                }
+                capacityAvailable.awaitNanos(left);
+            }
+            return false;
+        } finally {
+            waiting.decrementAndGet();
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Releases the permits of {@code count} requests of {@code size} bytes in total, and of {@code local} local reads.
+     */
+    public void release(int count, long size, int local) {
+        requests.addAndGet(-count);
+        localReads.addAndGet(-local);
+        bytes.addAndGet(-size);
+        if (waiting.get() > 0) {
+            wakeAll();
+        }
+    }
+
+    /** Ends all current and future waits. */
+    public void close() {
+        closed = true;
+        wakeAll();
+    }
+
+    private void wakeAll() {
+        lock.lock();
+        try {
+            capacityAvailable.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    public int requests() {
+        return Math.max(0, requests.get());
+    }
+
+    public int localReads() {
+        return Math.max(0, localReads.get());
+    }
+
+    public long bytes() {
+        return Math.max(0, bytes.get());
+    }
+
+    public int requestsMax() {
+        return requestsMax;
+    }
+
+    public long bytesMax() {
+        return bytesMax;
+    }
+}

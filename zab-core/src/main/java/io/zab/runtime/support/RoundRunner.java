@@ -1,0 +1,131 @@
+package io.zab.runtime.support;
+
+import io.zab.Reason;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the peer's rounds one at a time, and decides which thread runs each.
+ *
+ * <p>Waking a thread costs more than a typical round. A network or log thread that has an input therefore runs the round
+ * itself if none is running. It never waits for the lock: whichever thread holds it checks the mailbox again afterwards.
+ * The protocol thread runs all other rounds, including those for timers and for the application's requests.
+ */
+public final class RoundRunner {
+    /** One round of the peer. */
+    public interface Round {
+        /** Delivers the inputs, and returns whether the peer now waits for the state machine to make progress. */
+        boolean run(List<Input> inputs);
+    }
+
+    private final Mailbox<Input> mailbox;
+    private final StopSignal stop;
+    private final ReentrantLock lock = new ReentrantLock();
+    /** Null before the start and after the last round. Guarded by the lock. */
+    private @Nullable Round round;
+
+    private volatile @Nullable Thread protocolThread;
+    /** Set while a queued task must run on the protocol thread. Guarded by the lock. */
+    private boolean reserved;
+
+    private volatile boolean waitsForApply = true;
+
+    public RoundRunner(Mailbox<Input> mailbox, StopSignal stop) {
+        this.mailbox = mailbox;
+        this.stop = stop;
+    }
+
+    /** Runs rounds, at least one per interval, until the node stops. No thread runs a round afterwards. */
+    public void runUntilStopped(Round each, long intervalNanos) {
+        protocolThread = Thread.currentThread();
+        setRound(each);
+        try {
+            boolean running = true;
+            while (running && stop.get() == null) {
+                mailbox.await(System.nanoTime() + intervalNanos);
+                lock.lock();
+                try {
+                    reserved = false;
+                    running = runRound();
+                } finally {
+                    lock.unlock();
+                }
+            }
+        } finally {
+            setRound(null);
+        }
+    }
+
+    private void setRound(@Nullable Round next) {
+        lock.lock();
+        try {
+            round = next;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Queues an input for the protocol thread. Any thread. */
+    public void deliver(Input input) {
+        mailbox.put(input);
+    }
+
+    /** Delivers an input on this thread if possible. The caller must hold no lock and must not be an application's. */
+    public void deliverHere(Input input) {
+        mailbox.putWithoutWaking(input);
+        if (lock.isHeldByCurrentThread() || !lock.tryLock()) {
+            return;
+        }
+        try {
+            if (!reserved) {
+                runRound();
+            }
+        } finally {
+            lock.unlock();
+            // A listener may have set the interrupt flag, which would close the log's files.
+            Thread.interrupted();
+            if (!mailbox.isEmpty()) {
+                mailbox.wake();
+            }
+        }
+    }
+
+    /** Queues a report of the state machine's progress. Unless the peer is waiting, it joins the next round. */
+    public void deliverProgress(Input input) {
+        mailbox.putWithoutWaking(input);
+        if (waitsForApply) {
+            mailbox.wake();
+        }
+    }
+
+    /** Runs a task on the protocol thread, between two inputs. Any thread. */
+    public void runOnProtocolThread(Runnable task) {
+        mailbox.put(peer -> {
+            if (Thread.currentThread() == protocolThread) {
+                task.run();
+            } else {
+                reserved = true;
+                runOnProtocolThread(task);
+            }
+        });
+    }
+
+    /** Returns false if no more rounds may run. */
+    private boolean runRound() {
+        Round current = round;
+        if (current == null || stop.get() != null) {
+            return false;
+        }
+        try {
+            List<Input> inputs = mailbox.poll();
+            waitsForApply = current.run(inputs);
+            inputs.clear();
+            return true;
+        } catch (Throwable t) {
+            round = null;
+            stop.stop(Reason.INVARIANT_BROKEN, "the protocol thread failed: " + t, t);
+            return false;
+        }
+    }
+}

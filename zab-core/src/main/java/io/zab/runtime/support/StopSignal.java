@@ -1,0 +1,91 @@
+package io.zab.runtime.support;
+
+import io.zab.Reason;
+import io.zab.ZabException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Records that the node must stop, and why. Any thread may set it, once; the protocol thread acts on it. */
+public final class StopSignal implements FatalErrorHandler {
+    /**
+     * The reason for a stop.
+     *
+     * @param what the cause, as a clause; null if the application closed the node
+     * @param failure the cause as an exception that names the node; null if the application closed the node
+     */
+    public record Stop(
+            Reason reason, @Nullable String what, @Nullable Throwable failure) {}
+
+    private final Mailbox<Input> mailbox;
+    private final String nodeLabel;
+    private final NodeLog log;
+    private final AtomicReference<@Nullable Stop> stop = new AtomicReference<>();
+    private final Stop preallocatedStop;
+
+    public StopSignal(Mailbox<Input> mailbox, String nodeLabel, NodeLog log) {
+        this.mailbox = mailbox;
+        this.nodeLabel = nodeLabel;
+        this.log = log;
+        String what =
+                "this process is out of memory and cannot report where. The data is intact. Increase the heap (-Xmx)";
+        this.preallocatedStop =
+                new Stop(Reason.OUT_OF_MEMORY, what, new ZabException(nodeLabel + " has stopped: " + what));
+    }
+
+    /** Records that the application closed the node. */
+    public void close() {
+        request(new Stop(Reason.CLOSED, null, null));
+    }
+
+    @Override
+    public void stop(Reason reason, String what, @Nullable Throwable cause) {
+        if (cause instanceof OutOfMemoryError && reason != Reason.OUT_OF_MEMORY) {
+            // The component that happened to allocate first is not to blame.
+            stop(
+                    Reason.OUT_OF_MEMORY,
+                    "this process is out of memory: " + cause
+                            + ". The data is intact. Increase the heap (-Xmx) or use less memory,"
+                            + " and restart the process, because other threads may have died too. First detected here: "
+                            + what,
+                    cause);
+        } else if (request(new Stop(reason, what, new ZabException(nodeLabel + " has stopped: " + what, cause)))) {
+            log.fatal("stopped, reason=" + reason + ": " + what, cause);
+        } else {
+            log.debug("failed after it was stopped: {}", what);
+        }
+    }
+
+    /**
+     * Called when an essential thread ends. A reason is normally set already. If memory ran out before that, this sets
+     * a preallocated one, which the protocol thread sees in its next round.
+     */
+    public void onThreadExit() {
+        stop.compareAndSet(null, preallocatedStop);
+    }
+
+    private boolean request(Stop reason) {
+        boolean first = stop.compareAndSet(null, reason);
+        if (first) {
+            // Wake the protocol thread. If the mailbox is closed, that thread is already shutting down.
+            mailbox.put(peer -> {});
+        }
+        return first;
+    }
+
+    /** Returns null while the node is running. */
+    public @Nullable Stop get() {
+        return stop.get();
+    }
+
+    /** The cause of the failure as a clause, or null if the node has not failed. */
+    public @Nullable String describeFailure() {
+        Stop reason = stop.get();
+        return reason == null ? null : reason.what();
+    }
+
+    /** The failure that stopped the node, or null. */
+    public @Nullable Throwable failure() {
+        Stop reason = stop.get();
+        return reason == null ? null : reason.failure();
+    }
+}

@@ -1,0 +1,67 @@
+package io.zab.runtime.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.runtime.support.Permits;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class LoadShedderTest {
+    private static final long MILLI = 1_000_000;
+    private static final Duration DEADLINE = Duration.ofMillis(200);
+
+    private final ApplyProgress progress = new ApplyProgress();
+    private final Permits permits = new Permits(16_384, 1 << 20);
+    private final LoadShedder shedder = new LoadShedder(progress, permits);
+
+    @BeforeEach
+    void measureOneMillisecondPerTransaction() {
+        progress.onQueued(1);
+        progress.onTransaction(MILLI);
+    }
+
+    @Test
+    void nothingIsRejectedUntilAProposalHasExpiredBehindABacklog() {
+        shedder.onExpired(0); // Without a backlog, the cause was something else, such as a lost quorum.
+        progress.onQueued(10_000);
+        assertThat(shedder.check(DEADLINE, 1)).isNull();
+        shedder.onExpired(2);
+        assertThat(shedder.check(DEADLINE, 3)).contains("backlog of 10000", "200 ms");
+        assertThat(shedder.check(Duration.ofMinutes(1), 3))
+                .as("a deadline that can be met")
+                .isNull();
+        assertThat(shedder.check(DEADLINE, 3 + LoadShedder.ACTIVE_NANOS)).isNull();
+    }
+
+    /** A model in steps of one millisecond: 500 callers that retry at once, and one transaction applied per step. */
+    @Test
+    void retryingCallersGetMostOfTheCapacityAndLeaveAShortBacklog() {
+        record Request(long deadline) {}
+        Deque<Request> queue = new ArrayDeque<>();
+        Deque<Request> awaited = new ArrayDeque<>();
+        int answered = 0;
+        for (long now = 0; now < 10_000 * MILLI; now += MILLI) {
+            while (!awaited.isEmpty() && awaited.peek().deadline() <= now) {
+                awaited.remove();
+                shedder.onExpired(now);
+            }
+            while (awaited.size() < 500 && shedder.check(DEADLINE, now) == null) {
+                assertThat(permits.tryTake(1, false)).isTrue();
+                queue.add(new Request(now + DEADLINE.toNanos()));
+                awaited.add(queue.getLast());
+                progress.onQueued(1);
+            }
+            if (queue.remove().deadline() > now) {
+                awaited.remove();
+                answered++;
+            }
+            progress.onTransaction(MILLI);
+            permits.release(1, 1, 0);
+        }
+        assertThat(answered).isGreaterThan(9000);
+        assertThat(queue).hasSizeLessThan(200);
+    }
+}

@@ -1,0 +1,71 @@
+package io.zab.runtime.apply;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.Zxid;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import org.junit.jupiter.api.Test;
+
+/** The node detects a read error even if the state machine treats it as the end of the snapshot. */
+class ReadErrorTrackerTest {
+    private static final Zxid ZXID = Zxid.of(1, 2);
+
+    private final ReadErrorTracker failure = new ReadErrorTracker();
+
+    private static final class FailingDisk extends InputStream {
+        @Override
+        public int read() throws IOException {
+            throw new IOException("thrown by a test");
+        }
+
+        @Override
+        public int available() throws IOException {
+            throw new IOException("thrown by a test");
+        }
+
+        @Override
+        public long skip(long count) throws IOException {
+            throw new IOException("thrown by a test");
+        }
+    }
+
+    private interface Reading {
+        void from(DataInputStream in) throws IOException;
+    }
+
+    private void assertNoted(Reading reading) {
+        ReadErrorTracker each = new ReadErrorTracker();
+        try (DataInputStream in = new DataInputStream(each.wrap(new FailingDisk()))) {
+            reading.from(in);
+        } catch (IOException e) {
+            // Swallow it, as a careless state machine would.
+        }
+        assertThatThrownBy(() -> each.rethrow(ZXID))
+                .isInstanceOf(StoreFailure.class)
+                .hasMessageContaining("thrown by a test");
+    }
+
+    @Test
+    void recordsErrorFromEveryReadMethod() {
+        assertNoted(DataInputStream::readLong);
+        assertNoted(in -> in.readFully(new byte[3]));
+        assertNoted(in -> in.skipBytes(3));
+        assertNoted(in -> in.skipNBytes(3));
+        assertNoted(InputStream::readAllBytes);
+        assertNoted(InputStream::available);
+    }
+
+    @Test
+    void endOfStreamIsNotAFailure() throws IOException {
+        InputStream in = failure.wrap(new ByteArrayInputStream(new byte[2]));
+
+        in.skip(5);
+        in.read();
+
+        assertThatCode(() -> failure.rethrow(ZXID)).doesNotThrowAnyException();
+    }
+}

@@ -1,0 +1,117 @@
+package io.zab.runtime.support;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(30)
+class PermitsTest {
+    private final Permits permits = new Permits(2, 100);
+
+    @Test
+    void enforcesCountAndByteLimits() {
+        assertThat(permits.tryTake(60, false)).isTrue();
+        assertThat(permits.tryTake(41, false)).as("bytes").isFalse();
+        assertThat(permits.tryTake(40, false)).isTrue();
+        assertThat(permits.tryTake(0, false)).as("count").isFalse();
+        assertThat(permits.requests()).isEqualTo(2);
+        assertThat(permits.bytes()).isEqualTo(100);
+    }
+
+    @Test
+    void localReadsHaveSeparateLimit() {
+        for (int i = 0; i < 2; i++) {
+            assertThat(permits.tryTake(0, true)).isTrue();
+        }
+        assertThat(permits.tryTake(0, true)).as("local reads are limited too").isFalse();
+
+        assertThat(permits.tryTake(100, false)).isTrue();
+        assertThat(permits.tryTake(0, false)).isTrue();
+        permits.release(0, 0, 1);
+        assertThat(permits.tryTake(0, false)).isFalse();
+        assertThat(permits.tryTake(0, true)).isTrue();
+    }
+
+    @Test
+    void releasedPermitsCanBeTakenAgain() {
+        permits.tryTake(60, false);
+        permits.tryTake(40, false);
+
+        permits.release(2, 100, 0);
+
+        assertThat(permits.tryTake(100, false)).isTrue();
+        assertThat(permits.requests()).isEqualTo(1);
+    }
+
+    @Test
+    void releaseWakesWaiter() throws Exception {
+        permits.tryTake(100, false);
+        CompletableFuture<Boolean> waiting = waiting(50, TimeUnit.SECONDS.toNanos(20));
+
+        permits.release(1, 100, 0);
+
+        assertThat(waiting.get(20, TimeUnit.SECONDS)).isTrue();
+    }
+
+    /** An oversized request raises the counters briefly. A waiter that checks just then must still be woken. */
+    @Test
+    void failedAttemptDoesNotCauseLostWakeup() throws Exception {
+        AtomicBoolean stop = new AtomicBoolean();
+        Permits one = new Permits(1, 100);
+        CompletableFuture<Void> greedy = CompletableFuture.runAsync(() -> {
+            while (!stop.get()) {
+                one.tryTake(101, false);
+            }
+        });
+        try {
+            for (int i = 0; i < 300; i++) {
+                one.take(1, false, System.nanoTime() + TimeUnit.SECONDS.toNanos(20));
+                CompletableFuture<Boolean> waiting = CompletableFuture.supplyAsync(() -> {
+                    try {
+                        return one.take(1, false, System.nanoTime() + TimeUnit.SECONDS.toNanos(20));
+                    } catch (InterruptedException e) {
+                        throw new AssertionError(e);
+                    }
+                });
+                one.release(1, 1, 0);
+                assertThat(waiting.get(25, TimeUnit.SECONDS)).as("time " + i).isTrue();
+                one.release(1, 1, 0);
+            }
+        } finally {
+            stop.set(true);
+            greedy.get(20, TimeUnit.SECONDS);
+        }
+    }
+
+    @Test
+    void waitEndsAtDeadline() throws Exception {
+        permits.tryTake(100, false);
+
+        assertThat(permits.take(1, false, System.nanoTime() + 1_000_000)).isFalse();
+        assertThat(permits.requests()).isEqualTo(1);
+    }
+
+    @Test
+    void closeEndsWait() throws Exception {
+        permits.tryTake(100, false);
+        CompletableFuture<Boolean> waiting = waiting(50, TimeUnit.SECONDS.toNanos(60));
+
+        permits.close();
+
+        assertThat(waiting.get(20, TimeUnit.SECONDS)).isFalse();
+    }
+
+    private CompletableFuture<Boolean> waiting(int size, long nanos) {
+        return CompletableFuture.supplyAsync(() -> {
+            try {
+                return permits.take(size, false, System.nanoTime() + nanos);
+            } catch (InterruptedException e) {
+                throw new IllegalStateException(e);
+            }
+        });
+    }
+}

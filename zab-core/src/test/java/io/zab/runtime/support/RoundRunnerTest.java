@@ -1,0 +1,134 @@
+package io.zab.runtime.support;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.PeerId;
+import io.zab.Reason;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The timer interval is an hour, so an input that wakes no thread is never delivered and the test times out. */
+@Timeout(60)
+class RoundRunnerTest {
+    private final Mailbox<Input> mailbox = new Mailbox<>();
+    private final StopSignal stop = new StopSignal(mailbox, "test", new NodeLog("test", PeerId.of(1)));
+    private final RoundRunner rounds = new RoundRunner(mailbox, stop);
+    private final Thread protocol = new Thread(() -> rounds.runUntilStopped(this::round, TimeUnit.HOURS.toNanos(1)));
+    private volatile boolean waitsForApply;
+
+    private boolean round(List<Input> inputs) {
+        inputs.forEach(input -> input.deliverTo(null));
+        return waitsForApply;
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        protocol.start();
+        runOneRound();
+    }
+
+    private void runOneRound() throws Exception {
+        CompletableFuture<Thread> ran = new CompletableFuture<>();
+        rounds.deliver(recordThread(ran));
+        assertThat(ran.get()).isSameAs(protocol);
+        while (protocol.getState() != Thread.State.TIMED_WAITING) {
+            Thread.yield();
+        }
+    }
+
+    private static Input recordThread(CompletableFuture<Thread> ran) {
+        return peer -> ran.complete(Thread.currentThread());
+    }
+
+    @AfterEach
+    void end() throws InterruptedException {
+        stop.close();
+        protocol.join();
+    }
+
+    @Test
+    void idleRunnerRunsTheRoundOnTheDeliveringThread() {
+        CompletableFuture<Thread> ran = new CompletableFuture<>();
+        rounds.deliverHere(recordThread(ran));
+        assertThat(ran).isCompletedWithValue(Thread.currentThread());
+    }
+
+    @Test
+    void inputQueuedDuringAnotherThreadsRoundIsNotLost() throws Exception {
+        CompletableFuture<Thread> ran = new CompletableFuture<>();
+        rounds.deliverHere(peer -> CompletableFuture.runAsync(() -> rounds.deliverHere(recordThread(ran)))
+                .join());
+        assertThat(ran.get()).isSameAs(protocol);
+    }
+
+    @Test
+    void concurrentInputsRunOneAtATimeInEachSendersOrder() throws InterruptedException {
+        int each = 20_000;
+        int[] next = new int[3];
+        AtomicInteger running = new AtomicInteger();
+        AtomicInteger violations = new AtomicInteger();
+        CountDownLatch delivered = new CountDownLatch(next.length * each);
+        List<Thread> senders = new ArrayList<>();
+        for (int s = 0; s < next.length; s++) {
+            int sender = s;
+            senders.add(new Thread(() -> {
+                for (int i = 0; i < each; i++) {
+                    int number = i;
+                    rounds.deliverHere(peer -> {
+                        if (running.incrementAndGet() != 1 || next[sender]++ != number) {
+                            violations.incrementAndGet();
+                        }
+                        running.decrementAndGet();
+                        delivered.countDown();
+                    });
+                }
+            }));
+        }
+        senders.forEach(Thread::start);
+        delivered.await();
+        assertThat(violations).hasValue(0);
+    }
+
+    @Test
+    void progressReportJoinsTheNextRound() {
+        CompletableFuture<Thread> ran = new CompletableFuture<>();
+        rounds.deliverProgress(recordThread(ran));
+        rounds.deliverHere(peer -> {});
+        assertThat(ran).isCompletedWithValue(Thread.currentThread());
+    }
+
+    @Test
+    void progressReportWakesAPeerThatWaitsForIt() throws Exception {
+        waitsForApply = true;
+        runOneRound();
+        CompletableFuture<Thread> ran = new CompletableFuture<>();
+        rounds.deliverProgress(recordThread(ran));
+        assertThat(ran.get()).isSameAs(protocol);
+    }
+
+    @Test
+    void failedRoundOnAnotherThreadStopsTheNodeAndIsTheLast() throws InterruptedException {
+        rounds.deliverHere(peer -> {
+            throw new IllegalStateException("broken");
+        });
+        CompletableFuture<Thread> ran = new CompletableFuture<>();
+        rounds.deliverHere(recordThread(ran));
+        protocol.join();
+        assertThat(stop.get().reason()).isEqualTo(Reason.INVARIANT_BROKEN);
+        assertThat(ran).isNotDone();
+    }
+
+    @Test
+    void interruptSetDuringARoundDoesNotReachTheDeliveringThread() {
+        rounds.deliverHere(peer -> Thread.currentThread().interrupt());
+        assertThat(Thread.interrupted()).isFalse();
+    }
+}
