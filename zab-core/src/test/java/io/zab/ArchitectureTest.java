@@ -20,6 +20,7 @@ import java.io.InputStream;
 import java.lang.module.ModuleDescriptor;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,17 @@ class ArchitectureTest {
     private static final String DISK = "io.zab.storage.disk";
     private static final String RUNTIME = "io.zab.runtime";
     private static final String TRANSPORT = "io.zab.transport";
+
+    /** The runtime and its sub-packages. Each may use only those after it. */
+    private static final List<String> RUNTIME_LAYERS = List.of(
+            RUNTIME,
+            RUNTIME + ".backup",
+            RUNTIME + ".apply",
+            RUNTIME + ".log",
+            RUNTIME + ".mount",
+            RUNTIME + ".request",
+            RUNTIME + ".status",
+            RUNTIME + ".support");
 
     /** The types of io.zab that are not values: they have threads, files or user code behind them. */
     private static final Set<String> STATEFUL_API_TYPES =
@@ -152,6 +164,17 @@ class ArchitectureTest {
         }
     }
 
+    @Test
+    void runtimePackagesUseOnlyThoseBelowThem() {
+        for (int layer = 1; layer < RUNTIME_LAYERS.size(); layer++) {
+            List<String> above = RUNTIME_LAYERS.subList(0, layer);
+            check(
+                    RUNTIME_LAYERS.get(layer),
+                    haveNoDependency(
+                            "on " + above, dependency -> above.contains(packageOf(dependency.getTargetClass()))));
+        }
+    }
+
     // The API's dependencies on internal packages (decision 13).
 
     @Test
@@ -241,8 +264,11 @@ class ArchitectureTest {
 
     @Test
     void everyPackageIsCoveredByTheseRules() {
+        List<String> covered = new ArrayList<>(List.of(API, CONCURRENT, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT));
+        covered.addAll(RUNTIME_LAYERS);
+
         assertThat(PRODUCTION.stream().map(JavaClass::getPackageName).collect(Collectors.toSet()))
-                .containsExactlyInAnyOrder(API, CONCURRENT, MESSAGE, PROTOCOL, STORAGE, DISK, RUNTIME, TRANSPORT);
+                .containsExactlyInAnyOrderElementsOf(covered);
     }
 
     // Guarantees to applications that embed the library.
@@ -278,12 +304,20 @@ class ArchitectureTest {
         }
     }
 
+    /** A rule for {@link #RUNTIME} also applies to its sub-packages. */
     private static void check(String packageName, ArchCondition<JavaClass> condition) {
-        classes().that().resideInAPackage(packageName).should(condition).check(PRODUCTION);
+        String pattern = packageName.equals(RUNTIME) ? RUNTIME + ".." : packageName;
+        classes().that().resideInAPackage(pattern).should(condition).check(PRODUCTION);
     }
 
+    /** The sub-packages of {@link #RUNTIME} count as part of it. */
     private static boolean isIn(JavaClass type, String... packageNames) {
-        return Arrays.asList(packageNames).contains(type.getBaseComponentType().getPackageName());
+        String name = packageOf(type);
+        return Arrays.asList(packageNames).contains(RUNTIME_LAYERS.contains(name) ? RUNTIME : name);
+    }
+
+    private static String packageOf(JavaClass type) {
+        return type.getBaseComponentType().getPackageName();
     }
 
     private static boolean isStatefulApiType(JavaClass type) {

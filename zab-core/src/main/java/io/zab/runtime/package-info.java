@@ -9,10 +9,13 @@
  * </pre>
  *
  * <p>Start with {@link io.zab.runtime.NodeStarter}, which assembles a node. Then read
- * {@link io.zab.runtime.ProtocolThread}, {@link io.zab.runtime.NodeEffects}, {@link io.zab.runtime.log.LogThread} and
- * {@link io.zab.runtime.apply.ApplyThread}. {@link io.zab.runtime.support.StopSignal} stops a node. This package uses the protocol,
- * storage and transport packages, and makes no protocol decisions. Only the builder's {@code start()} and
+ * {@link io.zab.runtime.ProtocolThread} and {@link io.zab.runtime.NodeEffects}. The runtime uses the protocol, storage
+ * and transport packages, and makes no protocol decisions. Only the builder's {@code start()} and
  * {@link io.zab.Backups} use it.
+ *
+ * <p>This package has the node, the protocol thread and the wiring. Each sub-package uses only those after it:
+ * {@code backup}, {@code apply}, {@code log}, {@code mount}, {@code request}, {@code status}, {@code support}. A class
+ * or member is public only if another package needs it.
  *
  * <p>A node's threads are daemons named {@code zab-<cluster>-<id>-<role>}. The {@code protocol} thread owns the peer,
  * {@code log} the data directory, and {@code apply} the state machine. A {@code callback} thread exists unless the

@@ -50,7 +50,7 @@ class TestkitArchitectureTest {
     void testkitDoesNotDependOnTheRuntime() {
         List<String> everywhere =
                 PRODUCTION.stream().map(JavaClass::getPackageName).distinct().toList();
-        assertThat(dependenciesOf(everywhere, type -> type.getPackageName().equals("io.zab.runtime")))
+        assertThat(dependenciesOf(everywhere, type -> type.getPackageName().startsWith("io.zab.runtime")))
                 .isEmpty();
     }
 
