@@ -22,13 +22,14 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /metrics} in Prometheus's text format. */
-final class MetricsRoute implements Routes {
+public final class MetricsRoute implements Routes {
+    private static final String PATH = "/metrics";
     private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final CompletableFuture<PrometheusMeterRegistry> registry;
 
     /** Binds the meters in the background, because loading Micrometer would delay the node's first response. */
-    MetricsRoute(ZabNode node, Coordination recipes, KvServer server, MeterBinder... further) {
+    public MetricsRoute(ZabNode node, Coordination recipes, KvServer server, MeterBinder... further) {
         registry = CompletableFuture.supplyAsync(() -> bind(node, recipes, server, further), task -> {
             Thread thread = new Thread(task, "metrics-start");
             thread.setDaemon(true);
@@ -67,8 +68,13 @@ final class MetricsRoute implements Routes {
     }
 
     @Override
+    public boolean needsQuorum(String path) {
+        return !path.equals(PATH);
+    }
+
+    @Override
     public @Nullable CompletableFuture<KvReply> handle(KvRequest request, Executor threads) {
-        if (!request.path().equals("/metrics")) {
+        if (!request.path().equals(PATH)) {
             return null;
         }
         if (!request.method().equals("GET")) {

@@ -1,5 +1,7 @@
 package io.zab.examples;
 
+import io.zab.examples.kv.HealthRoutes;
+import io.zab.examples.kv.KvApi;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.examples.kv.BackupRoute;
@@ -147,13 +149,16 @@ final class NodeCommand extends Command {
             closing.last("the recipe routes", Duration.ofMillis(50), recipes::close);
             NodePage page = new NodePage(node, zab);
             closing.last("the live page", Duration.ofMillis(20), page::close);
-            Routes routes = SecureStatus.route(node, transport)
+            Routes routes = SecureStatus.of(node, transport::security)
+                    .or(HealthRoutes.of(node))
+                    .or(new KvApi(node, store))
                     .or(recipes)
                     .or(BackupRoute.of(node, Path.of(System.getProperty("java.io.tmpdir"))))
                     .or(new MembersRoute(node, membership.isDynamic()))
                     .or(page.routes())
-                    .or(new MetricsRoute(node, zab, server, new TlsMetrics(node, transport)));
-            serve(server, node, store, routes, address);
+                    .or(new MetricsRoute(node, zab, server, new TlsMetrics(node, transport)))
+                    .or(new UnknownPathRoute());
+            serve(server, routes, address);
             events.listening(name, server.address());
             if (untilStdinCloses) {
                 endWithStdin();
@@ -229,9 +234,9 @@ final class NodeCommand extends Command {
         }
     }
 
-    private static void serve(KvServer server, ZabNode node, KvStore store, Routes recipes, InetSocketAddress address) {
+    private static void serve(KvServer server, Routes routes, InetSocketAddress address) {
         try {
-            server.serve(node, store, recipes);
+            server.serve(routes);
         } catch (IOException e) {
             throw cannotServe(address, e);
         }

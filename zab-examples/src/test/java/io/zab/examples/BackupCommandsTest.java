@@ -3,6 +3,7 @@ package io.zab.examples;
 import static io.zab.examples.CommandRun.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.examples.kv.StoreRoutes;
 import io.zab.Backups;
 import io.zab.Storage;
 import io.zab.examples.json.JsonReader;
@@ -63,7 +64,7 @@ class BackupCommandsTest {
                         .mount(Coordination.create().mount());
                 return store;
             });
-            server.serve(cluster.node(1), cluster.get(1), BackupRoute.of(cluster.node(1), temporary));
+            server.serve(BackupRoute.of(cluster.node(1), temporary).or(StoreRoutes.of(cluster.node(1), cluster.get(1))));
             port = server.address().getPort();
         }
 

@@ -2,6 +2,7 @@ package io.zab.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.examples.kv.StoreRoutes;
 import io.zab.DeadlinePassedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.OverloadedException;
@@ -44,7 +45,7 @@ class MainTest {
     @BeforeEach
     void serve() throws IOException {
         server = KvServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        server.serve(node, store);
+        server.serve(StoreRoutes.of(node, store));
         url = "http://127.0.0.1:" + server.address().getPort();
     }
 
@@ -318,7 +319,7 @@ class MainTest {
     void theNextServerIsTriedWhenOneIsCutOff() throws IOException {
         KvStore other = new KvStore();
         try (KvServer second = KvServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-            second.serve(new FakeNode(other), other);
+            second.serve(StoreRoutes.of(new FakeNode(other), other));
             node.failWith(new DeadlinePassedException("no leader"));
 
             String both = url + ",http://127.0.0.1:" + second.address().getPort();
@@ -337,7 +338,7 @@ class MainTest {
     void theNextServerIsTriedWhenOneCertainlyDidNotTakeTheWrite() throws IOException {
         KvStore other = new KvStore();
         try (KvServer second = KvServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-            second.serve(new FakeNode(other), other);
+            second.serve(StoreRoutes.of(new FakeNode(other), other));
             node.failWith(new OverloadedException("too many"));
 
             String both = url + ",http://127.0.0.1:" + second.address().getPort();

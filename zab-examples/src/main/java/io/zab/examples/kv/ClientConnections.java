@@ -23,7 +23,7 @@ final class ClientConnections {
     private static final long CONNECT_MILLIS = 2_000;
 
     /** The client closes an idle connection first, so that a node does not close it just as a request uses it. */
-    private static final long IDLE_MILLIS = Jetty.IDLE_MILLIS / 2;
+    private static final long IDLE_MILLIS = KvServer.IDLE_MILLIS / 2;
 
     private static final int CONNECTIONS_PER_NODE_MAX = 2_048;
     private static final int THREADS_MAX = 16;

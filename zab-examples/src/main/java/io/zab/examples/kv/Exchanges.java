@@ -75,13 +75,7 @@ final class Exchanges {
 
     /** Returns whether to reject a request so that connections remain for the routes that need no quorum. */
     boolean isOverloadedFor(String path) {
-        return inFlight.size() > bounds.waitingRequests()
-                && !path.equals("/status")
-                && !path.equals(MembersRoute.PATH)
-                && !path.equals("/metrics")
-                && !path.equals("/")
-                && !path.startsWith("/live/")
-                && !path.startsWith("/health/");
+        return inFlight.size() > bounds.waitingRequests() && routes.needsQuorum(path);
     }
 
     int bodyBytesMax(String path) {

@@ -6,10 +6,10 @@ import io.zab.examples.json.Json;
 import java.util.function.Function;
 
 /** The routes under {@code /health}. They need no quorum. */
-final class HealthRoutes {
+public final class HealthRoutes {
     private HealthRoutes() {}
 
-    static Routes of(ZabNode node) {
+    public static Routes of(ZabNode node) {
         return route(node, "/health/live", NodeHealth::live)
                 .or(route(node, "/health/ready", NodeHealth::ready))
                 .or(route(node, "/health/safe-to-restart", NodeHealth::safeToRestart));

@@ -27,7 +27,6 @@ final class Jetty {
     private static final int BACKLOG = 1_024;
     private static final int HEADER_BYTES_MAX = 16 * 1024;
     private static final int SEND_BUFFER_BYTES = 256 * 1024;
-    static final long IDLE_MILLIS = 30_000;
 
     private final Server server;
     private final ServerConnector connector;
@@ -39,7 +38,7 @@ final class Jetty {
         connector.setHost(address.getAddress().getHostAddress());
         connector.setPort(address.getPort());
         connector.setAcceptQueueSize(BACKLOG);
-        connector.setIdleTimeout(IDLE_MILLIS);
+        connector.setIdleTimeout(KvServer.IDLE_MILLIS);
         // The kernel would otherwise buffer megabytes for each client that does not read.
         connector.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
         server.addConnector(connector);

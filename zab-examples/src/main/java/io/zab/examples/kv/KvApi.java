@@ -1,5 +1,6 @@
 package io.zab.examples.kv;
 
+import org.jspecify.annotations.Nullable;
 import io.zab.ZabNode;
 import io.zab.examples.json.Json;
 import java.time.Duration;
@@ -8,24 +9,26 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Maps HTTP requests to node calls. A write is a proposal, and a read is linearizable unless {@code local=true}.
- *
- * <p>Thread-safe and non-blocking, so {@code /status} responds while writes wait for a quorum.
+ * Serves {@code /kv/{key}}, {@code /dump} and {@code /entries}. A write is a proposal, and a read is linearizable unless
+ * {@code local=true}. Thread-safe.
  */
-final class KvApi implements Routes {
+public final class KvApi implements Routes {
     private static final String KV = "/kv/";
 
     private final ZabNode node;
     private final KvStore store;
 
-    KvApi(ZabNode node, KvStore store) {
+    public KvApi(ZabNode node, KvStore store) {
         this.node = node;
         this.store = store;
     }
 
-    /** Handles any request; an unknown path gets 404. */
     @Override
-    public CompletableFuture<KvReply> handle(KvRequest request, Executor threads) {
+    public @Nullable CompletableFuture<KvReply> handle(KvRequest request, Executor threads) {
+        String path = request.path();
+        if (!path.startsWith(KV) && !path.equals("/dump") && !path.equals("/entries")) {
+            return null;
+        }
         boolean write = request.method().equals("PUT") || request.method().equals("DELETE");
         try {
             return route(request, threads).exceptionally(thrown -> KvReply.failure(thrown, write));
@@ -33,6 +36,11 @@ final class KvApi implements Routes {
             String error = String.valueOf(e.getMessage());
             return now(write ? KvReply.refusedWrite(400, error) : KvReply.error(400, error));
         }
+    }
+
+    @Override
+    public int bodyBytesMax(String path) {
+        return KvCommand.VALUE_BYTES_MAX;
     }
 
     private CompletableFuture<KvReply> route(KvRequest request, Executor threads) {
@@ -45,23 +53,16 @@ final class KvApi implements Routes {
                 default -> now(KvReply.wrongMethod(request.method(), "GET, PUT, DELETE"));
             };
         }
-        if (!request.path().equals("/status")
-                && !request.path().equals("/dump")
-                && !request.path().equals("/entries")) {
-            return now(KvReply.error(
-                    404,
-                    "Unknown path " + request.path()
-                            + "; use /kv/{key}, /status, /members, /dump, /entries, /locks, /queues, /config, /work,"
-                            + " /metrics, /health/live, /health/ready or /health/safe-to-restart"));
-        }
         if (!request.method().equals("GET")) {
             return now(KvReply.wrongMethod(request.method(), "GET"));
         }
-        return switch (request.path()) {
-            case "/status" -> now(KvReply.json(200, StatusJson.of(node.status())));
-            case "/dump" -> state(request).thenApplyAsync(state -> KvReply.json(200, dump(state)), threads);
-            default -> state(request).thenApply(KvReply::entries);
-        };
+        return request.path().equals("/dump")
+                ? state(request).thenApplyAsync(state -> KvReply.json(200, dump(state)), threads)
+                : state(request).thenApply(KvApi::entries);
+    }
+
+    private static KvReply entries(KvState state) {
+        return new KvReply(200, "application/x-ndjson", Map.of(), new EntryLines(state));
     }
 
     private CompletableFuture<KvReply> get(String key, KvRequest request) {

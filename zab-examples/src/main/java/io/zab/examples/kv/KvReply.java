@@ -5,7 +5,6 @@ import io.zab.NotAppliedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.PayloadTooLargeException;
 import io.zab.ResultLostException;
-import io.zab.Zxid;
 import io.zab.examples.json.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -94,22 +93,13 @@ public record KvReply(int status, String contentType, Map<String, String> header
         return new KvReply(status, contentType, more, body);
     }
 
-    static KvReply entries(KvState state) {
-        return new KvReply(200, "application/x-ndjson", Map.of(), new EntryLines(state));
-    }
-
-    /** Returns a value with status 200, or 304, for which the server omits the body. */
-    static KvReply value(int status, KvEntry entry) {
-        return bytes(status, "application/octet-stream", entry.value()).withHeader("ETag", "\"" + entry.zxid() + "\"");
-    }
-
     /** Returns a response with the body <code>{"error": …}</code>. */
     public static KvReply error(int status, String error) {
         return json(status, Json.object("error", error));
     }
 
     /** Rejects an invalid write before it is proposed. */
-    static KvReply refusedWrite(int status, String error) {
+    public static KvReply refusedWrite(int status, String error) {
         return json(status, Json.object("error", error, "outcome", "not_applied"));
     }
 
@@ -150,9 +140,5 @@ public record KvReply(int status, String contentType, Map<String, String> header
             return 504;
         }
         return cause instanceof NotAppliedException ? 503 : 500;
-    }
-
-    static KvReply conditionFailed(@Nullable Zxid present) {
-        return json(412, Json.object("zxid", present));
     }
 }

@@ -69,7 +69,7 @@ public final class KvRequest {
     }
 
     /** Returns whether the client connected from a loopback address. */
-    boolean isFromLoopback() {
+    public boolean isFromLoopback() {
         return fromLoopback;
     }
 
@@ -89,7 +89,7 @@ public final class KvRequest {
     }
 
     /** Returns whether {@link #query()} has dropped a value, because its name occurs again. */
-    boolean repeatsParameter() {
+    public boolean repeatsParameter() {
         List<String> names = Stream.of(rawQuery == null ? new String[0] : rawQuery.split("&", -1))
                 .filter(parameter -> !parameter.isEmpty())
                 .map(parameter -> parameter.split("=", 2)[0])
@@ -127,7 +127,7 @@ public final class KvRequest {
     }
 
     /** Returns whether the request asks for a local read. */
-    boolean local() {
+    public boolean local() {
         String local = query.getOrDefault("local", "false");
         if (!local.equals("true") && !local.equals("false")) {
             throw new IllegalArgumentException("local is \"" + local + "\"; use local=true or local=false");

@@ -1,6 +1,5 @@
 package io.zab.examples.kv;
 
-import io.zab.ZabNode;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -12,6 +11,9 @@ import java.util.concurrent.TimeUnit;
  * flight are bounded.
  */
 public final class KvServer implements AutoCloseable {
+    /** How long a connection may be idle before the server closes it. */
+    public static final long IDLE_MILLIS = 30_000;
+
     private static final long LINGER_MAX_MILLIS = 300;
     private static final long POLL_MILLIS = 5;
 
@@ -57,25 +59,7 @@ public final class KvServer implements AutoCloseable {
     }
 
     /**
-     * Starts listening and serving requests.
-     *
-     * @throws IOException if the port has been taken since {@link #at}
-     */
-    public void serve(ZabNode node, KvStore store) throws IOException {
-        serve(node, store, Routes.NONE);
-    }
-
-    /**
-     * Like {@link #serve(ZabNode, KvStore)}, with further routes beside those of the store.
-     *
-     * @throws IOException if the port has been taken since {@link #at}
-     */
-    public void serve(ZabNode node, KvStore store, Routes further) throws IOException {
-        serve(further.or(HealthRoutes.of(node)).or(new KvApi(node, store)));
-    }
-
-    /**
-     * Starts listening and serves only the given routes. Other paths get 404.
+     * Starts listening and serves the given routes. Other paths get 404.
      *
      * @throws IOException if the port has been taken since {@link #at}
      */

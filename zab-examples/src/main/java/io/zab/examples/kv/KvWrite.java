@@ -52,7 +52,7 @@ final class KvWrite {
             // Deleting a missing key changes nothing, so no condition is needed.
             return node.propose(new KvCommand.Delete(key, new Condition.Always()).encode(), timeout)
                     .thenApply(applied -> KvResult.decode(applied.result()).before() == null
-                            ? KvReply.conditionFailed(null)
+                            ? Preconditions.failed(null)
                             : reply(applied, true));
         }
         return run(condition -> new KvCommand.Delete(key, condition));
@@ -84,7 +84,7 @@ final class KvWrite {
     private CompletableFuture<KvReply> compareAndSet(
             Function<Condition, KvCommand> command, Preconditions.Accepted versions, @Nullable Zxid current) {
         if (current == null || !versions.includes(current)) {
-            return CompletableFuture.completedFuture(KvReply.conditionFailed(current));
+            return CompletableFuture.completedFuture(Preconditions.failed(current));
         }
         Duration left = timeout.minusNanos(System.nanoTime() - startNanos);
         if (left.toMillis() < 1) {
@@ -107,7 +107,7 @@ final class KvWrite {
     private static KvReply reply(Applied applied, boolean delete) {
         KvResult result = KvResult.decode(applied.result());
         if (!result.done()) {
-            return KvReply.conditionFailed(result.before());
+            return Preconditions.failed(result.before());
         }
         return KvReply.json(
                 200,

@@ -38,6 +38,12 @@ public final class MembersRoute implements Routes {
         this.dynamic = dynamic;
     }
 
+    /** A change needs a quorum, but an operator must be able to reach an overloaded leader. */
+    @Override
+    public boolean needsQuorum(String path) {
+        return !path.equals(PATH);
+    }
+
     @Override
     public @Nullable CompletableFuture<KvReply> handle(KvRequest request, Executor threads) {
         if (!request.path().equals(PATH)) {

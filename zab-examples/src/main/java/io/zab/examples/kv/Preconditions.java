@@ -1,5 +1,6 @@
 package io.zab.examples.kv;
 
+import io.zab.examples.json.Json;
 import io.zab.Zxid;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -30,10 +31,18 @@ final class Preconditions {
     static KvReply read(KvRequest request, KvEntry entry) {
         String ifMatch = request.ifMatch();
         if (ifMatch != null && !lists(ifMatch, entry.zxid(), false)) {
-            return KvReply.conditionFailed(entry.zxid());
+            return failed(entry.zxid());
         }
         String ifNoneMatch = request.ifNoneMatch();
-        return KvReply.value(ifNoneMatch != null && lists(ifNoneMatch, entry.zxid(), true) ? 304 : 200, entry);
+        // The server omits the body of a 304.
+        int status = ifNoneMatch != null && lists(ifNoneMatch, entry.zxid(), true) ? 304 : 200;
+        return KvReply.bytes(status, "application/octet-stream", entry.value())
+                .withHeader("ETag", "\"" + entry.zxid() + "\"");
+    }
+
+    /** Returns 412 with the key's last change, which is null if the key does not exist. */
+    static KvReply failed(@Nullable Zxid present) {
+        return KvReply.json(412, Json.object("zxid", present));
     }
 
     private static boolean lists(String header, Zxid zxid, boolean acceptWeak) {

@@ -8,7 +8,10 @@ import org.jspecify.annotations.Nullable;
 /** Routes that a {@link KvServer} serves. Combine them with {@link #or}. */
 @FunctionalInterface
 public interface Routes {
-    /** No further routes. */
+    /** The longest request body, unless a route sets a lower limit. */
+    int BODY_BYTES_MAX = 1 << 20;
+
+    /** No routes. */
     Routes NONE = (request, threads) -> null;
 
     /**
@@ -22,17 +25,36 @@ public interface Routes {
 
     /** Returns the longest request body for a path. The server answers 413 to a longer one. */
     default int bodyBytesMax(String path) {
-        return KvCommand.VALUE_BYTES_MAX;
+        return BODY_BYTES_MAX;
+    }
+
+    /**
+     * Returns whether a request for a path may wait for the cluster. An overloaded server rejects only such requests,
+     * so that monitoring still works. Routes return true for a path that is not theirs.
+     */
+    default boolean needsQuorum(String path) {
+        return true;
     }
 
     /** Returns a route that answers {@code GET} and {@code HEAD} for one path. The handler must not block. */
     static Routes get(String path, Function<KvRequest, KvReply> handler) {
-        return (request, threads) -> !request.path().equals(path)
-                ? null
-                : CompletableFuture.completedFuture(
+        return new Routes() {
+            @Override
+            public @Nullable CompletableFuture<KvReply> handle(KvRequest request, Executor threads) {
+                if (!request.path().equals(path)) {
+                    return null;
+                }
+                return CompletableFuture.completedFuture(
                         request.method().equals("GET")
                                 ? handler.apply(request)
                                 : KvReply.wrongMethod(request.method(), "GET"));
+            }
+
+            @Override
+            public boolean needsQuorum(String requested) {
+                return !requested.equals(path);
+            }
+        };
     }
 
     /** Returns routes that try these first, and then {@code next}. */
@@ -48,6 +70,11 @@ public interface Routes {
             @Override
             public int bodyBytesMax(String path) {
                 return Math.min(first.bodyBytesMax(path), next.bodyBytesMax(path));
+            }
+
+            @Override
+            public boolean needsQuorum(String path) {
+                return first.needsQuorum(path) && next.needsQuorum(path);
             }
         };
     }

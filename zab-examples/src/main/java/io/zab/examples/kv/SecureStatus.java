@@ -3,20 +3,19 @@ package io.zab.examples.kv;
 import io.zab.PeerId;
 import io.zab.ZabNode;
 import io.zab.examples.json.Json;
-import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.SecurityStatus;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Serves {@code /status} with the keys {@code security}, which describes the node's links, and {@code members}. */
+/** Serves {@code /status}: the node's status, the security of its links, and the members. */
 public final class SecureStatus {
     private SecureStatus() {}
 
-    /** Returns the route. It replaces the store's own {@code /status}, which knows no transport. */
-    public static Routes route(ZabNode node, NettyTransport transport) {
+    public static Routes of(ZabNode node, Supplier<SecurityStatus> security) {
         return Routes.get("/status", request -> {
             Map<String, @Nullable Object> status = StatusJson.of(node.status());
-            status.put("security", json(transport.security()));
+            status.put("security", json(security.get()));
             status.put("members", MembersRoute.json(node.admin().members()));
             return KvReply.json(200, status);
         });

@@ -55,6 +55,11 @@ public final class PageRoutes implements Routes {
     }
 
     @Override
+    public boolean needsQuorum(String path) {
+        return !replies.containsKey(path);
+    }
+
+    @Override
     public @Nullable CompletableFuture<KvReply> handle(KvRequest request, Executor threads) {
         Supplier<KvReply> reply = replies.get(request.path());
         if (reply == null) {

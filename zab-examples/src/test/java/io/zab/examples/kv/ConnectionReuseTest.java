@@ -49,7 +49,7 @@ class ConnectionReuseTest {
         KvStore store = new KvStore();
         FakeNode node = new FakeNode(store);
         try (KvServer server = KvServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-            server.serve(node, store);
+            server.serve(StoreRoutes.of(node, store));
             VirtualMachine writer = launchWriter(server.address().getPort());
             try {
                 int delayed = delayReadsUntilExit(writer);

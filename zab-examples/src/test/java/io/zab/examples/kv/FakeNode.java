@@ -1,5 +1,9 @@
 package io.zab.examples.kv;
 
+import io.zab.ClusterAdmin;
+import io.zab.Members;
+import io.zab.VoterChange;
+import java.nio.file.Path;
 import io.zab.Applied;
 import io.zab.NodeStatus;
 import io.zab.PeerId;
@@ -182,6 +186,31 @@ public final class FakeNode implements ZabNode {
                         Instant.EPOCH, Role.LOOKING, Role.LEADING, Reason.ELECTED, PeerId.of(1), 3, Zxid.of(2, 9), "")),
                 List.of(),
                 null);
+    }
+
+    @Override
+    public ClusterAdmin admin() {
+        return new ClusterAdmin() {
+            @Override
+            public Members members() {
+                return Members.of(List.of(PeerId.of(1), PeerId.of(2)), List.of(), List.of(), 1);
+            }
+
+            @Override
+            public List<NodeStatus.Peer> observerProgress() {
+                return List.of();
+            }
+
+            @Override
+            public CompletableFuture<Members> change(VoterChange change, Duration deadline) {
+                throw new UnsupportedOperationException();
+            }
+
+            @Override
+            public CompletableFuture<Zxid> backup(Path file, Duration deadline) {
+                throw new UnsupportedOperationException();
+            }
+        };
     }
 
     @Override

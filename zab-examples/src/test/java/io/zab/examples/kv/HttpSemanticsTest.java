@@ -22,9 +22,10 @@ class HttpSemanticsTest {
     @BeforeEach
     void serve() throws IOException {
         server = KvServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        server.serve(node, store, Routes.get("/broken", request -> {
+        Routes broken = Routes.get("/broken", request -> {
             throw new IllegalStateException("a bug in a route");
-        }));
+        });
+        server.serve(broken.or(StoreRoutes.of(node, store)));
         client = new RawClient(server.address().getPort());
         client.put("/kv/a", "one");
     }

@@ -113,7 +113,7 @@ class KvClientTest {
             respond(socket, "200 OK\r\nContent-Length: 0\r\n\r\n");
             assertThat(write.get().status()).isEqualTo(200);
 
-            socket.setSoTimeout((int) Jetty.IDLE_MILLIS);
+            socket.setSoTimeout((int) KvServer.IDLE_MILLIS);
             assertThat(socket.getInputStream().read()).isEqualTo(-1);
         }
     }
@@ -122,7 +122,7 @@ class KvClientTest {
     void keysThatLookLikePathsOrEscapesArriveUnchanged() throws Exception {
         KvStore store = new KvStore();
         try (KvServer server = KvServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
-            server.serve(new FakeNode(store), store);
+            server.serve(StoreRoutes.of(new FakeNode(store), store));
             URI node = URI.create("http://127.0.0.1:" + server.address().getPort());
             String[] keys = {".", "..", "../../..", "a//b", "a\0b", "%", "%2e", "a;b", "a+b c", "a\\b", "?#", "\u00e9"};
             for (String key : keys) {

@@ -41,7 +41,7 @@ class KvClusterTest {
                     .payloadBytesMax(KvCommand.PAYLOAD_BYTES_MAX)
                     .start();
             KvServer server = KvServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            server.serve(node, store);
+            server.serve(StoreRoutes.of(node, store));
             nodes.add(node);
             servers.add(server);
         }

@@ -40,7 +40,7 @@ class KvServerTest {
     @BeforeEach
     void serve() throws IOException {
         server = KvServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        server.serve(node, store);
+        server.serve(StoreRoutes.of(node, store));
     }
 
     @AfterEach
@@ -58,7 +58,7 @@ class KvServerTest {
         try (KvServer early = KvServer.at(address)) {
             assertThatThrownBy(() -> new Socket(address.getAddress(), address.getPort()))
                     .isInstanceOf(ConnectException.class);
-            early.serve(node, store);
+            early.serve(StoreRoutes.of(node, store));
             new Socket(address.getAddress(), address.getPort()).close();
         }
     }

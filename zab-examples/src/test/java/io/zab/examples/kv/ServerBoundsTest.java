@@ -35,7 +35,7 @@ class ServerBoundsTest {
         server = KvServer.at(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 new Bounds(connections, 2 * MIB, upload, stall));
-        server.serve(node, store);
+        server.serve(StoreRoutes.of(node, store));
         node.propose(new KvCommand.Put("large", new byte[MIB], new Condition.Always()).encode())
                 .join();
     }

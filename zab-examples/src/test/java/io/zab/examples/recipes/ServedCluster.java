@@ -1,5 +1,6 @@
 package io.zab.examples.recipes;
 
+import io.zab.examples.kv.StoreRoutes;
 import io.zab.examples.kv.KvClient;
 import io.zab.examples.kv.KvClient.Answer;
 import io.zab.examples.kv.KvServer;
@@ -45,7 +46,7 @@ public final class ServedCluster implements AutoCloseable {
             RecipeRoutes recipes =
                     new RecipeRoutes(cluster.node(id), cluster.get(id).zab(), ownership);
             KvServer server = KvServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            server.serve(cluster.node(id), cluster.get(id).store(), recipes);
+            server.serve(recipes.or(StoreRoutes.of(cluster.node(id), cluster.get(id).store())));
             routes.add(recipes);
             servers.add(server);
         }
