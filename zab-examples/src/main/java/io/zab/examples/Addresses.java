@@ -114,6 +114,6 @@ final class Addresses {
     }
 
     private static IllegalArgumentException invalid(String option, String text, String problem) {
-        return new IllegalArgumentException(option + ": \"" + RecipeCommand.cell(text) + "\" " + problem);
+        return new IllegalArgumentException(option + ": \"" + Terminal.escape(text) + "\" " + problem);
     }
 }

@@ -30,23 +30,22 @@ final class BackupCommand extends ClientCommand {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         try (NewFile file = NewFile.create(nonEmpty("--out", out))) {
             expect(readOnce((http, server, timeout) -> http.download(
                     server, BackupRoute.PATH + "?timeout=" + timeout.toMillis(), file.temporary(), timeout)));
             Zxid zxid = Backups.verify(file.temporary());
             file.publish();
-            return printWritten(this, out, zxid);
+            return printWritten(terminal, json, out, zxid);
         }
     }
 
     /** Prints the result of {@code backup} or {@code salvage}. */
-    static int printWritten(Command command, Path file, Zxid zxid) throws IOException {
+    static int printWritten(Terminal terminal, boolean json, Path file, Zxid zxid) throws IOException {
         long bytes = Files.size(file);
-        command.terminal
-                .out()
+        terminal.out()
                 .println(
-                        command.json
+                        json
                                 ? Json.write(Json.object("zxid", zxid, "file", file.toString(), "bytes", bytes))
                                 : "wrote " + file + ": the state up to " + zxid + ", " + bytes + " bytes");
         return ExitStatus.DONE;

@@ -85,7 +85,7 @@ final class BenchCommand extends Command {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         if (inMemoryStart && metrics || tls && (inMemoryStart || metrics)) {
             throw misused("--in-memory-start, --metrics and --tls are separate benchmarks; choose one");
         }

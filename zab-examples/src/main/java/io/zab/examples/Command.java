@@ -8,18 +8,17 @@ import picocli.CommandLine;
 
 /** Base class with the options that all commands share. */
 @CommandLine.Command(sortOptions = false, usageHelpAutoWidth = true)
-abstract class Command implements Callable<Integer> {
+public abstract class Command implements Callable<Integer> {
     @CommandLine.Option(
             names = "--json",
             description = "Print machine-readable results: the last line of stdout is one JSON object.")
-    boolean json;
+    protected boolean json;
 
     @CommandLine.Option(
             names = "--log",
             paramLabel = "LEVEL",
             description = "Log level for stderr: error, warn (default), info, debug or trace.")
-    @Nullable
-    Level log;
+    private @Nullable Level log;
 
     @CommandLine.Option(
             names = {"-h", "--help"},
@@ -32,9 +31,9 @@ abstract class Command implements Callable<Integer> {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandLine.Model.CommandSpec spec;
 
-    final Terminal terminal;
+    protected final Terminal terminal;
 
-    Command(Terminal terminal) {
+    protected Command(Terminal terminal) {
         this.terminal = terminal;
     }
 
@@ -56,15 +55,15 @@ abstract class Command implements Callable<Integer> {
     }
 
     /** Runs the command and returns its exit status. */
-    abstract int run() throws Exception;
+    protected abstract int run() throws Exception;
 
     /** Returns the exception for a usage error. */
-    final CommandLine.ParameterException misused(String message) {
+    public final CommandLine.ParameterException misused(String message) {
         return new CommandLine.ParameterException(spec.commandLine(), message);
     }
 
     /** Returns the value of a numeric option, or reports a usage error if it is out of range. */
-    final long inRange(String option, long value, long min, long max) {
+    public final long inRange(String option, long value, long min, long max) {
         if (value < min || value > max) {
             throw misused(option + " is " + value + "; it must be from " + min + " to " + max);
         }
@@ -72,7 +71,7 @@ abstract class Command implements Callable<Integer> {
     }
 
     /** Returns the value of a path option, or reports a usage error if it is empty. */
-    final Path nonEmpty(String option, Path path) {
+    public final Path nonEmpty(String option, Path path) {
         if (path.toString().isEmpty()) {
             throw misused(option + " is empty; specify a path");
         }
@@ -80,11 +79,11 @@ abstract class Command implements Callable<Integer> {
     }
 
     /** Returns the program's arguments as they were given. */
-    final List<String> arguments() {
+    protected final List<String> arguments() {
         return spec.commandLine().getParseResult().originalArgs();
     }
 
-    static void removeHook(Thread hook) {
+    protected static void removeHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {

@@ -1,18 +1,18 @@
 package io.zab.examples;
 
 /** Thrown when a command fails. The message is shown to the user. */
-final class CommandFailed extends RuntimeException {
+public final class CommandFailed extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final int status;
 
-    CommandFailed(int status, String message) {
+    public CommandFailed(int status, String message) {
         super(message);
         this.status = status;
     }
 
     /** Returns the {@link ExitStatus} code. */
-    int status() {
+    public int status() {
         return status;
     }
 }

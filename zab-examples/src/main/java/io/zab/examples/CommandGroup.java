@@ -4,7 +4,7 @@ import picocli.CommandLine;
 
 /** Base class of a command that only groups subcommands. */
 @CommandLine.Command(synopsisSubcommandLabel = "COMMAND", usageHelpAutoWidth = true)
-abstract class CommandGroup implements Runnable {
+public abstract class CommandGroup implements Runnable {
     @CommandLine.Spec
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private CommandLine.Model.CommandSpec spec;

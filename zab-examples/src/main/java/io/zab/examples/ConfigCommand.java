@@ -82,7 +82,7 @@ final class ConfigCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             Answer answer = change("PUT", path("keys") + condition(), value(value, Limits.VALUE_BYTES));
             return print(answer, answer.json().get("revision"));
         }
@@ -100,7 +100,7 @@ final class ConfigCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             Answer answer = get(path("keys"));
             if (!json) {
                 printValue(answer, !raw);
@@ -116,7 +116,7 @@ final class ConfigCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             Answer answer = change("DELETE", path("keys") + condition(), NO_BODY);
             return print(answer, Boolean.TRUE.equals(answer.json().get("existed")) ? "" : "(there was no such key)");
         }
@@ -129,7 +129,7 @@ final class ConfigCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             return printPages("/config/keys" + query() + "&after=", "", "entries", "key", "revision", "value");
         }
     }
@@ -143,7 +143,7 @@ final class ConfigCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             return printRows(get(path("history")), "entries", "revision", "time", "author", "value");
         }
     }
@@ -160,7 +160,7 @@ final class ConfigCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             String rollback = path("rollback") + condition() + "to=" + inRange("REVISION", revision, 1, Long.MAX_VALUE);
             Answer answer = change("POST", rollback, NO_BODY);
             return print(answer, answer.json().get("revision"));
@@ -188,7 +188,7 @@ final class ConfigCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             Object revision = after == null ? null : inRange("--after", after, 0, Long.MAX_VALUE);
             long left = count == null ? Long.MAX_VALUE : inRange("--count", count, 1, Long.MAX_VALUE);
             // Stops when the reader of a pipe has gone.

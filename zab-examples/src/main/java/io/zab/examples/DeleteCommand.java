@@ -17,7 +17,7 @@ final class DeleteCommand extends ClientCommand {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         String checked = checked(key);
         Answer answer = expect(write((client, server, timeout) -> client.delete(server, checked, timeout)));
         if (json) {

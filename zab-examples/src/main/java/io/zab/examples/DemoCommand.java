@@ -82,7 +82,7 @@ final class DemoCommand extends Command {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         if (nodes < 3 || nodes > 9) {
             throw misused("--nodes is " + nodes + "; it must be from 3 to 9, so that a quorum survives the leader");
         }

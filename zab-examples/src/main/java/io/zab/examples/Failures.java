@@ -16,7 +16,7 @@ import picocli.CommandLine;
  * exception, or with {@code --log debug}.
  */
 final class Failures {
-    private static final Logger LOG = LoggerFactory.getLogger(Failures.class);
+    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.Failures");
 
     private Failures() {}
 
@@ -37,7 +37,7 @@ final class Failures {
         String word = problem.getUnmatched().get(0);
         boolean isCommand = !word.startsWith("-") && !command.subcommands().isEmpty();
         terminal.err()
-                .println(isCommand ? "Unknown command \"" + RecipeCommand.cell(word) + "\"" : problem.getMessage());
+                .println(isCommand ? "Unknown command \"" + Terminal.escape(word) + "\"" : problem.getMessage());
         List<String> names = new ArrayList<>(command.subcommands().keySet());
         command.options().stream()
                 .filter(option -> !option.hidden())

@@ -28,7 +28,7 @@ final class GetCommand extends ClientCommand {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         String path = "/kv/" + Keys.encode(checked(key)) + "?local=" + local + "&timeout=";
         Answer answer =
                 expect(read((client, server, timeout) -> client.get(server, path + timeout.toMillis(), timeout)));

@@ -25,7 +25,7 @@ final class KeygenCommand extends Command {
     }
 
     @Override
-    int run() {
+    protected int run() {
         if (out.toString().isEmpty()) {
             throw misused("--out is empty; specify a file");
         }

@@ -63,7 +63,7 @@ final class LockCommand extends RecipeCommand {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         checked("lock name", name);
         // Without the delimiter, an argument such as --json would be taken from the command.
         int delimiter = arguments().indexOf("--");
@@ -94,7 +94,7 @@ final class LockCommand extends RecipeCommand {
                     timeout.compareTo(FIRST_POLL) < 0 ? timeout : FIRST_POLL))));
             LockClient lock = new LockClient(client, lastServer(), name, ttl, accepted);
             if (accepted.status() == 202 && requests == 1) {
-                terminal.err().println("Waiting for the lock " + cell(name));
+                terminal.err().println("Waiting for the lock " + Terminal.escape(name));
             }
             String problem = await(lock, stop);
             if (problem == null) {
@@ -154,9 +154,9 @@ final class LockCommand extends RecipeCommand {
         String problem = lock.problem();
         boolean released = lock.release();
         if (lost) {
-            terminal.err().println("Lost the lock " + cell(name) + " while the command was running. " + problem);
+            terminal.err().println("Lost the lock " + Terminal.escape(name) + " while the command was running. " + problem);
         } else if (!released) {
-            terminal.err().println("Could not release the lock " + cell(name) + "; it expires by itself");
+            terminal.err().println("Could not release the lock " + Terminal.escape(name) + "; it expires by itself");
         }
         if (json) {
             terminal.out()
@@ -179,7 +179,7 @@ final class LockCommand extends RecipeCommand {
         try {
             return builder.start();
         } catch (IOException e) {
-            throw new CommandFailed(ExitStatus.FAILED, cell(e.getMessage()));
+            throw new CommandFailed(ExitStatus.FAILED, Terminal.escape(e.getMessage()));
         }
     }
 

@@ -52,7 +52,7 @@ final class MembersCommand extends ClientCommand {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         boolean changes = !add.isEmpty() || !remove.isEmpty();
         if (settingsUpdated && !changes) {
             throw misused("--settings-updated needs --add or --remove");
@@ -83,7 +83,7 @@ final class MembersCommand extends ClientCommand {
         try {
             return VoterChange.create().add(ids("--add", add)).remove(ids("--remove", remove));
         } catch (IllegalArgumentException e) {
-            throw misused(RecipeCommand.cell(String.valueOf(e.getMessage())));
+            throw misused(Terminal.escape(String.valueOf(e.getMessage())));
         }
     }
 

@@ -114,7 +114,7 @@ final class NodeCommand extends Command {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         membership.check(this);
         if (data.toString().isEmpty()) {
             throw misused("--data is empty; specify a directory");

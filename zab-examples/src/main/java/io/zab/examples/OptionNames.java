@@ -1,10 +1,10 @@
 package io.zab.examples;
 
 /** Rewrites the library's advice, which names Java methods, in terms of this program's options. */
-final class OptionNames {
+public final class OptionNames {
     private OptionNames() {}
 
-    static String translate(String message) {
+    public static String translate(String message) {
         return message.replace("dynamicMembership()", "--dynamic")
                 .replace("observer()", "--observer")
                 .replace("settingsUpdated()", "--settings-updated")

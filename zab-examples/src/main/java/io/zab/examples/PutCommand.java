@@ -33,7 +33,7 @@ final class PutCommand extends ClientCommand {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         if (ifMatch != null && ifAbsent) {
             throw misused("--if-match and --if-absent cannot be combined; use one of them");
         }

@@ -111,7 +111,7 @@ final class QueueCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             Answer answer = change(
                     "POST",
                     path() + "?priority=" + priority + "&delay=" + delay.millis,
@@ -148,7 +148,7 @@ final class QueueCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             Answer answer = await();
             Object receipt = answer.json().get("receipt");
             if (json) {
@@ -204,7 +204,7 @@ final class QueueCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             return post("ack", "");
         }
     }
@@ -219,7 +219,7 @@ final class QueueCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             return post("nack", "?delay=" + delay.millis);
         }
     }
@@ -234,7 +234,7 @@ final class QueueCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             return post("extend", "?lease=" + lease.millis);
         }
     }
@@ -246,7 +246,7 @@ final class QueueCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             Answer answer = get(path());
             Map<String, ?> stats = answer.json();
             return print(
@@ -263,7 +263,7 @@ final class QueueCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             return printPages(path() + "/dead?after=", "0", "messages", "id", "attempts", "value");
         }
     }
@@ -275,7 +275,7 @@ final class QueueCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             return send("POST");
         }
     }
@@ -287,7 +287,7 @@ final class QueueCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             return send("DELETE");
         }
     }

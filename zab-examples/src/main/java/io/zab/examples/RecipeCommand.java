@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -133,24 +132,6 @@ abstract class RecipeCommand extends ClientCommand {
 
     /** Formats some members of an object as one line, separated by tabs. */
     static String row(Map<?, ?> object, String... columns) {
-        return Arrays.stream(columns).map(column -> cell(object.get(column))).collect(Collectors.joining("\t"));
-    }
-
-    /** Formats a user's text so that it cannot break the line or control the terminal. Null becomes a dash. */
-    static String cell(@Nullable Object value) {
-        StringBuilder text = new StringBuilder();
-        (value == null ? "-" : value.toString()).chars().forEach(c -> {
-            switch (c) {
-                case '\\' -> text.append("\\\\");
-                case '\n' -> text.append("\\n");
-                case '\t' -> text.append("\\t");
-                default ->
-                    text.append(
-                            Character.isISOControl(c)
-                                    ? String.format(Locale.ROOT, "\\u%04x", c)
-                                    : Character.toString(c));
-            }
-        });
-        return text.toString();
+        return Arrays.stream(columns).map(column -> Terminal.escape(object.get(column))).collect(Collectors.joining("\t"));
     }
 }

@@ -57,7 +57,7 @@ final class RestoreCommand extends Command {
     }
 
     @Override
-    int run() {
+    protected int run() {
         nonEmpty("--from", from);
         nonEmpty("--data", data);
         inRange("--epoch-above", epochAbove, 0, Long.MAX_VALUE);

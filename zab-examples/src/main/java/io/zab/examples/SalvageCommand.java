@@ -35,12 +35,12 @@ final class SalvageCommand extends Command {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         Zxid zxid = Backups.salvage(
                 nonEmpty("--data", data),
                 new KvStore(),
                 List.of(Coordination.create().mount()),
                 nonEmpty("--out", out));
-        return BackupCommand.printWritten(this, out, zxid);
+        return BackupCommand.printWritten(terminal, json, out, zxid);
     }
 }

@@ -96,7 +96,7 @@ final class SimulateCommand extends Command {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         if (membership) {
             worlds = Worlds.MEMBERSHIP;
         }

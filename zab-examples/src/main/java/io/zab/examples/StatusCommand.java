@@ -18,7 +18,7 @@ final class StatusCommand extends ClientCommand {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         Answer answer = expect(readOnce((client, server, timeout) -> client.get(server, "/status", timeout)));
         if (json) {
             terminal.out().println(answer.text().trim());

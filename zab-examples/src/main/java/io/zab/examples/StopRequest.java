@@ -5,13 +5,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** While open, turns Ctrl-C or SIGTERM into a flag, and delays the exit until the command has cleaned up. */
-final class StopRequest implements AutoCloseable {
+public final class StopRequest implements AutoCloseable {
     private final CountDownLatch requested = new CountDownLatch(1);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Thread hook;
 
     /** Starts listening. The exit is delayed by at most {@code cleanUp}. */
-    StopRequest(Duration cleanUp) {
+    public StopRequest(Duration cleanUp) {
         hook = new Thread(
                 () -> {
                     requested.countDown();
@@ -25,12 +25,12 @@ final class StopRequest implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(hook);
     }
 
-    boolean isRequested() {
+    public boolean isRequested() {
         return requested.getCount() == 0;
     }
 
     /** Waits up to this long, and returns whether a stop was requested. */
-    boolean await(Duration time) throws InterruptedException {
+    public boolean await(Duration time) throws InterruptedException {
         return requested.await(time.toNanos(), TimeUnit.NANOSECONDS);
     }
 

@@ -1,6 +1,8 @@
 package io.zab.examples;
 
 import java.io.PrintStream;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The output streams of a command.
@@ -8,4 +10,22 @@ import java.io.PrintStream;
  * @param out for results
  * @param err for errors and progress
  */
-record Terminal(PrintStream out, PrintStream err) {}
+public record Terminal(PrintStream out, PrintStream err) {
+    /** Formats a user's text so that it cannot break the line or control the terminal. Null becomes a dash. */
+    public static String escape(@Nullable Object value) {
+        StringBuilder text = new StringBuilder();
+        (value == null ? "-" : value.toString()).chars().forEach(c -> {
+            switch (c) {
+                case '\\' -> text.append("\\\\");
+                case '\n' -> text.append("\\n");
+                case '\t' -> text.append("\\t");
+                default ->
+                    text.append(
+                            Character.isISOControl(c)
+                                    ? String.format(Locale.ROOT, "\\u%04x", c)
+                                    : Character.toString(c));
+            }
+        });
+        return text.toString();
+    }
+}

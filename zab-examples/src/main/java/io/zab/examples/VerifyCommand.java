@@ -28,7 +28,7 @@ final class VerifyCommand extends Command {
     }
 
     @Override
-    int run() throws Exception {
+    protected int run() throws Exception {
         if (!Files.isDirectory(data)) {
             throw new CommandFailed(ExitStatus.DATA_UNUSABLE, data + " is not a directory");
         }

@@ -58,7 +58,7 @@ final class WorkCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             return print(
                     change("PUT", path() + "/items/" + encoded("work item", item) + "?weight=" + weight, NO_BODY), "");
         }
@@ -75,7 +75,7 @@ final class WorkCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             return print(change("DELETE", path() + "/items/" + encoded("work item", item), NO_BODY), "");
         }
     }
@@ -87,7 +87,7 @@ final class WorkCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             return printRows(get(path()), "items", "item", "weight", "owner", "token");
         }
     }
@@ -120,7 +120,7 @@ final class WorkCommand extends CommandGroup {
         }
 
         @Override
-        int run() throws Exception {
+        protected int run() throws Exception {
             String join = path() + "/workers?capacity=" + capacity + "&ttl=" + ttlMillis;
             try (StopRequest stop = new StopRequest(Duration.ofSeconds(5))) {
                 // A join is safe to repeat: a worker that is not renewed expires.

@@ -28,7 +28,7 @@ public final class CommandRun {
             }
         };
         Terminal terminal = new Terminal(results, new PrintStream(err, true, StandardCharsets.UTF_8));
-        status = new FutureTask<>(() -> Main.run(terminal, arguments));
+        status = new FutureTask<>(() -> ServerMain.run(terminal, arguments));
         thread = new Thread(status, "command");
         thread.setDaemon(true);
         thread.start();

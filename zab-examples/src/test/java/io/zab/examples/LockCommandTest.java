@@ -133,7 +133,7 @@ class LockCommandTest {
                 "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
-                Main.class.getName()));
+                ServerMain.class.getName()));
         line.addAll(lock(ttl, OBEDIENT));
         Process client = new ProcessBuilder(line)
                 .redirectErrorStream(true)

@@ -22,7 +22,6 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -64,7 +63,6 @@ class MainTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "demo",
                 "node",
                 "keygen",
                 "put",
@@ -76,14 +74,12 @@ class MainTest {
                 "verify",
                 "backup",
                 "salvage",
-                "restore",
-                "bench",
-                "simulate"
+                "restore"
             })
     void everyCommandPrintsHelp(String command) {
         assertThat(run(command, "--help")).isZero();
         assertThat(out())
-                .contains("Usage: java -jar zab-examples.jar " + command)
+                .contains("Usage: java -jar zab-server.jar " + command)
                 .contains("--json");
         assertThat(err()).isEmpty();
     }
@@ -106,9 +102,13 @@ class MainTest {
     }
 
     @Test
-    void helpListsCommandsAndExitCodes() {
+    void helpListsCommandsInGroupsAndExitCodes() {
         assertThat(run("--help")).isZero();
-        assertThat(out()).contains("demo", "bench", "3 no quorum in time");
+        assertThat(out())
+                .containsSubsequence("Run a cluster:", "  node ", "  members ", "Back up and recover:", "  restore ")
+                .containsSubsequence("Use the key-value store:", "  put ", "Use the recipes:", "  work ")
+                .contains("3 no quorum in time")
+                .doesNotContain("demo", "bench", "simulate");
     }
 
     @ParameterizedTest
@@ -144,16 +144,6 @@ class MainTest {
                 "config put a b --if-revision -1",
                 "config watch --count 0",
                 "work put a",
-                "demo --nodes 2",
-                "demo --kills -1",
-                "demo --port 8080",
-                "demo --web --kills 1",
-                "demo --web --port 70000",
-                "demo --web --seconds 0",
-                "demo --pauses -1",
-                "demo --pauses 1 --rolling-restarts 1",
-                "bench --outstanding 0",
-                "bench --payload 0",
                 "verify",
                 "--colour",
             })
@@ -222,7 +212,7 @@ class MainTest {
             }
         };
         Terminal terminal = new Terminal(new PrintStream(full), new PrintStream(err));
-        assertThat(Main.run(terminal, "get", "--server", url, "a")).isEqualTo(1);
+        assertThat(ServerMain.run(terminal, "get", "--server", url, "a")).isEqualTo(1);
         assertThat(err()).contains("Not all of the output could be written");
     }
 
@@ -390,24 +380,6 @@ class MainTest {
         assertThat(err()).contains("nowhere");
     }
 
-    @Test
-    void tutorialUsesOnlyExistingCommandsAndOptions() throws IOException {
-        List<String> commands = Files.readString(Path.of("../docs/tutorial.md"))
-                .lines()
-                .filter(line -> line.startsWith("$J "))
-                .map(line -> line.replace("$C", "1=127.0.0.1:7401")
-                        .replace("$R", "1")
-                        .replaceAll(" (&|-- .*)$", "")
-                        .substring(3))
-                .toList();
-        assertThat(commands).hasSizeGreaterThan(5);
-        for (String command : commands) {
-            assertThat(run((command + " --help").split(" ")))
-                    .as(command + ": " + err())
-                    .isZero();
-        }
-    }
-
     private static String unusedUrl() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return "http://127.0.0.1:" + socket.getLocalPort();
@@ -417,7 +389,7 @@ class MainTest {
     private int run(String... arguments) {
         out.reset();
         err.reset();
-        return Main.run(
+        return ServerMain.run(
                 new Terminal(
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8)),

@@ -2,7 +2,6 @@ package io.zab.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpServer;
 import io.zab.examples.json.Json;
 import io.zab.examples.json.JsonReader;
 import io.zab.examples.kv.KvReply;
@@ -110,7 +109,7 @@ class MembersCommandTest {
     void administrativeCommandsTryTheNextServerAfterA403() throws Exception {
         shell.node("--dynamic --id 1 --data n1 --http 8081" + ONE);
         shell.json("put a 1 --server 8081");
-        HttpServer refusing = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        var refusing = com.sun.net.httpserver.HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         refusing.createContext("/", exchange -> {
             byte[] body = "{\"error\":\"loopback only\"}".getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(403, body.length);

@@ -98,7 +98,7 @@ class VerifyCommandTest {
         err.reset();
         String[] arguments = Stream.concat(Stream.of("verify", "--data", "" + data), Stream.of(more))
                 .toArray(String[]::new);
-        return Main.run(
+        return ServerMain.run(
                 new Terminal(
                         new PrintStream(out, true, StandardCharsets.UTF_8),
                         new PrintStream(err, true, StandardCharsets.UTF_8)),

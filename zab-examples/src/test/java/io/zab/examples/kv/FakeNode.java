@@ -50,17 +50,17 @@ public final class FakeNode implements ZabNode {
     }
 
     /** Applies one of these commands just before each later proposal, as if another node had won a race. */
-    void interleave(KvCommand... commands) {
+    public void interleave(KvCommand... commands) {
         rivals.addAll(List.of(commands));
     }
 
     /** Delays the results of later proposals until the returned future is completed. */
-    CompletableFuture<Void> withholdResults() {
+    public CompletableFuture<Void> withholdResults() {
         quorum = new CompletableFuture<>();
         return quorum;
     }
 
-    Duration lastDeadline() {
+    public Duration lastDeadline() {
         return lastDeadline;
     }
 
@@ -69,7 +69,7 @@ public final class FakeNode implements ZabNode {
         return proposals;
     }
 
-    int reads() {
+    public int reads() {
         return reads;
     }
 

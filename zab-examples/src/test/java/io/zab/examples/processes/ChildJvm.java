@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A child process that runs a Java program and logs to a file. */
-final class ChildJvm {
+public final class ChildJvm {
     /** The limit of every wait in these tests. */
-    static final Duration DEADLINE = Duration.ofSeconds(120);
+    public static final Duration DEADLINE = Duration.ofSeconds(120);
 
     private static final List<String> CHEAP_FLAGS =
             List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData");
@@ -24,13 +24,13 @@ final class ChildJvm {
     private final Path log;
 
     /** @param readOutput whether the caller reads standard output; otherwise it goes to the log */
-    ChildJvm(String classPath, String mainClass, List<String> arguments, Path log, boolean readOutput)
+    public ChildJvm(String classPath, String mainClass, List<String> arguments, Path log, boolean readOutput)
             throws IOException {
         this(List.of(), classPath, mainClass, arguments, log, readOutput);
     }
 
     /** @param flags options of the JVM, which override the defaults */
-    ChildJvm(
+    public ChildJvm(
             List<String> flags,
             String classPath,
             String mainClass,
@@ -59,36 +59,36 @@ final class ChildJvm {
                 .start();
     }
 
-    Process process() {
+    public Process process() {
         return process;
     }
 
     /** Sends a signal such as STOP. Needs a POSIX shell. */
-    void signal(String name) throws IOException, InterruptedException {
+    public void signal(String name) throws IOException, InterruptedException {
         Process kill = new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid()).start();
         assertThat(kill.waitFor(DEADLINE.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(kill.exitValue()).as("exit status of kill -%s", name).isZero();
     }
 
     /** Sends SIGKILL. Unlike {@link Process#destroyForcibly}, it leaves the remaining output readable. */
-    void kill() {
+    public void kill() {
         process.toHandle().destroyForcibly();
     }
 
     /** Ends the program's input, which makes it close its node, and waits for a clean exit. */
-    void stop() throws IOException, InterruptedException {
+    public void stop() throws IOException, InterruptedException {
         process.getOutputStream().close();
         assertThat(awaitExit()).as("exit status; log:%n%s", logTail()).isZero();
     }
 
-    int awaitExit() throws InterruptedException {
+    public int awaitExit() throws InterruptedException {
         assertThat(process.waitFor(DEADLINE.toSeconds(), TimeUnit.SECONDS))
                 .as(() -> "the process exits; log:\n" + logTail())
                 .isTrue();
         return process.exitValue();
     }
 
-    String logTail() {
+    public String logTail() {
         try {
             List<String> lines = Files.readAllLines(log);
             return String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_TAIL_LINES), lines.size()));

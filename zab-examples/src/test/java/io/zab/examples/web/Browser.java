@@ -26,15 +26,15 @@ import org.openqa.selenium.logging.LogEntry;
 import org.openqa.selenium.logging.LogType;
 
 /** Headless Chromium. Both programs come from the PATH, so Selenium downloads nothing and sends no statistics. */
-final class Browser implements AutoCloseable {
-    static final Duration DEADLINE = Duration.ofSeconds(240);
+public final class Browser implements AutoCloseable {
+    public static final Duration DEADLINE = Duration.ofSeconds(240);
 
     private static final Path SCREENSHOTS = Path.of("target", "screenshots");
 
     private final ChromeDriver driver;
 
     /** Starts the browser. Without one, skips the test, or fails it if {@code zab.browser.required} is true. */
-    Browser() {
+    public Browser() {
         Optional<Path> chromium = onPath("chromium", "chromium-browser", "google-chrome");
         Optional<Path> chromedriver = onPath("chromedriver");
         boolean found = chromium.isPresent() && chromedriver.isPresent();
@@ -79,22 +79,22 @@ final class Browser implements AutoCloseable {
                 .findFirst();
     }
 
-    void open(URI url) {
+    public void open(URI url) {
         driver.get(url.toString());
     }
 
-    void resize(int width, int height) {
+    public void resize(int width, int height) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
-    Object run(String script, Object... arguments) {
+    public Object run(String script, Object... arguments) {
         return driver.executeScript(script, arguments);
     }
 
     /** Returns the rendered text of each element that matches a CSS selector, with white space collapsed. */
-    List<String> texts(String selector) {
+    public List<String> texts(String selector) {
         List<?> texts =
                 (List<?>) run("return [...document.querySelectorAll(arguments[0])].map(e => e.innerText)", selector);
         return texts.stream()
@@ -103,7 +103,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Waits until the texts of the matching elements meet a condition, and returns them. */
-    List<String> await(String selector, Predicate<List<String>> condition) {
+    public List<String> await(String selector, Predicate<List<String>> condition) {
         long deadline = System.nanoTime() + DEADLINE.toNanos();
         while (true) {
             List<String> texts = texts(selector);
@@ -118,7 +118,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Waits until a matching element contains all the given parts, and returns its text. */
-    String awaitText(String selector, String... parts) {
+    public String awaitText(String selector, String... parts) {
         Predicate<String> hasAll = text -> Stream.of(parts).allMatch(text::contains);
         return await(selector, texts -> texts.stream().anyMatch(hasAll)).stream()
                 .filter(hasAll)
@@ -126,22 +126,22 @@ final class Browser implements AutoCloseable {
                 .orElseThrow();
     }
 
-    void click(String selector) {
+    public void click(String selector) {
         awaitText(selector);
         driver.findElement(By.cssSelector(selector)).click();
     }
 
-    void press(CharSequence key) {
+    public void press(CharSequence key) {
         new Actions(driver).sendKeys(key).perform();
     }
 
     /** Returns the name that a screen reader gives the focused element. */
-    String focused() {
+    public String focused() {
         return driver.switchTo().activeElement().getAccessibleName();
     }
 
     /** Returns the warnings and errors since the last call, including exceptions and violations of the policy. */
-    List<String> problems() {
+    public List<String> problems() {
         return driver.manage().logs().get(LogType.BROWSER).getAll().stream()
                 .filter(entry -> entry.getLevel().intValue() >= Level.WARNING.intValue())
                 .map(LogEntry::getMessage)
@@ -149,7 +149,7 @@ final class Browser implements AutoCloseable {
     }
 
     /** Saves the window as {@code target/screenshots/NAME.png}. */
-    void screenshot(String name) throws IOException {
+    public void screenshot(String name) throws IOException {
         Files.createDirectories(SCREENSHOTS);
         Files.write(SCREENSHOTS.resolve(name + ".png"), driver.getScreenshotAs(OutputType.BYTES));
     }

@@ -1,0 +1,20 @@
+package io.zab.examples;
+
+/** The entry point of {@code zab-server.jar}. */
+public final class ServerMain {
+    private ServerMain() {}
+
+    public static void main(String[] args) {
+        System.exit(run(new Terminal(System.out, System.err), args));
+    }
+
+    /** Runs one command and returns its exit status. */
+    public static int run(Terminal terminal, String... args) {
+        Program program = new Program(
+                "zab-server.jar",
+                "Runs and operates a zab cluster that serves a key-value store, locks, queues, configuration and"
+                        + " work groups over HTTP.",
+                new ServerCommands());
+        return program.run(terminal, args);
+    }
+}
