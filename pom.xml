@@ -25,6 +25,7 @@
     <module>zab-testkit</module>
     <module>zab-recipes</module>
     <module>zab-micrometer</module>
+    <module>zab-server</module>
     <module>zab-examples</module>
     <module>zab-spring-boot-starter</module>
   </modules>
@@ -46,12 +47,13 @@
     <!-- The Micrometer of Spring Boot 3.5, which is the oldest that zab-micrometer supports. -->
     <micrometer.version>1.15.12</micrometer.version>
 
-    <!-- Used only by the example program and the tests. -->
+    <!-- Used only by the server, the examples and the tests. -->
     <picocli.version>4.7.7</picocli.version>
     <logback.version>1.6.6</logback.version>
     <jetty.version>12.1.15</jetty.version>
     <jackson.version>2.23.0</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
+    <selenium.version>4.53.0</selenium.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
@@ -235,6 +237,54 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-shade-plugin</artifactId>
           <version>3.6.1</version>
+          <executions>
+            <execution>
+              <!-- Merges a program and its dependencies. The module sets main.class and the phase. -->
+              <id>runnable-jar</id>
+              <phase>none</phase>
+              <goals>
+                <goal>shade</goal>
+              </goals>
+              <configuration>
+                <createDependencyReducedPom>false</createDependencyReducedPom>
+                <filters>
+                  <filter>
+                    <artifact>*:*</artifact>
+                    <excludes>
+                      <!-- The merged jar is not a module, and merging invalidates signatures. -->
+                      <exclude>module-info.class</exclude>
+                      <exclude>META-INF/versions/*/module-info.class</exclude>
+                      <exclude>META-INF/*.SF</exclude>
+                      <exclude>META-INF/*.DSA</exclude>
+                      <exclude>META-INF/*.RSA</exclude>
+                      <exclude>META-INF/INDEX.LIST</exclude>
+                      <exclude>META-INF/maven/**</exclude>
+                      <exclude>META-INF/MANIFEST.MF</exclude>
+                    </excludes>
+                  </filter>
+                </filters>
+                <transformers>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
+                    <mainClass>${main.class}</mainClass>
+                    <manifestEntries>
+                      <!-- Netty loads the epoll library. JDK 24 and later would print a warning. -->
+                      <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
+                      <Multi-Release>true</Multi-Release>
+                      <Implementation-Version>${project.version}</Implementation-Version>
+                    </manifestEntries>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                    <resource>META-INF/io.netty.versions.properties</resource>
+                  </transformer>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
+                  <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
+                    <projectName>zab</projectName>
+                  </transformer>
+                </transformers>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>

@@ -11,43 +11,24 @@
 
   <artifactId>zab-examples</artifactId>
   <name>zab-examples</name>
-  <description>One runnable jar: a replicated key-value store, demo, bench, tools.</description>
+  <description>Runnable examples, and a jar that adds a demo, a benchmark and the simulator to the server's commands.</description>
 
   <properties>
     <!-- A program, not a library. -->
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <main.class>io.zab.examples.Main</main.class>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.zab</groupId>
-      <artifactId>zab-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.zab</groupId>
-      <artifactId>zab-transport-netty</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.zab</groupId>
-      <artifactId>zab-recipes</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.zab</groupId>
-      <artifactId>zab-micrometer</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.micrometer</groupId>
-      <artifactId>micrometer-registry-prometheus</artifactId>
-      <version>${micrometer.version}</version>
+      <artifactId>zab-server</artifactId>
+      <version>${project.version}</version>
     </dependency>
     <dependency>
       <groupId>io.zab</groupId>
       <artifactId>zab-testkit</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
       <groupId>ch.qos.logback</groupId>
@@ -58,33 +39,18 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
-    <!-- Not managed by the parent, whose versions would override Spring Boot's in the starter. -->
+    <!-- The server's test helpers, such as CommandRun and Browser. -->
     <dependency>
-      <groupId>org.eclipse.jetty</groupId>
-      <artifactId>jetty-server</artifactId>
-      <version>${jetty.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>org.eclipse.jetty</groupId>
-      <artifactId>jetty-client</artifactId>
-      <version>${jetty.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>com.fasterxml.jackson.jr</groupId>
-      <artifactId>jackson-jr-objects</artifactId>
-      <version>${jackson.version}</version>
-    </dependency>
-    <!-- The charts of the live page. PageRoutes names this version in the path of its files. -->
-    <dependency>
-      <groupId>org.webjars.npm</groupId>
-      <artifactId>uplot</artifactId>
-      <version>1.6.30</version>
-      <scope>runtime</scope>
+      <groupId>io.zab</groupId>
+      <artifactId>zab-server</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.seleniumhq.selenium</groupId>
       <artifactId>selenium-chrome-driver</artifactId>
-      <version>4.53.0</version>
+      <version>${selenium.version}</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -105,48 +71,8 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
+            <id>runnable-jar</id>
             <phase>package</phase>
-            <goals>
-              <goal>shade</goal>
-            </goals>
-            <configuration>
-              <createDependencyReducedPom>false</createDependencyReducedPom>
-              <filters>
-                <filter>
-                  <artifact>*:*</artifact>
-                  <excludes>
-                    <!-- The merged jar is not a module, and merging invalidates signatures. -->
-                    <exclude>module-info.class</exclude>
-                    <exclude>META-INF/versions/*/module-info.class</exclude>
-                    <exclude>META-INF/*.SF</exclude>
-                    <exclude>META-INF/*.DSA</exclude>
-                    <exclude>META-INF/*.RSA</exclude>
-                    <exclude>META-INF/INDEX.LIST</exclude>
-                    <exclude>META-INF/maven/**</exclude>
-                    <exclude>META-INF/MANIFEST.MF</exclude>
-                  </excludes>
-                </filter>
-              </filters>
-              <transformers>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
-                  <mainClass>io.zab.examples.Main</mainClass>
-                  <manifestEntries>
-                    <!-- Netty loads the epoll library. JDK 24 and later would print a warning. -->
-                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                    <Multi-Release>true</Multi-Release>
-                    <Implementation-Version>${project.version}</Implementation-Version>
-                  </manifestEntries>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
-                  <resource>META-INF/io.netty.versions.properties</resource>
-                </transformer>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheLicenseResourceTransformer"/>
-                <transformer implementation="org.apache.maven.plugins.shade.resource.ApacheNoticeResourceTransformer">
-                  <projectName>zab</projectName>
-                </transformer>
-              </transformers>
-            </configuration>
           </execution>
         </executions>
       </plugin>

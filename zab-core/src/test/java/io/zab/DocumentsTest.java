@@ -212,6 +212,7 @@ class DocumentsTest {
                 "zab-recipes",
                 "zab-micrometer",
                 "zab-spring-boot-starter",
+                "zab-server",
                 "zab-examples",
                 "zab-benchmarks")) {
             if (!Files.isDirectory(ROOT.resolve(module).resolve(folder))) {

@@ -1,5 +1,10 @@
 package io.zab.examples;
 
+import io.zab.examples.tools.ToolCommands;
+import io.zab.server.cli.ServerCommands;
+import io.zab.server.program.Program;
+import io.zab.server.program.Terminal;
+
 /** The entry point of {@code zab-examples.jar}, which adds the demo, the benchmark and the simulator to the server. */
 public final class Main {
     private Main() {}

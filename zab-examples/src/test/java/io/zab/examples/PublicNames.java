@@ -2,7 +2,8 @@ package io.zab.examples;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.zab.examples.machine.FreePorts;
+import io.zab.server.program.Terminal;
+import io.zab.examples.tools.machine.FreePorts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

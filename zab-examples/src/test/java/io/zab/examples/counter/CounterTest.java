@@ -3,7 +3,7 @@ package io.zab.examples.counter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.ZabNode;
-import io.zab.examples.machine.FreePorts;
+import io.zab.examples.tools.machine.FreePorts;
 import io.zab.transport.Transport;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.Tls;

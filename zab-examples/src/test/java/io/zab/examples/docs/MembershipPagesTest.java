@@ -6,7 +6,7 @@ import io.zab.Members;
 import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
-import io.zab.examples.machine.FreePorts;
+import io.zab.examples.tools.machine.FreePorts;
 import io.zab.recipes.Coordination;
 import io.zab.transport.netty.NettyTransport;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
 import io.zab.ZabNode;
-import io.zab.examples.machine.FreePorts;
+import io.zab.examples.tools.machine.FreePorts;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.config.Change;

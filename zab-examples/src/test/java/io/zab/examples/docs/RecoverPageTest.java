@@ -6,7 +6,7 @@ import io.zab.Backups;
 import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.Zxid;
-import io.zab.examples.kv.KvStore;
+import io.zab.server.kv.KvStore;
 import io.zab.recipes.Coordination;
 import io.zab.testkit.cluster.TestCluster;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.zab.examples.docs;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.examples.machine.FreePorts;
+import io.zab.examples.tools.machine.FreePorts;
 import io.zab.transport.netty.Tls;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.zab.examples.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.server.ChildJvm;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

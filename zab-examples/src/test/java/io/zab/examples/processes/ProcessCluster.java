@@ -5,7 +5,8 @@ import static io.zab.examples.processes.HoldWorkload.ITEMS;
 import static io.zab.examples.processes.HoldWorkload.KEPT_LOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.examples.machine.FreePorts;
+import io.zab.server.ChildJvm;
+import io.zab.examples.tools.machine.FreePorts;
 import io.zab.examples.processes.HoldIntervals.Interval;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,9 +3,10 @@ package io.zab.examples.processes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.server.ChildJvm;
 import io.zab.examples.compatibility.BaselineRelease;
-import io.zab.examples.kv.KvClient;
-import io.zab.examples.machine.FreePorts;
+import io.zab.server.client.NodeClient;
+import io.zab.examples.tools.machine.FreePorts;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;
@@ -42,7 +43,7 @@ class RecipesUpgradeTest {
 
     private static String baseline;
 
-    private final KvClient client = new KvClient();
+    private final NodeClient client = new NodeClient();
     private final History history = new History();
     private final Map<Integer, ChildJvm> old = new HashMap<>();
     private final Map<Integer, Member> upgraded = new HashMap<>();
@@ -184,7 +185,7 @@ class RecipesUpgradeTest {
     private void assertOldNodeServes(int id) throws Exception {
         String written = "key" + keys.size();
         retry("old node " + id + " accepts a write", () -> {
-            KvClient.Answer answer = client.put(http(id), written, written.getBytes(UTF_8), ChildJvm.DEADLINE);
+            NodeClient.Answer answer = client.put(http(id), written, written.getBytes(UTF_8), ChildJvm.DEADLINE);
             return answer.status() == 200;
         });
         keys.add(written);
@@ -255,7 +256,7 @@ class RecipesUpgradeTest {
         }
     }
 
-    private KvClient.Answer get(int id, String path) throws IOException, InterruptedException {
+    private NodeClient.Answer get(int id, String path) throws IOException, InterruptedException {
         return client.get(http(id), path, ChildJvm.DEADLINE);
     }
 

@@ -1,0 +1,62 @@
+package io.zab.server.admin;
+
+import io.zab.server.http.Request;
+import io.zab.server.http.Response;
+import io.zab.server.http.Routes;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restricts the routes that administer the cluster to programs on the node's own machine.
+ *
+ * <p>The client's address is not enough, because a browser on that machine sends requests for any site. The
+ * {@code Host} check stops a site whose name resolves to 127.0.0.1, and the origin checks stop all others.
+ */
+public final class AdminGuard {
+    /** Any port is accepted, so that an SSH tunnel works. */
+    private static final Pattern LOOPBACK_HOST =
+            Pattern.compile("(?i)(localhost|127(\\.[0-9]{1,3}){3}|\\[(::|(0:){7})1])(:[0-9]{1,5})?");
+
+    private static final List<String> PROXY_HEADERS = List.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via");
+
+    private AdminGuard() {}
+
+    /** Returns routes that pass requests for {@code path} to {@code routes}, or answer 403. They skip other paths. */
+    public static Routes protect(String path, Routes routes) {
+        return (request, threads) -> {
+            if (!request.path().equals(path)) {
+                return null;
+            }
+            Response rejection = check(request);
+            return rejection == null ? routes.handle(request, threads) : CompletableFuture.completedFuture(rejection);
+        };
+    }
+
+    /** Returns the 403 response for a request that may not administer the cluster, or null if it may. */
+    public static @Nullable Response check(Request request) {
+        if (!request.isFromLoopback() || PROXY_HEADERS.stream().anyMatch(name -> request.header(name) != null)) {
+            return Response.error(
+                    403,
+                    "This route accepts only direct connections from a loopback address. Run the command on the node's"
+                            + " machine, with a server address such as 127.0.0.1:8081. The host of its --http option must"
+                            + " be a loopback address or 0.0.0.0");
+        }
+        String host = request.header("Host");
+        if (host == null || !LOOPBACK_HOST.matcher(host).matches()) {
+            return Response.error(403, "The Host header of this route must be localhost, 127.0.0.1 or [::1]");
+        }
+        return isCrossOrigin(request, "http://" + host)
+                ? Response.error(403, "This route does not accept requests from other web sites")
+                : null;
+    }
+
+    /** A request with neither header comes from a program, or is a GET whose response another site cannot read. */
+    private static boolean isCrossOrigin(Request request, String ownOrigin) {
+        String origin = request.header("Origin");
+        String site = request.header("Sec-Fetch-Site");
+        return (origin != null && !origin.equalsIgnoreCase(ownOrigin))
+                || (site != null && !site.equals("same-origin") && !site.equals("none"));
+    }
+}

@@ -1,0 +1,185 @@
+package io.zab.server.admin;
+
+import io.zab.server.http.Request;
+import io.zab.server.http.Response;
+import io.zab.server.http.Routes;
+import io.zab.Members;
+import io.zab.NodeStatus;
+import io.zab.NotAppliedException;
+import io.zab.PeerId;
+import io.zab.Role;
+import io.zab.VoterChange;
+import io.zab.ZabNode;
+import io.zab.server.json.Json;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** {@code GET /members} lists the voters and observers. {@code POST /members} changes the voters. */
+public final class MembersRoute implements Routes {
+    public static final String PATH = "/members";
+
+    private static final List<String> PARAMETERS = List.of("add", "remove", "settingsUpdated", "timeout");
+
+    private final ZabNode node;
+    private final boolean dynamic;
+
+    /**
+     * Creates the route. {@link AdminGuard} protects changes.
+     *
+     * @param dynamic whether the node runs at feature level 2; otherwise it refuses changes in every role
+     */
+    public MembersRoute(ZabNode node, boolean dynamic) {
+        this.node = node;
+        this.dynamic = dynamic;
+    }
+
+    /** A change needs a quorum, but an operator must be able to reach an overloaded leader. */
+    @Override
+    public boolean needsQuorum(String path) {
+        return !path.equals(PATH);
+    }
+
+    @Override
+    public @Nullable CompletableFuture<Response> handle(Request request, Executor threads) {
+        if (!request.path().equals(PATH)) {
+            return null;
+        }
+        return switch (request.method()) {
+            case "GET" -> CompletableFuture.completedFuture(list(request));
+            case "POST" -> change(request);
+            default -> CompletableFuture.completedFuture(Response.wrongMethod(request.method(), "GET, POST"));
+        };
+    }
+
+    private Response list(Request request) {
+        // A 200 would look like a successful change.
+        return request.query().containsKey("add") || request.query().containsKey("remove")
+                ? Response.error(400, "GET only lists the members. Use POST to change the voters")
+                : view(node.admin().members());
+    }
+
+    private CompletableFuture<Response> change(Request request) {
+        Response rejection = AdminGuard.check(request);
+        if (rejection != null) {
+            return CompletableFuture.completedFuture(rejection);
+        }
+        VoterChange change;
+        Duration timeout;
+        try {
+            change = parse(request);
+            timeout = request.timeout();
+        } catch (IllegalArgumentException e) {
+            return CompletableFuture.completedFuture(Response.refusedWrite(400, String.valueOf(e.getMessage())));
+        }
+        NodeStatus before = node.status();
+        return node.admin().change(change, timeout).thenApply(this::view).exceptionally(e -> failure(e, before));
+    }
+
+    private static VoterChange parse(Request request) {
+        Map<String, String> query = request.query();
+        for (String name : query.keySet()) {
+            if (!name.isEmpty() && !PARAMETERS.contains(name)) {
+                throw new IllegalArgumentException(
+                        "Unknown parameter \"" + name + "\"; this route has " + String.join(", ", PARAMETERS));
+            }
+        }
+        if (request.repeatsParameter()) {
+            throw new IllegalArgumentException("A parameter is repeated; list several ids with commas, as in add=4,5");
+        }
+        if (request.body().length > 0 || !query.containsKey("add") && !query.containsKey("remove")) {
+            throw new IllegalArgumentException("Name the change in the query, as in ?add=4,5&remove=1, without a body");
+        }
+        VoterChange change = VoterChange.create().add(ids(query, "add")).remove(ids(query, "remove"));
+        String updated = query.getOrDefault("settingsUpdated", "false");
+        return switch (updated) {
+            case "true" -> change.settingsUpdated();
+            case "false" -> change;
+            default -> throw new IllegalArgumentException("settingsUpdated is \"" + updated + "\"; use true or false");
+        };
+    }
+
+    private static int[] ids(Map<String, String> query, String parameter) {
+        String encoded = query.get(parameter);
+        return encoded == null ? new int[0] : parseIds(parameter, URLDecoder.decode(encoded, StandardCharsets.UTF_8));
+    }
+
+    /**
+     * Parses a list of node ids, such as {@code 4,5}.
+     *
+     * @param what the option or parameter, for the error message
+     * @throws IllegalArgumentException if the list is empty or has an invalid id
+     */
+    public static int[] parseIds(String what, String text) {
+        String[] entries = text.strip().split("\\s*,\\s*|\\s+", -1);
+        int[] ids = new int[entries.length];
+        for (int i = 0; i < ids.length; i++) {
+            ids[i] = entries[i].matches("[0-9]{1,9}") ? Integer.parseInt(entries[i]) : 0;
+            if (ids[i] < 1 || ids[i] > PeerId.MAX) {
+                throw new IllegalArgumentException(what + " is \"" + text + "\"; use node ids from 1 to " + PeerId.MAX
+                        + " without addresses, such as 4,5");
+            }
+        }
+        return ids;
+    }
+
+    /** Tells a refusal by the leader (409) from a request that another node (421) or a later attempt (503) may accept. */
+    private Response failure(Throwable thrown, NodeStatus before) {
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        // The subclasses stand for overload or shutdown.
+        if (cause.getClass() != NotAppliedException.class) {
+            return Response.failure(cause, true);
+        }
+        NodeStatus now = node.status();
+        PeerId leader = now.leader();
+        int status;
+        if (!dynamic || leads(before) && leads(now) && before.epoch() == now.epoch()) {
+            status = 409;
+        } else {
+            status = leader == null || leader.equals(now.id()) ? 503 : 421;
+        }
+        return Response.json(
+                status,
+                Json.object(
+                        "error", cause.getMessage(),
+                        "outcome", "not_applied",
+                        "id", now.id().value(),
+                        "leader", StatusJson.number(leader)));
+    }
+
+    /** A leader that has removed itself is about to transfer its leadership. */
+    private static boolean leads(NodeStatus status) {
+        return status.role() == Role.LEADING && status.ready() && status.voter();
+    }
+
+    private Response view(Members members) {
+        NodeStatus status = node.status();
+        Map<String, @Nullable Object> view = Json.object(
+                "cluster", status.cluster(),
+                "id", status.id().value(),
+                "ready", status.ready(),
+                "leader", StatusJson.number(status.leader()));
+        view.putAll(json(members));
+        return Response.json(200, view);
+    }
+
+    static Map<String, @Nullable Object> json(Members members) {
+        return Json.object(
+                "voters", numbers(members.voters()),
+                "pendingVoters", numbers(members.pendingVoters()),
+                "observers", numbers(members.observers()),
+                "level", members.level());
+    }
+
+    private static List<Integer> numbers(Collection<PeerId> ids) {
+        return ids.stream().map(PeerId::value).toList();
+    }
+}

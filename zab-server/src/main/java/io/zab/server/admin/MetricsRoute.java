@@ -1,0 +1,86 @@
+package io.zab.server.admin;
+
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import io.micrometer.core.instrument.binder.BaseUnits;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.zab.NodeStatus;
+import io.zab.ZabNode;
+import io.zab.server.http.Response;
+import io.zab.server.http.Request;
+import io.zab.server.http.HttpServer;
+import io.zab.server.http.Routes;
+import io.zab.micrometer.RecipeMetrics;
+import io.zab.micrometer.ZabMetrics;
+import io.zab.recipes.Coordination;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/** Serves {@code /metrics} in Prometheus's text format. */
+public final class MetricsRoute implements Routes {
+    private static final String PATH = "/metrics";
+    private static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+
+    private final CompletableFuture<PrometheusMeterRegistry> registry;
+
+    /** Binds the meters in the background, because loading Micrometer would delay the node's first response. */
+    public MetricsRoute(ZabNode node, Coordination recipes, HttpServer server, MeterBinder... further) {
+        registry = CompletableFuture.supplyAsync(() -> bind(node, recipes, server, further), task -> {
+            Thread thread = new Thread(task, "metrics-start");
+            thread.setDaemon(true);
+            thread.start();
+        });
+    }
+
+    private static PrometheusMeterRegistry bind(
+            ZabNode node, Coordination recipes, HttpServer server, MeterBinder... further) {
+        PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        new ZabMetrics(node).bindTo(registry);
+        new RecipeMetrics(node, recipes).bindTo(registry);
+        for (MeterBinder binder : further) {
+            binder.bindTo(registry);
+        }
+        bindServer(registry, node.status(), server);
+        return registry;
+    }
+
+    private static void bindServer(MeterRegistry registry, NodeStatus status, HttpServer server) {
+        Tags tags =
+                Tags.of("zab.cluster", status.cluster(), "zab.node", status.id().toString());
+        Gauge.builder("zab.http.connections", server::connections)
+                .description("Open HTTP connections")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder("zab.http.requests.inflight", server::inFlight)
+                .description("HTTP requests that are not yet answered")
+                .tags(tags)
+                .register(registry);
+        Gauge.builder("zab.http.reserved", server::bytesInFlight)
+                .description("Memory reserved for HTTP request and response bodies")
+                .baseUnit(BaseUnits.BYTES)
+                .tags(tags)
+                .register(registry);
+    }
+
+    @Override
+    public boolean needsQuorum(String path) {
+        return !path.equals(PATH);
+    }
+
+    @Override
+    public @Nullable CompletableFuture<Response> handle(Request request, Executor threads) {
+        if (!request.path().equals(PATH)) {
+            return null;
+        }
+        if (!request.method().equals("GET")) {
+            return CompletableFuture.completedFuture(Response.wrongMethod(request.method(), "GET"));
+        }
+        return registry.thenApply(
+                meters -> Response.bytes(200, CONTENT_TYPE, meters.scrape().getBytes(StandardCharsets.UTF_8)));
+    }
+}

@@ -1,0 +1,35 @@
+package io.zab.server.admin;
+
+import io.zab.server.http.Response;
+import io.zab.server.http.Routes;
+import io.zab.PeerId;
+import io.zab.ZabNode;
+import io.zab.server.json.Json;
+import io.zab.transport.netty.SecurityStatus;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Serves {@code /status}: the node's status, the security of its links, and the members. */
+public final class StatusRoute {
+    private StatusRoute() {}
+
+    public static Routes of(ZabNode node, Supplier<SecurityStatus> security) {
+        return Routes.get("/status", request -> {
+            Map<String, @Nullable Object> status = StatusJson.of(node.status());
+            status.put("security", json(security.get()));
+            status.put("members", MembersRoute.json(node.admin().members()));
+            return Response.json(200, status);
+        });
+    }
+
+    private static Map<String, @Nullable Object> json(SecurityStatus security) {
+        return Json.object(
+                "tlsEnabled", security.tlsEnabled(),
+                "plaintextAllowed", security.plaintextAllowed(),
+                "plaintextLinks",
+                        security.plaintextLinks().stream().map(PeerId::value).toList(),
+                "certificateExpiry", security.certificateExpiry(),
+                "lastReloadError", security.lastReloadError());
+    }
+}

@@ -1,0 +1,120 @@
+package io.zab.server.cli;
+
+import io.zab.server.program.Terminal;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Parses the HTTP addresses of the command line. Quotes and invisible characters are ignored, and a port alone means
+ * that port of 127.0.0.1. An invalid address throws {@link IllegalArgumentException} with a message for the user.
+ */
+final class Addresses {
+    private static final String LOOPBACK = "127.0.0.1";
+    private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
+    private static final Pattern SEPARATORS = Pattern.compile("[,;\"'\u2018\u2019\u201C\u201D\\p{IsWhite_Space}]+");
+    private static final Pattern VARIABLE = Pattern.compile("\\$[{(\\w]|%\\w+%|\\{\\{|<.*>");
+    private static final Pattern PORT_ONLY = Pattern.compile(":?\\d+");
+
+    /** Groups: the scheme, if any, and the host and port. A path is ignored. */
+    private static final Pattern URL = Pattern.compile("(?:([^:/]*)://)?([^/?#]*).*");
+
+    private Addresses() {}
+
+    /** Returns the URLs in all values of {@code --server}. */
+    static List<URI> servers(List<String> values) {
+        List<String> entries = entries(String.join(",", values));
+        if (entries.isEmpty()) {
+            throw new IllegalArgumentException("--server is empty; use http://host:port");
+        }
+        List<String> ports =
+                entries.stream().filter(PORT_ONLY.asMatchPredicate()).toList();
+        if (!ports.isEmpty() && ports.size() < entries.size()) {
+            // In "host 8081" and "host:8081,8082", the port probably does not mean the local machine.
+            throw invalid("--server", ports.get(0), "is a port in a list of hosts; write each server as host:port");
+        }
+        return entries.stream().map(Addresses::server).toList();
+    }
+
+    private static URI server(String entry) {
+        String authority = authority("--server", entry);
+        int colon = authority.lastIndexOf(':');
+        boolean hasPort = colon > authority.lastIndexOf(']');
+        String host = hasPort ? authority.substring(0, colon) : authority;
+        if (host.contains(":") && !host.startsWith("[")) {
+            throw invalid("--server", entry, "has more than one colon; use host:port, or [::1]:8081 for IPv6");
+        }
+        if (host.contains("_")) {
+            throw invalid("--server", entry, "has an underscore, which Java's HTTP client rejects; use the IP address");
+        }
+        int port = hasPort ? port("--server", entry, authority.substring(colon + 1), 1) : -1;
+        try {
+            return new URI("http://" + host + (hasPort ? ":" + port : "")).parseServerAuthority();
+        } catch (URISyntaxException e) {
+            throw invalid("--server", entry, "has no valid host name or IP address; use http://host:port");
+        }
+    }
+
+    /** Returns the resolved address of {@code --http}. */
+    static InetSocketAddress listen(String value) {
+        List<String> entries = entries(value);
+        if (entries.size() != 1) {
+            throw invalid("--http", value, "is not one address; use a port, or host:port");
+        }
+        String entry = entries.get(0);
+        String authority = authority("--http", entry);
+        int colon = authority.lastIndexOf(':');
+        if (colon <= authority.lastIndexOf(']')) {
+            throw invalid("--http", entry, "has no port; use a port from 0 to 65535, or host:port");
+        }
+        int port = port("--http", entry, authority.substring(colon + 1), 0);
+        InetSocketAddress address = new InetSocketAddress(authority.substring(0, colon), port);
+        if (address.isUnresolved()) {
+            throw invalid("--http", entry, "has a host that cannot be resolved; use a name or address of this machine");
+        }
+        return address;
+    }
+
+    private static List<String> entries(String text) {
+        return SEPARATORS
+                .splitAsStream(INVISIBLE.matcher(text).replaceAll(""))
+                .filter(entry -> !entry.isEmpty())
+                .toList();
+    }
+
+    /** Returns the host and port of an entry, without the scheme and path. */
+    private static String authority(String option, String entry) {
+        if (VARIABLE.matcher(entry).find()) {
+            throw invalid(option, entry, "contains an unexpanded variable; replace it with its value");
+        }
+        if (PORT_ONLY.matcher(entry).matches()) {
+            return LOOPBACK + (entry.startsWith(":") ? "" : ":") + entry;
+        }
+        Matcher url = URL.matcher(entry);
+        if (!url.matches() || url.group(1) != null && !url.group(1).equalsIgnoreCase("http")) {
+            throw invalid(option, entry, "is not an http:// address; nodes serve only plain HTTP");
+        }
+        String authority = url.group(2);
+        if (authority.contains("=")) {
+            throw invalid(
+                    option, entry, "looks like an entry of --cluster; use the node's HTTP address, without an id");
+        }
+        // Nodes have no authentication, so a user name and password mean nothing.
+        return authority.substring(authority.lastIndexOf('@') + 1);
+    }
+
+    private static int port(String option, String entry, String text, int min) {
+        int port = text.matches("\\d{1,9}") ? Integer.parseInt(text) : -1;
+        if (port < min || port > 65_535) {
+            throw invalid(option, entry, "has an invalid port; use a number from " + min + " to 65535");
+        }
+        return port;
+    }
+
+    private static IllegalArgumentException invalid(String option, String text, String problem) {
+        return new IllegalArgumentException(option + ": \"" + Terminal.escape(text) + "\" " + problem);
+    }
+}

@@ -1,0 +1,228 @@
+package io.zab.server.cli;
+
+import io.zab.server.program.Command;
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.Terminal;
+import io.zab.server.kv.Keys;
+import io.zab.server.client.NodeClient;
+import io.zab.server.client.NodeClient.Answer;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/** Base class of the commands that send a request to a running node. Tries the given servers in order. */
+abstract class ClientCommand extends Command {
+    @CommandLine.Option(
+            names = "--server",
+            paramLabel = "URL[,URL...]",
+            defaultValue = "http://127.0.0.1:8081",
+            description = "The nodes, each as a URL, host:port or local port. If a node is unavailable, the next one"
+                    + " is tried. Default: ${DEFAULT-VALUE}")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private List<String> servers;
+
+    @CommandLine.Option(
+            names = "--timeout",
+            paramLabel = "MS",
+            defaultValue = "5000",
+            description = "Milliseconds to keep retrying the servers. When the time is nearly up, each remaining server"
+                    + " still gets up to one second. Default: ${DEFAULT-VALUE}")
+    private long timeoutMillis;
+
+    /** The HTTP status with which a node rejects a request that only another node can serve. */
+    static final int MISDIRECTED = 421;
+
+    private static final long RETRY_MILLIS = 100;
+    private static final long ATTEMPT_MIN_MILLIS = 1_000;
+    private static final String UNKNOWN =
+            "The outcome is unknown: the write may have been applied, or may be applied later.";
+
+    final NodeClient client = new NodeClient();
+
+    ClientCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    /** The default timeout of commands that wait for the whole state to be copied. */
+    static final class LongerTimeout implements CommandLine.IDefaultValueProvider {
+        @Override
+        public @Nullable String defaultValue(CommandLine.Model.ArgSpec argument) {
+            return argument instanceof CommandLine.Model.OptionSpec option
+                            && option.longestName().equals("--timeout")
+                    ? "60000"
+                    : null;
+        }
+    }
+
+    /** Sends the request once to one node. */
+    @FunctionalInterface
+    interface Attempt {
+        Answer at(NodeClient client, URI server, Duration timeout) throws IOException, InterruptedException;
+    }
+
+    /** Sends a read, retrying on any node until the timeout. */
+    final Answer read(Attempt attempt) throws InterruptedException {
+        return ask(attempt, false, true);
+    }
+
+    /** Sends a write. Retries only if the previous attempt was certainly not applied. */
+    final Answer write(Attempt attempt) throws InterruptedException {
+        return ask(attempt, true, true);
+    }
+
+    /** Sends a read to each node at most once, so that a node that is down is reported without waiting. */
+    final Answer readOnce(Attempt attempt) throws InterruptedException {
+        return ask(attempt, false, false);
+    }
+
+    private Answer ask(Attempt attempt, boolean write, boolean retry) throws InterruptedException {
+        if (timeoutMillis < 1 || timeoutMillis > 3_600_000) {
+            throw misused("--timeout is " + timeoutMillis + "; it must be from 1 to 3600000 milliseconds");
+        }
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
+        List<URI> uris = uris();
+        while (true) {
+            Round round = new Round(write);
+            for (URI server : uris) {
+                // Give this server some time even if the previous one used up the timeout.
+                long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
+                Duration timeout = Duration.ofMillis(Math.max(left, Math.min(timeoutMillis, ATTEMPT_MIN_MILLIS)));
+                Answer answer = round.ask(server, () -> attempt.at(client, server, timeout));
+                if (answer != null) {
+                    return answer;
+                }
+            }
+            // Retry, so that the command works right after the nodes were started.
+            if (!retry || round.forbidden || System.nanoTime() - end >= 0) {
+                throw round.failed();
+            }
+            Thread.sleep(RETRY_MILLIS);
+        }
+    }
+
+    /** One pass over the servers. */
+    private static final class Round {
+        private final boolean write;
+        private final List<String> failures = new ArrayList<>();
+        private int status = ExitStatus.FAILED;
+        /** Whether a server refused this client. Another server may accept it, but another round would not help. */
+        private boolean forbidden;
+
+        Round(boolean write) {
+            this.write = write;
+        }
+
+        private interface Asked {
+            Answer get() throws IOException, InterruptedException;
+        }
+
+        /** Returns the response, or null if the request failed and is safe to retry. */
+        @Nullable
+        Answer ask(URI server, Asked asked) throws InterruptedException {
+            Answer answer;
+            try {
+                answer = asked.get();
+            } catch (NodeClient.NotConnectedException e) {
+                failures.add(String.valueOf(e.getMessage()));
+                return null;
+            } catch (IOException e) {
+                failures.add(server + ": no answer (" + e + ")" + (write ? ". " + UNKNOWN : ""));
+                requireRepeatable(!write);
+                return null;
+            }
+            if (answer.status() == MISDIRECTED || answer.status() == 403) {
+                forbidden |= answer.status() == 403;
+                failures.add(server + ": " + answer.error());
+                return null;
+            }
+            if (answer.status() < 500 || answer.status() > 504) {
+                return answer;
+            }
+            if (answer.status() == 504) {
+                status = ExitStatus.NO_QUORUM;
+            }
+            failures.add(server + ": " + answer.error()
+                    + (write ? ". " + (answer.notApplied() ? "Not applied." : UNKNOWN) : ""));
+            requireRepeatable(!write || answer.notApplied());
+            return null;
+        }
+
+        private void requireRepeatable(boolean is) {
+            if (!is) {
+                throw failed();
+            }
+        }
+
+        CommandFailed failed() {
+            return new CommandFailed(status, String.join(System.lineSeparator(), failures));
+        }
+    }
+
+    final List<URI> uris() {
+        try {
+            return Addresses.servers(servers);
+        } catch (IllegalArgumentException e) {
+            throw misused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns the response if its status is 200, and fails the command otherwise. */
+    static Answer expect(Answer answer) {
+        if (answer.status() == 412) {
+            Object present = answer.json().get("zxid");
+            throw new CommandFailed(
+                    ExitStatus.FAILED,
+                    "Condition failed: the key "
+                            + (present == null ? "does not exist" : "was last changed at " + present));
+        }
+        if (answer.status() != 200) {
+            throw new CommandFailed(
+                    answer.status() == 400 || answer.status() == 413 ? ExitStatus.MISUSED : ExitStatus.FAILED,
+                    answer.error());
+        }
+        return answer;
+    }
+
+    /**
+     * Rejects an argument that the JVM could not decode. In a non-Unicode locale, common under cron and in containers,
+     * every non-ASCII character becomes U+FFFD, so different keys would collide.
+     */
+    final String readable(String text) {
+        if (text.indexOf('\uFFFD') >= 0) {
+            throw misused("\"" + text + "\" contains characters that this locale cannot decode; set LC_ALL=C.UTF-8");
+        }
+        return text;
+    }
+
+    /** Returns the bytes of a value argument, which is {@code -} for stdin. Stops reading just past the limit. */
+    final byte[] value(String argument, int bytesMax) throws IOException {
+        byte[] bytes = argument.equals("-")
+                ? System.in.readNBytes(bytesMax + 1)
+                : readable(argument).getBytes(StandardCharsets.UTF_8);
+        if (bytes.length > bytesMax) {
+            throw misused("The value is too large; it may have at most " + bytesMax + " bytes");
+        }
+        return bytes;
+    }
+
+    /** Returns the key if it is valid, and reports a usage error otherwise. */
+    final String checked(String key) {
+        return checked("key", key);
+    }
+
+    /** Like {@link #checked(String)} for any name. {@code what} is the noun for the error message. */
+    final String checked(String what, String name) {
+        try {
+            return Keys.checked(what, readable(name));
+        } catch (IllegalArgumentException e) {
+            throw misused(String.valueOf(e.getMessage()));
+        }
+    }
+}

@@ -1,0 +1,190 @@
+package io.zab.server.cli;
+
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.OptionNames;
+import io.zab.server.program.Terminal;
+import io.zab.PeerId;
+import io.zab.VoterChange;
+import io.zab.server.client.NodeClient;
+import io.zab.server.client.NodeClient.Answer;
+import io.zab.server.admin.MembersRoute;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/** The {@code members} command. */
+@CommandLine.Command(
+        name = "members",
+        description = "List the voters and observers as one node sees them, or change the voters."
+                + " Run a change on the leader's machine. It is safe to repeat.",
+        footer = {"", "Example (replace node 1 with node 4):", "  members --add 4 --remove 1 --server 8081,8082,8083"},
+        defaultValueProvider = ClientCommand.LongerTimeout.class)
+final class MembersCommand extends ClientCommand {
+    @CommandLine.Option(
+            names = "--add",
+            paramLabel = "ID,...",
+            description = "Make these nodes voters. Start them first, with --dynamic and with the current and the new"
+                    + " voters in --cluster. The command waits until they have caught up.")
+    private List<String> add = List.of();
+
+    @CommandLine.Option(
+            names = "--remove",
+            paramLabel = "ID,...",
+            description = "Make these voters observers. Stop them after the command has succeeded.")
+    private List<String> remove = List.of();
+
+    @CommandLine.Option(
+            names = "--settings-updated",
+            description = "Confirm that every voter will have all new voters in --cluster at its next start.")
+    private boolean settingsUpdated;
+
+    /** The last answer of each server to the change. */
+    private final Map<URI, Answer> answers = new HashMap<>();
+
+    MembersCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    protected int run() throws Exception {
+        boolean changes = !add.isEmpty() || !remove.isEmpty();
+        if (settingsUpdated && !changes) {
+            throw misused("--settings-updated needs --add or --remove");
+        }
+        VoterChange change = parseChange();
+        Answer answer = changes
+                ? send(change)
+                : readOnce((http, server, timeout) -> http.get(server, MembersRoute.PATH, timeout));
+        if (answer.status() == 404) {
+            throw new CommandFailed(
+                    ExitStatus.FAILED,
+                    "The node runs a version without observers and voter changes. Upgrade every node, and start it"
+                            + " with --dynamic");
+        }
+        if (answer.status() == 409) {
+            throw new CommandFailed(ExitStatus.FAILED, OptionNames.translate(answer.error()));
+        }
+        expect(answer);
+        if (json) {
+            terminal.out().println(answer.text().trim());
+        } else {
+            print(terminal.out(), answer.json(), change);
+        }
+        return ExitStatus.DONE;
+    }
+
+    private VoterChange parseChange() {
+        try {
+            return VoterChange.create().add(ids("--add", add)).remove(ids("--remove", remove));
+        } catch (IllegalArgumentException e) {
+            throw misused(Terminal.escape(String.valueOf(e.getMessage())));
+        }
+    }
+
+    private static int[] ids(String option, List<String> values) {
+        return values.isEmpty() ? new int[0] : MembersRoute.parseIds(option, String.join(",", values));
+    }
+
+    private Answer send(VoterChange change) throws InterruptedException {
+        String path = MembersRoute.PATH + "?settingsUpdated=" + settingsUpdated + parameter("add", change.added())
+                + parameter("remove", change.removed());
+        return write((http, server, timeout) -> {
+            answers.remove(server);
+            Answer answer = post(server, path, timeout);
+            answers.put(server, answer);
+            requireLeaderAmongServers(answer.json().get("leader"));
+            return answer;
+        });
+    }
+
+    private Answer post(URI server, String path, Duration timeout) throws IOException, InterruptedException {
+        try {
+            return client.send(server, "POST", path + "&timeout=" + timeout.toMillis(), new byte[0], timeout);
+        } catch (NodeClient.NotConnectedException e) {
+            throw e;
+        } catch (IOException e) {
+            // Exit code 1 would tell a script that nothing has changed.
+            throw new CommandFailed(
+                    ExitStatus.NO_QUORUM,
+                    server + ": no answer (" + e + "), so the outcome is unknown. Keep the old and the new voters"
+                            + " running. Repeat the command, which is safe");
+        }
+    }
+
+    private static String parameter(String name, Collection<PeerId> ids) {
+        return ids.isEmpty() ? "" : "&" + name + "=" + join(ids);
+    }
+
+    /** Fails without waiting for the timeout if all servers name the same leader, and it is none of them. */
+    private void requireLeaderAmongServers(@Nullable Object leader) {
+        if (leader != null
+                && answers.keySet().containsAll(uris())
+                && answers.values().stream()
+                        .allMatch(answer -> answer.status() == MISDIRECTED
+                                && leader.equals(answer.json().get("leader")))) {
+            throw new CommandFailed(
+                    ExitStatus.FAILED,
+                    "The voters were not changed: only the leader can change them, and the leader is node " + leader
+                            + ". Run this command on that node's machine, with its HTTP port in --server");
+        }
+    }
+
+    private static void print(PrintStream out, Map<String, @Nullable Object> view, VoterChange change) {
+        if (change.added().isEmpty() && change.removed().isEmpty()) {
+            out.println("cluster " + view.get("cluster") + ", as node " + view.get("id") + " sees it"
+                    + (Boolean.TRUE.equals(view.get("ready"))
+                            ? ""
+                            : " (the node is not ready, so this may be outdated)"));
+        } else {
+            out.println("cluster " + view.get("cluster") + ": the change is complete");
+        }
+        // Only the leader answers a change, so it has removed itself if its id is among the removed ones.
+        String self = String.valueOf(view.get("id"));
+        boolean leaves = change.removed().stream().anyMatch(id -> id.toString().equals(self));
+        out.println("leader     "
+                + (leaves
+                        ? "node " + self + " is transferring its leadership to a voter"
+                        : Objects.toString(view.get("leader"), "unknown")));
+        printMembers(out, view, view.get("id"));
+        if (!change.added().isEmpty() || !change.removed().isEmpty()) {
+            out.println("List the voters in --cluster for the next start of every node.");
+        }
+        if (!change.removed().isEmpty()) {
+            out.println(
+                    "Stop each removed node for good, or restart it with --observer, that list and an empty directory.");
+        }
+    }
+
+    /** Prints the members, as the node with the id {@code self} has reported them. */
+    static void printMembers(PrintStream out, Map<?, ?> members, @Nullable Object self) {
+        out.println("voters     " + join(members.get("voters")));
+        if (members.get("pendingVoters") instanceof List<?> pending && !pending.isEmpty()) {
+            out.println("pending    " + join(pending) + ": keep the old and the new voters running");
+        }
+        out.println("observers  " + join(members.get("observers"))
+                + (isObserver(members, self) ? " (a voter may know more)" : ""));
+        boolean fixed = Long.valueOf(1).equals(members.get("level"));
+        out.println("level      " + members.get("level")
+                + (fixed ? ": observers and voter changes need --dynamic on every voter" : ""));
+    }
+
+    static boolean isObserver(Map<?, ?> members, @Nullable Object id) {
+        return members.get("observers") instanceof List<?> observers && observers.contains(id);
+    }
+
+    private static String join(@Nullable Object ids) {
+        return ids instanceof Collection<?> all && !all.isEmpty()
+                ? all.stream().map(String::valueOf).collect(Collectors.joining(","))
+                : "none";
+    }
+}

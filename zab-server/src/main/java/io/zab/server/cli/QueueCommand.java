@@ -1,0 +1,298 @@
+package io.zab.server.cli;
+
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.CommandGroup;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.Terminal;
+import io.zab.server.client.NodeClient.Answer;
+import io.zab.server.recipes.RecipeRoutes;
+import io.zab.recipes.Limits;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/** The {@code queue} command and its subcommands. */
+@CommandLine.Command(name = "queue", description = "Offer and take the messages of a durable queue.")
+final class QueueCommand extends CommandGroup {
+    private QueueCommand() {}
+
+    static CommandLine create(Terminal terminal) {
+        return new CommandLine(new QueueCommand())
+                .addSubcommand(new Offer(terminal))
+                .addSubcommand(new Take(terminal))
+                .addSubcommand(new Ack(terminal))
+                .addSubcommand(new Nack(terminal))
+                .addSubcommand(new Extend(terminal))
+                .addSubcommand(new Stats(terminal))
+                .addSubcommand(new Dead(terminal))
+                .addSubcommand(new Redrive(terminal))
+                .addSubcommand(new Discard(terminal));
+    }
+
+    private abstract static class OnQueue extends RecipeCommand {
+        @CommandLine.Parameters(index = "0", paramLabel = "QUEUE", description = "The queue's name.")
+        @SuppressWarnings("NullAway.Init") // picocli sets it
+        private String name;
+
+        OnQueue(Terminal terminal) {
+            super(terminal);
+        }
+
+        final String path() {
+            return "/queues/" + encoded("queue name", name);
+        }
+    }
+
+    private abstract static class OnReceipt extends OnQueue {
+        @CommandLine.Parameters(index = "1", paramLabel = "RECEIPT", description = "From take --no-ack.")
+        @SuppressWarnings("NullAway.Init") // picocli sets it
+        private String receipt;
+
+        OnReceipt(Terminal terminal) {
+            super(terminal);
+        }
+
+        final int post(String operation, String query) throws InterruptedException {
+            String path = path() + "/" + operation + "/" + encoded("receipt", receipt) + query;
+            return print(change("POST", path, NO_BODY), "");
+        }
+    }
+
+    private abstract static class OnDeadLetter extends OnQueue {
+        @CommandLine.Parameters(index = "1", paramLabel = "ID", description = "The id of a dead letter.")
+        private long id;
+
+        OnDeadLetter(Terminal terminal) {
+            super(terminal);
+        }
+
+        final int send(String method) throws InterruptedException {
+            return print(change(method, path() + "/dead/" + id, NO_BODY), "");
+        }
+    }
+
+    private static final class Delay {
+        @CommandLine.Option(
+                names = "--delay",
+                paramLabel = "MS",
+                defaultValue = "0",
+                description = "Deliver the message no earlier than this. Default: ${DEFAULT-VALUE}")
+        private long millis;
+    }
+
+    private static final class Lease {
+        @CommandLine.Option(
+                names = "--lease",
+                paramLabel = "MS",
+                defaultValue = "30000",
+                description = "The message is delivered again unless it is acknowledged within this time."
+                        + " Default: ${DEFAULT-VALUE}")
+        private long millis;
+    }
+
+    @CommandLine.Command(name = "offer", description = "Add a message. Prints its id.")
+    private static final class Offer extends OnQueue {
+        @CommandLine.Parameters(
+                index = "1",
+                paramLabel = "VALUE",
+                description = "Up to 262140 bytes. Use - to read it from stdin.")
+        @SuppressWarnings("NullAway.Init") // picocli sets it
+        private String value;
+
+        @CommandLine.Option(
+                names = "--priority",
+                paramLabel = "N",
+                defaultValue = "0",
+                description = "Higher priorities are delivered first. Default: ${DEFAULT-VALUE}")
+        private int priority;
+
+        @CommandLine.Mixin
+        private final Delay delay = new Delay();
+
+        Offer(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            Answer answer = change(
+                    "POST",
+                    path() + "?priority=" + priority + "&delay=" + delay.millis,
+                    value(value, RecipeRoutes.MESSAGE_BYTES_MAX));
+            return print(answer, answer.json().get("id"));
+        }
+    }
+
+    @CommandLine.Command(
+            name = "take",
+            description = "Print the next message, then acknowledge it. Exits with 1 if there is none.")
+    private static final class Take extends OnQueue {
+        @CommandLine.Option(
+                names = "--wait",
+                paramLabel = "MS",
+                defaultValue = "0",
+                description = "How long to wait for a message. Default: ${DEFAULT-VALUE}")
+        private long waitMillis;
+
+        @CommandLine.Mixin
+        private final Lease lease = new Lease();
+
+        @CommandLine.Option(
+                names = "--no-ack",
+                description =
+                        "Do not acknowledge. Prints a receipt for ack, nack or extend on the line before the message.")
+        private boolean noAck;
+
+        @CommandLine.Option(names = "--raw", description = "Print the message's bytes without a trailing newline.")
+        private boolean raw;
+
+        Take(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            Answer answer = await();
+            Object receipt = answer.json().get("receipt");
+            if (json) {
+                terminal.out().println(answer.text().trim());
+            } else {
+                if (noAck) {
+                    terminal.out().println(receipt);
+                }
+                printValue(answer, !raw);
+            }
+            // A message that could not be written must not be acknowledged.
+            if (terminal.out().checkError()) {
+                throw new CommandFailed(
+                        ExitStatus.FAILED, "Could not write the message. It is delivered again after its lease");
+            }
+            if (!noAck) {
+                acknowledge(receipt);
+            }
+            return ExitStatus.DONE;
+        }
+
+        private Answer await() throws InterruptedException {
+            long end = System.nanoTime()
+                    + Duration.ofMillis(inRange("--wait", waitMillis, 0, Limits.DELAY.toMillis()))
+                            .toNanos();
+            do {
+                Duration wait = Duration.ofNanos(Math.max(0, Math.min(POLL.toNanos(), end - System.nanoTime())));
+                String take = path() + "/take?lease=" + lease.millis + "&wait=" + wait.toMillis();
+                // A take is safe to repeat: a message whose response was lost returns after its lease.
+                Answer answer = successful(read(attempt("POST", take, NO_BODY, wait)));
+                if (answer.json().get("id") != null) {
+                    return answer;
+                }
+            } while (end - System.nanoTime() > 0);
+            throw new CommandFailed(ExitStatus.FAILED, "No message is ready");
+        }
+
+        private void acknowledge(@Nullable Object receipt) throws InterruptedException {
+            try {
+                change("POST", path() + "/ack/" + receipt, NO_BODY);
+            } catch (CommandFailed e) {
+                throw new CommandFailed(
+                        e.status(),
+                        "The acknowledgement failed, so the message may be delivered again. " + e.getMessage());
+            }
+        }
+    }
+
+    @CommandLine.Command(name = "ack", description = "Remove a taken message from the queue.")
+    private static final class Ack extends OnReceipt {
+        Ack(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            return post("ack", "");
+        }
+    }
+
+    @CommandLine.Command(name = "nack", description = "Return a taken message to the queue.")
+    private static final class Nack extends OnReceipt {
+        @CommandLine.Mixin
+        private final Delay delay = new Delay();
+
+        Nack(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            return post("nack", "?delay=" + delay.millis);
+        }
+    }
+
+    @CommandLine.Command(name = "extend", description = "Give a taken message a new lease.")
+    private static final class Extend extends OnReceipt {
+        @CommandLine.Mixin
+        private final Lease lease = new Lease();
+
+        Extend(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            return post("extend", "?lease=" + lease.millis);
+        }
+    }
+
+    @CommandLine.Command(name = "stats", description = "Count the messages in each state.")
+    private static final class Stats extends OnQueue {
+        Stats(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            Answer answer = get(path());
+            Map<String, ?> stats = answer.json();
+            return print(
+                    answer,
+                    "ready=" + stats.get("ready") + " delayed=" + stats.get("delayed") + " leased="
+                            + stats.get("leased") + " dead=" + stats.get("dead") + " bytes=" + stats.get("bytes"));
+        }
+    }
+
+    @CommandLine.Command(name = "dead", description = "List the dead letters: id, attempts and value.")
+    private static final class Dead extends OnQueue {
+        Dead(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            return printPages(path() + "/dead?after=", "0", "messages", "id", "attempts", "value");
+        }
+    }
+
+    @CommandLine.Command(name = "redrive", description = "Return a dead letter to the queue.")
+    private static final class Redrive extends OnDeadLetter {
+        Redrive(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            return send("POST");
+        }
+    }
+
+    @CommandLine.Command(name = "discard", description = "Delete a dead letter.")
+    private static final class Discard extends OnDeadLetter {
+        Discard(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            return send("DELETE");
+        }
+    }
+}

@@ -1,0 +1,140 @@
+package io.zab.server.cli;
+
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.Terminal;
+import io.zab.server.json.Json;
+import io.zab.server.kv.Keys;
+import io.zab.server.client.NodeClient.Answer;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Base class of the commands that use the recipe routes. */
+abstract class RecipeCommand extends ClientCommand {
+    static final byte[] NO_BODY = {};
+
+    /** Commands wait in short polls, because the node cannot tell that a waiting client was killed. */
+    static final Duration POLL = Duration.ofSeconds(2);
+
+    private @Nullable URI lastServer;
+
+    RecipeCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    /** Sends a GET request and returns its successful response. */
+    final Answer get(String path) throws InterruptedException {
+        return successful(read(attempt("GET", path, NO_BODY, Duration.ZERO)));
+    }
+
+    /** Sends a write and returns its successful response. */
+    final Answer change(String method, String path, byte[] body) throws InterruptedException {
+        return successful(write(attempt(method, path, body, Duration.ZERO)));
+    }
+
+    /** Returns one attempt at a request. The node may take {@code wait} longer than the timeout to respond. */
+    final Attempt attempt(String method, String path, byte[] body, Duration wait) {
+        return tracked((http, server, timeout) -> http.send(
+                server, method, path + separator(path) + "timeout=" + timeout.toMillis(), body, timeout.plus(wait)));
+    }
+
+    private static String separator(String path) {
+        return path.endsWith("?") || path.endsWith("&") ? "" : path.contains("?") ? "&" : "?";
+    }
+
+    /** Wraps an attempt so that it sets {@link #lastServer()}. */
+    final Attempt tracked(Attempt attempt) {
+        return (http, server, timeout) -> {
+            lastServer = server;
+            return attempt.at(http, server, timeout);
+        };
+    }
+
+    /** Returns the node that gave the last response. */
+    final URI lastServer() {
+        if (lastServer == null) {
+            throw new IllegalStateException("No request has been sent");
+        }
+        return lastServer;
+    }
+
+    /** Returns the response if its status is 200 or 202, and fails the command otherwise. */
+    static Answer successful(Answer answer) {
+        if (answer.status() == 412) {
+            throw new CommandFailed(ExitStatus.FAILED, answer.error());
+        }
+        return answer.status() == 202 ? answer : expect(answer);
+    }
+
+    /** Validates a name and percent-encodes it. */
+    final String encoded(String what, String name) {
+        return Keys.encode(checked(what, name));
+    }
+
+    /** Prints the response with {@code --json}, and otherwise the text, unless that is empty. */
+    final int print(Answer answer, @Nullable Object text) {
+        if (json) {
+            terminal.out().println(answer.text().trim());
+        } else if (!"".equals(text)) {
+            terminal.out().println(text);
+        }
+        return ExitStatus.DONE;
+    }
+
+    /** Prints the exact bytes of the response's value. */
+    final void printValue(Answer answer, boolean newline) {
+        byte[] bytes = Base64.getDecoder().decode(String.valueOf(answer.json().get("base64")));
+        terminal.out().write(bytes, 0, bytes.length);
+        if (newline) {
+            terminal.out().println();
+        }
+    }
+
+    /** Prints the response with {@code --json}, and otherwise a row for each object in an array member. */
+    final int printRows(Answer answer, String array, String... columns) {
+        if (!json) {
+            answer.objects(array).forEach(object -> terminal.out().println(row(object, columns)));
+        }
+        return print(answer, "");
+    }
+
+    /**
+     * Prints all pages of a listing, as rows or as one JSON object.
+     *
+     * @param path ends with the parameter that takes the first column of the previous page's last row
+     * @param first the value of that parameter for the first page
+     */
+    final int printPages(String path, String first, String array, String... columns) throws InterruptedException {
+        List<Map<?, ?>> all = new ArrayList<>();
+        String after = first;
+        while (true) {
+            Answer answer = get(path + Keys.encode(after));
+            List<Map<?, ?>> page = answer.objects(array);
+            if (json) {
+                all.addAll(page);
+            } else {
+                printRows(answer, array, columns);
+            }
+            if (!Boolean.TRUE.equals(answer.json().get("more"))) {
+                break;
+            }
+            after = String.valueOf(page.get(page.size() - 1).get(columns[0]));
+        }
+        if (json) {
+            terminal.out().println(Json.write(Json.object(array, all)));
+        }
+        return ExitStatus.DONE;
+    }
+
+    /** Formats some members of an object as one line, separated by tabs. */
+    static String row(Map<?, ?> object, String... columns) {
+        return Arrays.stream(columns).map(column -> Terminal.escape(object.get(column))).collect(Collectors.joining("\t"));
+    }
+}

@@ -1,0 +1,117 @@
+package io.zab.server.cli;
+
+import io.zab.server.program.Command;
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.Terminal;
+import io.zab.Backups;
+import io.zab.Zxid;
+import io.zab.server.json.Json;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+
+/** The {@code restore} command. */
+@CommandLine.Command(
+        name = "restore",
+        description = "Create the first data directory of a new cluster from a backup. Everything after the backup is"
+                + " lost. Without --accept-loss-after, it only verifies the backup and says what would be lost.")
+final class RestoreCommand extends Command {
+    @CommandLine.Option(names = "--from", required = true, paramLabel = "FILE", description = "The backup.")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Path from;
+
+    @CommandLine.Option(
+            names = "--data",
+            required = true,
+            paramLabel = "DIR",
+            description = "The data directory to create. It must be missing or empty.")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private Path data;
+
+    @CommandLine.Option(
+            names = "--name",
+            required = true,
+            paramLabel = "NAME",
+            description = "The new cluster's name. Prefer one that differs from the old cluster's.")
+    @SuppressWarnings("NullAway.Init") // picocli sets it
+    private String name;
+
+    @CommandLine.Option(names = "--id", required = true, paramLabel = "N", description = "The restored node's id.")
+    private int id;
+
+    @CommandLine.Option(
+            names = "--accept-loss-after",
+            paramLabel = "ZXID",
+            description = "The backup's zxid, such as 7:1234. Confirms that all later writes are lost.")
+    private @Nullable String acceptLossAfter;
+
+    @CommandLine.Option(
+            names = "--epoch-above",
+            paramLabel = "EPOCH",
+            defaultValue = "0",
+            description = "The highest epoch that any earlier cluster has used. Needed if the clock is unreliable, an"
+                    + " earlier restore was ahead of it, or the backup's cluster was restored in the last three hours.")
+    private long epochAbove;
+
+    RestoreCommand(Terminal terminal) {
+        super(terminal);
+    }
+
+    @Override
+    protected int run() {
+        nonEmpty("--from", from);
+        nonEmpty("--data", data);
+        inRange("--epoch-above", epochAbove, 0, Long.MAX_VALUE);
+        if (acceptLossAfter == null) {
+            Zxid zxid = Backups.verify(from);
+            throw new CommandFailed(
+                    ExitStatus.MISUSED,
+                    "The backup is intact. " + Backups.describeLoss(zxid) + System.lineSeparator()
+                            + "Nothing was written. To restore, add --accept-loss-after " + zxid);
+        }
+        try {
+            Zxid zxid = Zxid.parse(acceptLossAfter);
+            print(zxid, Backups.restore(from, data, name, id, zxid, epochAbove));
+            return ExitStatus.DONE;
+        } catch (IllegalArgumentException e) {
+            throw misused(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void print(Zxid zxid, long epoch) {
+        String loss = Backups.describeLoss(zxid);
+        if (json) {
+            terminal.out()
+                    .println(Json.write(Json.object(
+                            "zxid",
+                            zxid,
+                            "epoch",
+                            epoch,
+                            "cluster",
+                            name,
+                            "id",
+                            id,
+                            "data",
+                            data.toString(),
+                            "warning",
+                            loss)));
+            return;
+        }
+        terminal.out()
+                .println(
+                        "restored " + data + " as node " + id + " of cluster " + name + "; its epochs exceed " + epoch);
+        terminal.out().println(loss);
+        terminal.out()
+                .println("It is the only voter. Start it with: node --dynamic --id " + id + " --name " + name
+                        + ", and all planned voters in --cluster. Start the others likewise with empty directories, then run:"
+                        + " members --add "
+                        + IntStream.rangeClosed(1, 3)
+                                .filter(other -> other != id)
+                                .limit(2)
+                                .mapToObj(String::valueOf)
+                                .collect(Collectors.joining(",")));
+    }
+}

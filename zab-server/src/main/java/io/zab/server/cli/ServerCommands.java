@@ -1,0 +1,39 @@
+package io.zab.server.cli;
+
+import io.zab.server.program.CommandSet;
+import io.zab.server.program.Terminal;
+import java.util.List;
+
+/** The server's commands. */
+public final class ServerCommands implements CommandSet {
+    @Override
+    public List<Section> sections() {
+        return List.of(
+                new Section("Run a cluster", List.of("node", "keygen", "status", "members")),
+                new Section("Back up and recover", List.of("backup", "verify", "salvage", "restore")),
+                new Section("Use the key-value store", List.of("put", "get", "delete")),
+                new Section("Use the recipes", List.of("lock", "queue", "config", "work")));
+    }
+
+    @Override
+    public Object create(String name, Terminal terminal) {
+        return switch (name) {
+            case "node" -> new NodeCommand(terminal);
+            case "keygen" -> new KeygenCommand(terminal);
+            case "put" -> new PutCommand(terminal);
+            case "get" -> new GetCommand(terminal);
+            case "delete" -> new DeleteCommand(terminal);
+            case "status" -> new StatusCommand(terminal);
+            case "members" -> new MembersCommand(terminal);
+            case "lock" -> new LockCommand(terminal);
+            case "queue" -> QueueCommand.create(terminal);
+            case "config" -> ConfigCommand.create(terminal);
+            case "work" -> WorkCommand.create(terminal);
+            case "verify" -> new VerifyCommand(terminal);
+            case "backup" -> new BackupCommand(terminal);
+            case "salvage" -> new SalvageCommand(terminal);
+            case "restore" -> new RestoreCommand(terminal);
+            default -> throw new IllegalArgumentException("There is no command " + name);
+        };
+    }
+}

@@ -1,0 +1,19 @@
+package io.zab.server.cli;
+
+import io.zab.server.http.Response;
+import io.zab.server.http.Request;
+import io.zab.server.http.Routes;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** The last of a node's routes. It answers every request with 404 and a list of the node's paths. */
+public final class UnknownPathRoute implements Routes {
+    @Override
+    public CompletableFuture<Response> handle(Request request, Executor threads) {
+        return CompletableFuture.completedFuture(Response.error(
+                404,
+                "Unknown path " + request.path()
+                        + "; use /kv/{key}, /status, /members, /dump, /entries, /locks, /queues, /config, /work,"
+                        + " /metrics, /health/live, /health/ready or /health/safe-to-restart"));
+    }
+}

@@ -1,0 +1,78 @@
+package io.zab.server.client;
+
+import io.zab.server.http.HttpServer;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
+import org.eclipse.jetty.client.HttpClient;
+import org.eclipse.jetty.client.HttpProxy;
+import org.eclipse.jetty.client.Origin;
+import org.eclipse.jetty.client.Request;
+import org.eclipse.jetty.http.HttpCookieStore;
+import org.eclipse.jetty.util.component.LifeCycle;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
+
+/**
+ * The connection pool that all {@link NodeClient}s of a process share. It starts at the first request, on daemon threads.
+ *
+ * <p>The JDK's client is unsuitable for writes. When it reuses a connection, its pool can mistake the response for stray
+ * data and close the connection (JDK-8338569, JDK-8357639). The outcome of the write is then unknown.
+ */
+final class ClientConnections {
+    private static final long CONNECT_MILLIS = 2_000;
+
+    /** The client closes an idle connection first, so that a node does not close it just as a request uses it. */
+    private static final long IDLE_MILLIS = HttpServer.IDLE_MILLIS / 2;
+
+    private static final int CONNECTIONS_PER_NODE_MAX = 2_048;
+    private static final int THREADS_MAX = 16;
+    private static final HttpClient HTTP = start();
+
+    private ClientConnections() {}
+
+    static Request newRequest(String method, URI uri) {
+        return HTTP.newRequest(uri).method(method);
+    }
+
+    private static HttpClient start() {
+        QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 2);
+        threads.setName("kv-client");
+        threads.setDaemon(true);
+        HttpClient http = new HttpClient();
+        http.setExecutor(threads);
+        http.setScheduler(new ScheduledExecutorScheduler("kv-client-timer", true));
+        http.setConnectTimeout(CONNECT_MILLIS);
+        http.setIdleTimeout(IDLE_MILLIS);
+        http.setMaxConnectionsPerDestination(CONNECTIONS_PER_NODE_MAX);
+        http.setHttpCookieStore(new HttpCookieStore.Empty());
+        http.setSslContextFactory(new SslContextFactory.Client() {
+            @Override
+            protected void doStart() {
+                // Nodes serve only plain HTTP, and loading the TLS classes would delay every command.
+            }
+        });
+        useSystemProxy(http);
+        LifeCycle.start(http);
+        // The handlers of redirects and authentication would send a request again.
+        http.getProtocolHandlers().clear();
+        http.getContentDecoderFactories().clear();
+        return http;
+    }
+
+    /** Applies {@code http.proxyHost}, {@code http.proxyPort} and {@code http.nonProxyHosts}, which Jetty ignores. */
+    private static void useSystemProxy(HttpClient http) {
+        String host = System.getProperty("http.proxyHost", "");
+        if (host.isEmpty()) {
+            return;
+        }
+        http.getProxyConfiguration().addProxy(new HttpProxy(host, Integer.getInteger("http.proxyPort", 80)) {
+            @Override
+            public boolean matches(Origin origin) {
+                return ProxySelector.getDefault().select(URI.create(origin.asString())).stream()
+                        .anyMatch(proxy -> proxy.type() == Proxy.Type.HTTP);
+            }
+        });
+    }
+}

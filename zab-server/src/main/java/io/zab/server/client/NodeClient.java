@@ -1,0 +1,142 @@
+package io.zab.server.client;
+
+import io.zab.server.kv.Keys;
+import io.zab.server.json.JsonReader;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.eclipse.jetty.client.BytesRequestContent;
+import org.eclipse.jetty.client.Request;
+import org.jspecify.annotations.Nullable;
+
+/** An HTTP client for the store, usable with any number of nodes. It never repeats a request. Thread-safe. */
+public final class NodeClient {
+    private static final byte[] NO_BODY = {};
+
+    /**
+     * An HTTP response.
+     *
+     * @param status the status code
+     * @param etag the {@code ETag} header without quotes, or null
+     * @param body the raw body
+     */
+    public record Answer(int status, @Nullable String etag, byte[] body) {
+        public String text() {
+            return new String(body, StandardCharsets.UTF_8);
+        }
+
+        /** Returns the body as a JSON object, or an empty map if it is not one. */
+        public Map<String, @Nullable Object> json() {
+            try {
+                return JsonReader.parseObject(text());
+            } catch (IllegalArgumentException e) {
+                return Map.of();
+            }
+        }
+
+        /** Returns the objects in an array member of the body; empty if there is no such member. */
+        public List<Map<?, ?>> objects(String member) {
+            return json().get(member) instanceof List<?> list
+                    ? list.stream()
+                            .<Map<?, ?>>map(element -> (Map<?, ?>) element)
+                            .toList()
+                    : List.of();
+        }
+
+        /** Returns the node's error message, or the status code if there is none. */
+        public String error() {
+            Object error = json().get("error");
+            return error == null ? "status " + status : error.toString();
+        }
+
+        /** Returns whether the node guarantees that the write was not applied and never will be. */
+        public boolean notApplied() {
+            return "not_applied".equals(json().get("outcome"));
+        }
+    }
+
+    /** Thrown when connecting failed, so the request was not sent. */
+    public static final class NotConnectedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NotConnectedException(URI server, IOException cause) {
+            super(server + " cannot be reached: " + why(cause), cause);
+        }
+
+        private static String why(IOException cause) {
+            if (cause instanceof UnknownHostException) {
+                return "unknown host";
+            }
+            return cause.getMessage() == null
+                    ? "connection closed"
+                    : cause.getMessage().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /** Sends a GET request. */
+    public Answer get(URI server, String path, Duration timeout) throws IOException, InterruptedException {
+        return send(server, "GET", path, NO_BODY, timeout);
+    }
+
+    /**
+     * Sets a key.
+     *
+     * @param headers alternating header names and values; may be empty
+     */
+    public Answer put(URI server, String key, byte[] value, Duration timeout, String... headers)
+            throws IOException, InterruptedException {
+        Request request = request(server, "PUT", path(key, timeout), value).headers(fields -> {
+            for (int i = 0; i < headers.length; i += 2) {
+                fields.add(headers[i], headers[i + 1]);
+            }
+        });
+        return HttpCall.send(server, request, timeout, null);
+    }
+
+    /** Removes a key. */
+    public Answer delete(URI server, String key, Duration timeout) throws IOException, InterruptedException {
+        return send(server, "DELETE", path(key, timeout), NO_BODY, timeout);
+    }
+
+    /**
+     * Sends any request.
+     *
+     * @param path the percent-encoded path and query
+     * @param timeout how long the node may take to respond
+     */
+    public Answer send(URI server, String method, String path, byte[] body, Duration timeout)
+            throws IOException, InterruptedException {
+        return HttpCall.send(server, request(server, method, path, body), timeout, null);
+    }
+
+    /**
+     * Sends a POST request and writes the body of a 200 response to an existing file, replacing its content.
+     *
+     * @param timeout how long the node may take to respond; the download may take as long again
+     */
+    public Answer download(URI server, String path, Path file, Duration timeout)
+            throws IOException, InterruptedException {
+        try (OutputStream out =
+                Files.newOutputStream(file, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
+            return HttpCall.send(server, request(server, "POST", path, NO_BODY), timeout, out);
+        }
+    }
+
+    private static String path(String key, Duration timeout) {
+        return "/kv/" + Keys.encode(key) + "?timeout=" + timeout.toMillis();
+    }
+
+    private static Request request(URI server, String method, String path, byte[] body) {
+        Request request = ClientConnections.newRequest(method, server.resolve(path));
+        return body.length == 0 ? request : request.body(new BytesRequestContent(body));
+    }
+}

@@ -1,0 +1,299 @@
+package io.zab.server.http;
+
+import io.zab.server.json.Json;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One request and its response: reads the body, calls the routes, reserves memory for the response and writes it. The
+ * steps run one after another, on different threads, and none blocks.
+ */
+final class Exchange {
+    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.kv.Exchange");
+    private static final byte[] NO_BODY = {};
+    private static final String NO_MEMORY = "This node has too many bytes in flight. Retry, or use another node";
+
+    /** What a body of unknown length holds at a time: a line of {@code /entries}, or a queue message as JSON. */
+    private static final long STREAM_BYTES = 2 << 20;
+
+    private static final Duration DISCARD_TIME_MAX = Duration.ofSeconds(2);
+    private static final long DISCARD_BYTES_MAX = 16 << 20;
+
+    /** No memory became free in time. */
+    private static final class NoMemoryException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private final Exchanges exchanges;
+    private final org.eclipse.jetty.server.Request request;
+    private final org.eclipse.jetty.server.Response response;
+    private final Callback callback;
+    private final EndPoint endPoint;
+    private final Executor threads;
+    private final boolean headersOnly;
+    private final Request head;
+    private final BodyProgress progress = new BodyProgress();
+    private final AtomicBoolean ended = new AtomicBoolean();
+    private Duration waited = Duration.ZERO;
+    private boolean bodyUnread;
+    private long discarded;
+    private volatile Response.@Nullable Body routed;
+
+    Exchange(Exchanges exchanges, org.eclipse.jetty.server.Request request, org.eclipse.jetty.server.Response response, Callback callback) {
+        this.exchanges = exchanges;
+        this.request = request;
+        this.response = response;
+        this.callback = callback;
+        this.endPoint = request.getConnectionMetaData().getConnection().getEndPoint();
+        this.threads = request.getComponents().getExecutor();
+        this.headersOnly = request.getMethod().equals("HEAD");
+        HttpFields headers = request.getHeaders();
+        String query = request.getHttpURI().getQuery();
+        this.head = new Request(
+                headersOnly ? "GET" : request.getMethod(),
+                OpaquePaths.reveal(request.getHttpURI().getPath()),
+                Request.parseQuery(query == null ? null : OpaquePaths.reveal(query)),
+                query,
+                name -> joined(headers.getValuesList(name)),
+                NO_BODY,
+                Duration.ZERO,
+                endPoint.getRemoteSocketAddress() instanceof InetSocketAddress client
+                        && client.getAddress().isLoopbackAddress());
+    }
+
+    private static @Nullable String joined(List<String> values) {
+        return values.isEmpty() ? null : String.join(", ", values);
+    }
+
+    void start() {
+        // A request may wait for the cluster for longer than the idle timeout. Reads and writes still time out.
+        request.addIdleTimeoutListener(timeout -> false);
+        var unused = CompletableFuture.completedFuture(head)
+                .thenCompose(this::answer)
+                .thenAcceptAsync(this::send, threads)
+                .exceptionally(thrown -> {
+                    end(cause(thrown));
+                    return null;
+                });
+    }
+
+    private CompletableFuture<Response> answer(Request headers) {
+        bodyUnread = request.getLength() > 0 || headers.header("Transfer-Encoding") != null;
+        if (headers.method().equals("PUT") && headers.header("Content-Range") != null) {
+            return refuse(400, "PUT does not support Content-Range; send the whole value without that header");
+        }
+        if (exchanges.isOverloadedFor(headers.path())) {
+            return refuse(503, "Too many requests are waiting at this node. Retry, or use another node");
+        }
+        int max = exchanges.bodyBytesMax(headers.path());
+        return new BodyReader(
+                        request,
+                        progress,
+                        exchanges.bounds.upload(),
+                        max,
+                        bytes -> reserve(exchanges.requestBudget, bytes))
+                .read()
+                .thenCompose(body -> {
+                    bodyUnread = false;
+                    return exchanges.route(headers.with(body, waited));
+                })
+                .thenCompose(reply -> {
+                    progress.hold(null);
+                    return admit(reply);
+                })
+                .exceptionallyCompose(thrown -> {
+                    progress.hold(null);
+                    if (cause(thrown) instanceof BodyReader.TooLargeException) {
+                        return refuse(413, "A value may have at most " + max + " bytes");
+                    }
+                    return cause(thrown) instanceof NoMemoryException
+                            ? refuse(503, NO_MEMORY)
+                            : CompletableFuture.failedFuture(thrown);
+                });
+    }
+
+    private boolean isRead() {
+        return head.method().equals("GET");
+    }
+
+    private CompletableFuture<Response> refuse(int status, String error) {
+        return CompletableFuture.completedFuture(
+                isRead() ? Response.error(status, error) : Response.refusedWrite(status, error));
+    }
+
+    /**
+     * Reserves memory for a response. A response that waited would already occupy the memory, so the server drops it,
+     * waits, and then repeats the request. A write cannot be repeated, so its route must use {@link Response#deferredJson}
+     * for a large response.
+     */
+    private CompletableFuture<Response> admit(Response reply) {
+        routed = reply.body();
+        long bytes = omitsBody(reply)
+                ? 0
+                : reply.body().length() == 0 ? STREAM_BYTES : reply.body().length();
+        if (bytes <= Bounds.UNCOUNTED_BYTES || progress.holds(bytes)) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        ByteBudget budget = exchanges.responseBudget(bytes);
+        progress.hold(null);
+        progress.hold(budget.tryReserve(bytes));
+        if (progress.holds(bytes)) {
+            return CompletableFuture.completedFuture(reply);
+        }
+        // The margin lets a repeated status or scrape be a little longer.
+        long margin = bytes <= Bounds.SMALL_BYTES ? Bounds.UNCOUNTED_BYTES : 0;
+        CompletableFuture<Void> reserved = reserve(budget, bytes + margin);
+        if (isRead()) {
+            releaseBody();
+            return reserved.thenCompose(granted -> exchanges.route(head.with(NO_BODY, waited)))
+                    .thenCompose(this::admit);
+        }
+        return reserved.handle((granted, timeout) ->
+                timeout == null ? reply : Response.json(503, Json.object("error", NO_MEMORY, "outcome", "unknown")));
+    }
+
+    /** Waits for memory, and continues on one of Jetty's threads. */
+    private CompletableFuture<Void> reserve(ByteBudget budget, long bytes) {
+        Duration wait = memoryWaitMax().minus(waited);
+        if (wait.isNegative()) {
+            return CompletableFuture.failedFuture(new NoMemoryException());
+        }
+        long start = System.nanoTime();
+        return budget.reserve(bytes, wait)
+                .handleAsync(
+                        (reservation, timeout) -> {
+                            waited = waited.plusNanos(System.nanoTime() - start);
+                            if (timeout != null) {
+                                throw new NoMemoryException();
+                            }
+                            progress.hold(reservation);
+                            return null;
+                        },
+                        threads);
+    }
+
+    private Duration memoryWaitMax() {
+        try {
+            return head.timeout();
+        } catch (IllegalArgumentException e) {
+            // The route reports the invalid timeout.
+            return Duration.ofMillis(Request.TIMEOUT_DEFAULT_MILLIS);
+        }
+    }
+
+    private boolean omitsBody(Response reply) {
+        return headersOnly || reply.status() == 304;
+    }
+
+    private void send(Response reply) {
+        response.setStatus(reply.status());
+        HttpFields.Mutable headers = response.getHeaders();
+        headers.put(HttpHeader.CONTENT_TYPE, reply.contentType());
+        reply.headers().forEach(headers::put);
+        long length = reply.body().length();
+        if (length != 0) {
+            headers.put(HttpHeader.CONTENT_LENGTH, Math.max(0, length));
+        }
+        if (bodyUnread || exchanges.isClosing()) {
+            headers.put(HttpHeader.CONNECTION, "close");
+        }
+        try {
+            // With two parts, Jetty does not announce a length of 0 for a body whose length is unknown.
+            Iterator<byte[]> parts = omitsBody(reply)
+                    ? List.of(NO_BODY, NO_BODY).iterator()
+                    : reply.body().parts();
+            progress.start(null);
+            new BodyWriter(response, parts, progress, Callback.from(this::sent, this::end)).iterate();
+        } catch (IOException e) {
+            end(e);
+        }
+    }
+
+    private void sent() {
+        if (bodyUnread) {
+            progress.start(DISCARD_TIME_MAX);
+            discardAvailable();
+        } else {
+            end(null);
+        }
+    }
+
+    /**
+     * Discards a bounded part of a rejected body. Closing at once would reset the connection, and a client that reads
+     * only after it has sent everything would never see the response.
+     */
+    private void discardAvailable() {
+        while (discarded < DISCARD_BYTES_MAX) {
+            Content.Chunk chunk = request.read();
+            if (chunk == null) {
+                request.demand(this::discardAvailable);
+                return;
+            }
+            discarded += chunk.remaining();
+            boolean last = chunk.isLast() || Content.Chunk.isFailure(chunk);
+            chunk.release();
+            if (last) {
+                break;
+            }
+        }
+        endPoint.close();
+        end(null);
+    }
+
+    /** Closes the connection if the client is too slow. That fails the pending read or write. */
+    void abortIfOverdue() {
+        if (progress.isOverdue(exchanges.bounds.stall())) {
+            endPoint.close(new TimeoutException("the client is too slow"));
+        }
+    }
+
+    private void end(@Nullable Throwable failure) {
+        if (ended.getAndSet(true)) {
+            return;
+        }
+        progress.stop();
+        progress.hold(null);
+        releaseBody();
+        exchanges.end(this);
+        if (failure == null) {
+            callback.succeeded();
+            return;
+        }
+        if (failure instanceof OutOfMemoryError error) {
+            Exchanges.reportFatal(error);
+        }
+        LOG.debug("could not finish a request from {}", endPoint.getRemoteSocketAddress(), failure);
+        endPoint.close(failure);
+        // Jetty logs any other exception as a warning.
+        callback.failed(new EofException(failure));
+    }
+
+    private void releaseBody() {
+        Response.Body body = routed;
+        routed = null;
+        if (body != null) {
+            body.release();
+        }
+    }
+
+    private static Throwable cause(Throwable thrown) {
+        return thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+    }
+}

@@ -1,0 +1,131 @@
+package io.zab.server.http;
+
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.util.Callback;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tracks the requests in flight and holds what they share: the routes and the memory budgets. Thread-safe. */
+final class Exchanges {
+    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.kv.Exchanges");
+    private static final int WORKERS = 4;
+    private static final long SWEEP_MILLIS = 100;
+    private static final long QUIET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    final Bounds bounds;
+    final ByteBudget requestBudget;
+    private final ByteBudget smallResponseBudget;
+    private final ByteBudget largeResponseBudget;
+
+    private final Set<Exchange> inFlight = ConcurrentHashMap.newKeySet();
+    private final ScheduledExecutorService timer =
+            Executors.newSingleThreadScheduledExecutor(task -> daemon(task, "kv-http-sweep"));
+
+    /** Few threads build large responses, which bounds the memory that no budget has counted yet. */
+    private final ExecutorService workers = Executors.newFixedThreadPool(WORKERS, task -> daemon(task, "kv-http-work"));
+
+    private volatile Routes routes = Routes.NONE;
+    private volatile boolean closing;
+    private volatile long lastRequestNanos = System.nanoTime() - QUIET_NANOS;
+
+    Exchanges(Bounds bounds) {
+        this.bounds = bounds;
+        this.requestBudget = new ByteBudget(bounds.budgetBytes());
+        this.smallResponseBudget = new ByteBudget(bounds.budgetBytes());
+        this.largeResponseBudget = new ByteBudget(bounds.budgetBytes());
+    }
+
+    static Thread daemon(Runnable task, String name) {
+        Thread thread = new Thread(task, name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    /** Passes an error to the uncaught exception handler. Jetty and futures would only log it or swallow it. */
+    static void reportFatal(OutOfMemoryError error) {
+        Thread thread = Thread.currentThread();
+        thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
+    }
+
+    void serve(Routes served) {
+        routes = served;
+        var unused = timer.scheduleWithFixedDelay(
+                () -> inFlight.forEach(Exchange::abortIfOverdue), SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    void begin(org.eclipse.jetty.server.Request request, org.eclipse.jetty.server.Response response, Callback callback) {
+        lastRequestNanos = System.nanoTime();
+        Exchange exchange = new Exchange(this, request, response, callback);
+        inFlight.add(exchange);
+        exchange.start();
+    }
+
+    void end(Exchange exchange) {
+        inFlight.remove(exchange);
+    }
+
+    /** Returns whether to reject a request so that connections remain for the routes that need no quorum. */
+    boolean isOverloadedFor(String path) {
+        return inFlight.size() > bounds.waitingRequests() && routes.needsQuorum(path);
+    }
+
+    int bodyBytesMax(String path) {
+        return routes.bodyBytesMax(path);
+    }
+
+    /** Passes a request to the routes. The future never completes exceptionally. */
+    CompletableFuture<Response> route(Request request) {
+        boolean write = !request.method().equals("GET");
+        try {
+            CompletableFuture<Response> reply = routes.handle(request, workers);
+            return reply == null
+                    ? CompletableFuture.completedFuture(Response.error(404, "Unknown path " + request.path()))
+                    : reply.exceptionally(thrown -> unexpected(thrown, write));
+        } catch (RuntimeException e) {
+            return CompletableFuture.completedFuture(unexpected(e, write));
+        }
+    }
+
+    private static Response unexpected(Throwable thrown, boolean write) {
+        LOG.warn("a route failed", thrown instanceof CompletionException ? thrown.getCause() : thrown);
+        return Response.failure(thrown, write);
+    }
+
+    ByteBudget responseBudget(long bytes) {
+        return bytes <= Bounds.SMALL_BYTES ? smallResponseBudget : largeResponseBudget;
+    }
+
+    int count() {
+        return inFlight.size();
+    }
+
+    long reservedBytes() {
+        return requestBudget.reserved() + smallResponseBudget.reserved() + largeResponseBudget.reserved();
+    }
+
+    /** Makes each further response close its connection. */
+    void beginClosing() {
+        closing = true;
+    }
+
+    boolean isClosing() {
+        return closing;
+    }
+
+    /** Returns whether all requests are answered and none has arrived for a moment. */
+    boolean isQuiet() {
+        return inFlight.isEmpty() && System.nanoTime() - lastRequestNanos >= QUIET_NANOS;
+    }
+
+    void close() {
+        timer.shutdownNow();
+        workers.shutdownNow();
+    }
+}

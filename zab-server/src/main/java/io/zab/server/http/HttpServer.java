@@ -1,0 +1,112 @@
+package io.zab.server.http;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The HTTP server of one node. No thread waits for a client or for the cluster, and the connections and the bytes in
+ * flight are bounded.
+ */
+public final class HttpServer implements AutoCloseable {
+    /** How long a connection may be idle before the server closes it. */
+    public static final long IDLE_MILLIS = 30_000;
+
+    private static final long LINGER_MAX_MILLIS = 300;
+    private static final long POLL_MILLIS = 5;
+
+    private final InetSocketAddress at;
+    private final Exchanges exchanges;
+
+    /** Jetty's classes load in the background while the caller starts the node. */
+    private final CompletableFuture<Jetty> jetty;
+
+    private HttpServer(InetSocketAddress at, Bounds bounds) {
+        this.at = at;
+        this.exchanges = new Exchanges(bounds);
+        this.jetty = CompletableFuture.supplyAsync(
+                () -> new Jetty(at, bounds, exchanges),
+                task -> Exchanges.daemon(task, "kv-http-start").start());
+    }
+
+    /**
+     * Checks that the port is free and creates a server that does not listen yet. Otherwise a request queued before the
+     * node has started could be executed long after its client gave up.
+     *
+     * @param address the address to listen on; port 0 picks a free port
+     * @throws IOException if the address cannot be bound
+     */
+    public static HttpServer at(InetSocketAddress address) throws IOException {
+        return at(address, Bounds.forHeap(Runtime.getRuntime().maxMemory()));
+    }
+
+    static HttpServer at(InetSocketAddress address, Bounds bounds) throws IOException {
+        requireFree(address);
+        return new HttpServer(address, bounds);
+    }
+
+    /**
+     * Binds without listening. A server socket could accept and then drop a client, leaving the outcome of its write
+     * unknown.
+     */
+    static void requireFree(InetSocketAddress address) throws IOException {
+        try (Socket probe = new Socket()) {
+            probe.setReuseAddress(true);
+            probe.bind(address);
+        }
+    }
+
+    /**
+     * Starts listening and serves the given routes. Other paths get 404.
+     *
+     * @throws IOException if the port has been taken since {@link #at}
+     */
+    public void serve(Routes routes) throws IOException {
+        exchanges.serve(routes);
+        jetty.join().listen();
+    }
+
+    /** Returns the listen address. Valid after {@link #serve}. */
+    public InetSocketAddress address() {
+        return new InetSocketAddress(at.getAddress(), jetty.join().port());
+    }
+
+    /** Returns the number of requests not yet answered. */
+    public int inFlight() {
+        return exchanges.count();
+    }
+
+    /** Returns the number of open connections. */
+    public int connections() {
+        return jetty.join().connections();
+    }
+
+    /** Returns the bytes reserved for request and response bodies. */
+    public long bytesInFlight() {
+        return exchanges.reservedBytes();
+    }
+
+    /**
+     * Stops the server once all requests are answered and none has arrived for a moment. Call this after closing the
+     * node.
+     *
+     * <p>Meanwhile responses carry {@code Connection: close}, so that keep-alive clients do not send on a connection
+     * that is about to close. Requests still in flight after {@value #LINGER_MAX_MILLIS} ms are aborted.
+     */
+    @Override
+    public void close() {
+        exchanges.beginClosing();
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LINGER_MAX_MILLIS);
+        try {
+            while (System.nanoTime() - end < 0 && !exchanges.isQuiet()) {
+                Thread.sleep(POLL_MILLIS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        jetty.join().stop();
+        exchanges.close();
+    }
+}

@@ -1,0 +1,132 @@
+package io.zab.server.http;
+
+import io.zab.server.json.Json;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.http.UriCompliance;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.server.Handler;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.NetworkConnectionLimit;
+import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.handler.ErrorHandler;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.component.LifeCycle;
+import org.eclipse.jetty.util.thread.QueuedThreadPool;
+import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
+
+/** Configures, starts and stops Jetty. */
+final class Jetty {
+    private static final int THREADS_MAX = 16;
+    private static final int BACKLOG = 1_024;
+    private static final int HEADER_BYTES_MAX = 16 * 1024;
+    private static final int SEND_BUFFER_BYTES = 256 * 1024;
+
+    private final Server server;
+    private final ServerConnector connector;
+
+    /** Creates a server that does not listen yet. */
+    Jetty(InetSocketAddress address, Bounds bounds, Exchanges exchanges) {
+        server = new Server(threads(), new ScheduledExecutorScheduler("kv-http-timer", true), null);
+        connector = new ServerConnector(server, 1, 1, new OpaquePaths(configuration()));
+        connector.setHost(address.getAddress().getHostAddress());
+        connector.setPort(address.getPort());
+        connector.setAcceptQueueSize(BACKLOG);
+        connector.setIdleTimeout(HttpServer.IDLE_MILLIS);
+        // The kernel would otherwise buffer megabytes for each client that does not read.
+        connector.setAcceptedSendBufferSize(SEND_BUFFER_BYTES);
+        server.addConnector(connector);
+
+        limitConnections(bounds);
+        server.setErrorHandler(Jetty::sendError);
+        server.setHandler(new Handler.Abstract() {
+            @Override
+            public boolean handle(Request request, Response response, Callback callback) {
+                exchanges.begin(request, response, callback);
+                return true;
+            }
+        });
+    }
+
+    /** At the limit, Jetty stops accepting, and a short idle timeout makes room for the clients in the backlog. */
+    private void limitConnections(Bounds bounds) {
+        NetworkConnectionLimit limit = new NetworkConnectionLimit(bounds.connections(), connector);
+        limit.setEndPointIdleTimeout(bounds.stall().toMillis());
+        server.addBean(limit);
+        // Jetty does not shorten the timeout of connections that are still being opened when it reaches the limit.
+        connector.addEventListener(new Connection.Listener() {
+            @Override
+            public void onOpened(Connection connection) {
+                if (!connector.isAccepting()) {
+                    connection.getEndPoint().setIdleTimeout(bounds.stall().toMillis());
+                }
+            }
+        });
+    }
+
+    private static QueuedThreadPool threads() {
+        QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 3) {
+            @Override
+            protected void runJob(Runnable job) {
+                try {
+                    job.run();
+                } catch (OutOfMemoryError e) {
+                    Exchanges.reportFatal(e);
+                }
+            }
+        };
+        threads.setName("kv-http");
+        threads.setDaemon(true);
+        threads.setStopTimeout(0);
+        return threads;
+    }
+
+    private static HttpConfiguration configuration() {
+        HttpConfiguration http = new HttpConfiguration();
+        http.setSendServerVersion(false);
+        http.setRequestHeaderSize(HEADER_BYTES_MAX);
+        // The cache would be the largest part of an idle connection.
+        http.setHeaderCacheSize(0);
+        // Routes see only the raw path and no path names a file, so an ambiguous path is harmless.
+        http.setUriCompliance(UriCompliance.UNSAFE);
+        return http;
+    }
+
+    /** Gives Jetty's own errors, such as those for malformed requests, the same body as the routes' errors. */
+    private static boolean sendError(Request request, Response response, Callback callback) {
+        Object message = request.getAttribute(ErrorHandler.ERROR_MESSAGE);
+        Object error = message == null ? HttpStatus.getMessage(response.getStatus()) : message;
+        response.getHeaders().put(HttpHeader.CONTENT_TYPE, "application/json");
+        response.write(true, ByteBuffer.wrap(Json.line(Json.object("error", error))), callback);
+        return true;
+    }
+
+    void listen() throws IOException {
+        try {
+            server.start();
+        } catch (IOException e) {
+            // Jetty's message repeats the address, and its cause has the reason.
+            throw e.getCause() instanceof IOException reason ? reason : e;
+        } catch (Exception e) {
+            throw new IOException(e);
+        }
+    }
+
+    int port() {
+        return connector.getLocalPort();
+    }
+
+    int connections() {
+        return connector.getConnectedEndPoints().size();
+    }
+
+    void stop() {
+        LifeCycle.stop(server);
+    }
+}

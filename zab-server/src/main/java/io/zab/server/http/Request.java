@@ -1,0 +1,163 @@
+package io.zab.server.http;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** An HTTP request, independent of the server implementation. Immutable. */
+public final class Request {
+    static final long TIMEOUT_DEFAULT_MILLIS = 5_000;
+    private static final long TIMEOUT_MAX_MILLIS = 3_600_000;
+
+    private final String method;
+    private final String path;
+    private final Map<String, String> query;
+    private final @Nullable String rawQuery;
+    private final Function<String, @Nullable String> headers;
+    private final byte[] body;
+    private final Duration waited;
+    private final boolean fromLoopback;
+
+    /** Creates a request whose only headers are its conditions. */
+    public Request(
+            String method,
+            String path,
+            Map<String, String> query,
+            @Nullable String ifMatch,
+            @Nullable String ifNoneMatch,
+            byte[] body) {
+        this(
+                method,
+                path,
+                query,
+                null,
+                name -> name.equalsIgnoreCase("If-Match")
+                        ? ifMatch
+                        : name.equalsIgnoreCase("If-None-Match") ? ifNoneMatch : null,
+                body,
+                Duration.ZERO,
+                false);
+    }
+
+    Request(
+            String method,
+            String path,
+            Map<String, String> query,
+            @Nullable String rawQuery,
+            Function<String, @Nullable String> headers,
+            byte[] body,
+            Duration waited,
+            boolean fromLoopback) {
+        this.method = method;
+        this.path = path;
+        this.query = query;
+        this.rawQuery = rawQuery;
+        this.headers = headers;
+        this.body = body;
+        this.waited = waited;
+        this.fromLoopback = fromLoopback;
+    }
+
+    /** Returns a copy with a body, for a request that has waited for memory. */
+    Request with(byte[] newBody, Duration newWaited) {
+        return new Request(method, path, query, rawQuery, headers, newBody, newWaited, fromLoopback);
+    }
+
+    /** Returns whether the client connected from a loopback address. */
+    public boolean isFromLoopback() {
+        return fromLoopback;
+    }
+
+    /** Returns the method. A {@code HEAD} request appears as {@code GET}; the server omits the response's body. */
+    public String method() {
+        return method;
+    }
+
+    /** Returns the raw, percent-encoded path. */
+    public String path() {
+        return path;
+    }
+
+    /** Returns the raw query parameters. The last of a repeated name wins. */
+    public Map<String, String> query() {
+        return query;
+    }
+
+    /** Returns whether {@link #query()} has dropped a value, because its name occurs again. */
+    public boolean repeatsParameter() {
+        List<String> names = Stream.of(rawQuery == null ? new String[0] : rawQuery.split("&", -1))
+                .filter(parameter -> !parameter.isEmpty())
+                .map(parameter -> parameter.split("=", 2)[0])
+                .toList();
+        return new HashSet<>(names).size() < names.size();
+    }
+
+    /** Returns a header, or null. The name is case-insensitive, and repeated headers are joined with commas. */
+    public @Nullable String header(String name) {
+        return headers.apply(name);
+    }
+
+    public @Nullable String ifMatch() {
+        return header("If-Match");
+    }
+
+    public @Nullable String ifNoneMatch() {
+        return header("If-None-Match");
+    }
+
+    /** Returns the body, which must not be modified. */
+    public byte[] body() {
+        return body;
+    }
+
+    static Map<String, String> parseQuery(@Nullable String query) {
+        Map<String, String> parameters = new LinkedHashMap<>();
+        for (String parameter : query == null ? new String[0] : query.split("&", -1)) {
+            int equals = parameter.indexOf('=');
+            parameters.put(
+                    equals < 0 ? parameter : parameter.substring(0, equals),
+                    equals < 0 ? "" : parameter.substring(equals + 1));
+        }
+        return parameters;
+    }
+
+    /** Returns whether the request asks for a local read. */
+    public boolean local() {
+        String local = query.getOrDefault("local", "false");
+        if (!local.equals("true") && !local.equals("false")) {
+            throw new IllegalArgumentException("local is \"" + local + "\"; use local=true or local=false");
+        }
+        return local.equals("true");
+    }
+
+    /**
+     * Returns the request's timeout, less the time that it has waited for memory, but at least a millisecond.
+     *
+     * @throws IllegalArgumentException if the parameter is out of range
+     */
+    public Duration timeout() {
+        return Duration.ofMillis(Math.max(1, timeoutMillis() - waited.toMillis()));
+    }
+
+    private long timeoutMillis() {
+        String timeout = query.get("timeout");
+        if (timeout == null) {
+            return TIMEOUT_DEFAULT_MILLIS;
+        }
+        try {
+            long millis = Long.parseLong(timeout);
+            if (millis >= 1 && millis <= TIMEOUT_MAX_MILLIS) {
+                return millis;
+            }
+        } catch (NumberFormatException e) {
+            // Reported below, like a number out of range.
+        }
+        throw new IllegalArgumentException(
+                "timeout is \"" + timeout + "\"; use milliseconds from 1 to " + TIMEOUT_MAX_MILLIS);
+    }
+}

@@ -1,0 +1,66 @@
+package io.zab.server.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.jr.ob.JSON;
+import com.fasterxml.jackson.jr.ob.JacksonJrExtension;
+import com.fasterxml.jackson.jr.ob.api.ExtensionContext;
+import com.fasterxml.jackson.jr.ob.api.ReaderWriterProvider;
+import com.fasterxml.jackson.jr.ob.api.ValueWriter;
+import com.fasterxml.jackson.jr.ob.impl.JSONWriter;
+import java.io.IOException;
+import org.jspecify.annotations.Nullable;
+
+/** Configures Jackson. It loads on first use, so a command that prints no JSON does not pay for it. */
+final class Jackson {
+    private static final int DEPTH_MAX = 64;
+
+    static final JSON MAPPER = JSON.builder(factory())
+            .enable(JSON.Feature.WRITE_NULL_PROPERTIES)
+            .disable(JSON.Feature.HANDLE_JAVA_BEANS, JSON.Feature.USE_DEFERRED_MAPS)
+            .register(new JacksonJrExtension() {
+                @Override
+                protected void register(ExtensionContext context) {
+                    context.insertProvider(new FiniteNumbers());
+                }
+            })
+            .build();
+
+    private Jackson() {}
+
+    private static JsonFactory factory() {
+        return new JsonFactoryBuilder()
+                // The output may go to a terminal that supports only ASCII.
+                .highestNonEscapedChar(127)
+                .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxNestingDepth(DEPTH_MAX)
+                        .build())
+                .build();
+    }
+
+    /** Writes NaN and infinity as null. Jackson would write them as strings. */
+    private static final class FiniteNumbers extends ReaderWriterProvider implements ValueWriter {
+        @Override
+        public @Nullable ValueWriter findValueWriter(JSONWriter writer, Class<?> type) {
+            return type == Double.class || type == Float.class ? this : null;
+        }
+
+        @Override
+        public void writeValue(JSONWriter writer, JsonGenerator out, Object value) throws IOException {
+            if (Double.isFinite(((Number) value).doubleValue())) {
+                out.writeNumber(value.toString());
+            } else {
+                out.writeNull();
+            }
+        }
+
+        @Override
+        public Class<?> valueType() {
+            return Number.class;
+        }
+    }
+}

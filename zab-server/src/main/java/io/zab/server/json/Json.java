@@ -1,0 +1,54 @@
+package io.zab.server.json;
+
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Builds and writes JSON values. */
+public final class Json {
+    private Json() {}
+
+    /**
+     * Returns an object whose members keep their order.
+     *
+     * @param namesAndValues alternating names and values
+     */
+    public static Map<String, @Nullable Object> object(@Nullable Object... namesAndValues) {
+        if (namesAndValues.length % 2 != 0) {
+            throw new IllegalArgumentException("The last name has no value");
+        }
+        Map<String, @Nullable Object> object = new LinkedHashMap<>();
+        for (int i = 0; i < namesAndValues.length; i += 2) {
+            object.put(String.valueOf(namesAndValues[i]), namesAndValues[i + 1]);
+        }
+        return object;
+    }
+
+    /**
+     * Formats a value as one line of JSON, in ASCII.
+     *
+     * @param value null, a boolean, a number, a map, an iterable, or a byte array, which is written in Base64; any other
+     *     object is written as its {@code toString()}
+     */
+    public static String write(@Nullable Object value) {
+        try {
+            return Jackson.MAPPER.asString(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Like {@link #write}, but returns bytes and appends a line feed. */
+    public static byte[] line(@Nullable Object value) {
+        try (ByteArrayBuilder out = new ByteArrayBuilder()) {
+            Jackson.MAPPER.write(value, out);
+            out.write('\n');
+            return out.toByteArray();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.zab.server.json;
+
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.JsonParserDelegate;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Parses JSON. Objects become maps, arrays become lists, integers {@code Long} and other numbers {@code Double}. */
+public final class JsonReader {
+    private JsonReader() {}
+
+    /**
+     * Parses one JSON value.
+     *
+     * @throws IllegalArgumentException if the text is not valid JSON; the message gives the position
+     */
+    public static @Nullable Object parse(String text) {
+        try (JsonParser parser = new Longs(Jackson.MAPPER.createParser(text))) {
+            try {
+                Object value = Jackson.MAPPER.anyFrom(parser);
+                if (parser.nextToken() != null) {
+                    throw new JsonParseException(parser, "unexpected text after the value");
+                }
+                return value;
+            } catch (JsonProcessingException e) {
+                long at = parser.currentLocation().getCharOffset();
+                throw new IllegalArgumentException("Not JSON at character " + at + ": " + e.getOriginalMessage(), e);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Parses one JSON object.
+     *
+     * @throws IllegalArgumentException if the text is not a JSON object
+     */
+    @SuppressWarnings("unchecked") // Jackson creates only maps of this type
+    public static Map<String, @Nullable Object> parseObject(String text) {
+        Object value = parse(text);
+        if (value instanceof Map<?, ?> map) {
+            return (Map<String, @Nullable Object>) map;
+        }
+        throw new IllegalArgumentException("Not a JSON object: " + text);
+    }
+
+    /** Makes every integer a {@code Long}. Jackson would choose the type by the value. */
+    private static final class Longs extends JsonParserDelegate {
+        Longs(JsonParser parser) {
+            super(parser);
+        }
+
+        @Override
+        public NumberType getNumberType() throws IOException {
+            return hasToken(JsonToken.VALUE_NUMBER_INT) ? NumberType.LONG : NumberType.DOUBLE;
+        }
+    }
+}

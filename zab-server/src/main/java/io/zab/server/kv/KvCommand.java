@@ -1,0 +1,70 @@
+package io.zab.server.kv;
+
+import io.zab.Zxid;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+
+/** A write to the store, proposed as the payload of a transaction. */
+public sealed interface KvCommand {
+    /** The maximum value length, in bytes. */
+    int VALUE_BYTES_MAX = 1 << 20;
+
+    /** The maximum payload length, enough for a put with the longest key and value. */
+    int PAYLOAD_BYTES_MAX = VALUE_BYTES_MAX + Keys.BYTES_MAX + 64;
+
+    /** Sets a key. */
+    record Put(String key, byte[] value, Condition condition) implements KvCommand {}
+
+    /** Removes a key. */
+    record Delete(String key, Condition condition) implements KvCommand {}
+
+    /** Encodes a kind byte, the condition, the length-prefixed key and, for a put, the value. */
+    default byte[] encode() {
+        if (this instanceof Put put) {
+            ByteBuffer out = header('P', put.key, put.condition, put.value.length);
+            return out.put(put.value).array();
+        }
+        Delete delete = (Delete) this;
+        return header('D', delete.key, delete.condition, 0).array();
+    }
+
+    private static ByteBuffer header(char kind, String key, Condition condition, int more) {
+        byte[] keyBytes = key.getBytes(StandardCharsets.UTF_8);
+        long expected = condition instanceof Condition.ChangedAt changed
+                ? changed.zxid().value()
+                : 0;
+        ByteBuffer out = ByteBuffer.allocate(1 + 1 + 8 + 2 + keyBytes.length + more);
+        out.put((byte) kind);
+        out.put((byte) (condition instanceof Condition.Absent ? 'A' : expected > 0 ? 'Z' : '-'));
+        return out.putLong(expected).putShort((short) keyBytes.length).put(keyBytes);
+    }
+
+    /**
+     * Decodes the output of {@link #encode}.
+     *
+     * @throws IllegalArgumentException if the command or condition kind is unknown
+     */
+    static KvCommand decode(ByteBuffer in) {
+        byte kind = in.get();
+        byte conditionKind = in.get();
+        long expected = in.getLong();
+        Condition condition = switch (conditionKind) {
+            case 'A' -> new Condition.Absent();
+            case 'Z' -> new Condition.ChangedAt(new Zxid(expected));
+            case '-' -> new Condition.Always();
+            default -> throw new IllegalArgumentException("Unknown condition " + conditionKind + " in a command");
+        };
+        byte[] key = new byte[in.getShort()];
+        in.get(key);
+        byte[] value = new byte[in.remaining()];
+        in.get(value);
+        String keyText = new String(key, StandardCharsets.UTF_8);
+        return switch (kind) {
+            case 'P' -> new Put(keyText, value, condition);
+            case 'D' -> new Delete(keyText, condition);
+            default ->
+                throw new IllegalArgumentException(
+                        "Unknown command " + kind + ": was it written by a newer version of this program?");
+        };
+    }
+}

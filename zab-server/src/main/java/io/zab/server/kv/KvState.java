@@ -1,0 +1,82 @@
+package io.zab.server.kv;
+
+import io.zab.Zxid;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** An immutable view of the whole store at one zxid. Any thread may keep and read it. */
+public final class KvState {
+    static final KvState EMPTY = new KvState(Zxid.NONE, SortedTree.EMPTY);
+
+    private final Zxid zxid;
+    private final SortedTree tree;
+
+    KvState(Zxid zxid, SortedTree tree) {
+        this.zxid = zxid;
+        this.tree = tree;
+    }
+
+    /** Returns the zxid of the last applied transaction. */
+    public Zxid zxid() {
+        return zxid;
+    }
+
+    public int entries() {
+        return tree.size();
+    }
+
+    public @Nullable KvEntry get(String key) {
+        return tree.get(key);
+    }
+
+    /** Returns the first entry after a key, or null. The empty string precedes all keys. */
+    @Nullable
+    KvEntry after(String key) {
+        return tree.after(key);
+    }
+
+    /** Visits the entries in key order. */
+    public void forEach(Consumer<KvEntry> action) {
+        tree.forEach(action);
+    }
+
+    KvState with(Zxid now, KvEntry entry) {
+        return new KvState(now, tree.with(entry));
+    }
+
+    KvState without(Zxid now, String key) {
+        return new KvState(now, tree.without(key));
+    }
+
+    KvState at(Zxid now) {
+        return new KvState(now, tree);
+    }
+
+    /** Returns a digest of all keys, zxids and values, for comparing the entries of two nodes. */
+    public String sha256() {
+        MessageDigest digest;
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("Every Java platform has SHA-256", e);
+        }
+        ByteBuffer header = ByteBuffer.allocate(16);
+        tree.forEach(entry -> {
+            byte[] key = entry.key().getBytes(StandardCharsets.UTF_8);
+            // Include the lengths, so that "ab"+"c" and "a"+"bc" differ.
+            header.clear()
+                    .putInt(key.length)
+                    .putInt(entry.value().length)
+                    .putLong(entry.zxid().value());
+            digest.update(header.flip());
+            digest.update(key);
+            digest.update(entry.value());
+        });
+        return HexFormat.of().formatHex(digest.digest());
+    }
+}

@@ -1,0 +1,81 @@
+package io.zab.server.page;
+
+import io.zab.Role;
+import io.zab.server.page.PageState.Card;
+import io.zab.server.page.PageState.Condition;
+import io.zab.server.page.PageState.Lag;
+import io.zab.server.page.PageState.Summary;
+import io.zab.server.page.PageState.Tone;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Describes the cluster as one node sees it. What that node cannot know is left unknown. */
+public final class NodeCards {
+    private NodeCards() {}
+
+    /** Returns the card of the reporting node. Its lag is the committed records that it has not applied. */
+    public static Card own(NodeReport report) {
+        Condition condition = switch (report.role()) {
+            case LEADING -> Condition.LEADING;
+            case FOLLOWING -> Condition.FOLLOWING;
+            case LOOKING -> Condition.LOOKING;
+            case STOPPED -> Condition.STOPPED;
+        };
+        boolean hasLeader = condition == Condition.LEADING || condition == Condition.FOLLOWING;
+        String note = !report.ready()
+                ? "Not serving: " + report.missing()
+                : condition == Condition.LEADING ? "Orders all writes." : "Follows node " + report.leader() + ".";
+        return Card.of(
+                report.id(),
+                condition,
+                report.epoch(),
+                hasLeader ? Lag.between(report.applied(), report.committed()) : null,
+                note);
+    }
+
+    static List<Card> all(NodeReport report) {
+        return Stream.concat(Stream.of(own(report)), report.peers().stream().map(peer -> peer(report, peer)))
+                .sorted(Comparator.comparingInt(Card::id))
+                .toList();
+    }
+
+    private static Card peer(NodeReport report, NodeReport.Peer peer) {
+        if (!peer.connected()) {
+            String why = Objects.requireNonNullElse(peer.trouble(), "This node has no connection to it.");
+            return Card.of(peer.id(), Condition.UNREACHABLE, null, null, why);
+        }
+        if (Objects.equals(report.leader(), peer.id())) {
+            Long epoch = report.epoch() == 0 ? null : report.epoch();
+            return Card.of(peer.id(), Condition.LEADING, epoch, null, "Only the leader's own page shows its lag.");
+        }
+        Long acknowledged = peer.acknowledged();
+        if (acknowledged != null) {
+            Lag lag = Lag.between(acknowledged, report.committed());
+            return Card.of(peer.id(), Condition.FOLLOWING, report.epoch(), lag, "Follows this node.");
+        }
+        String note = report.role() == Role.LEADING
+                ? "It does not follow this node yet."
+                : "This node cannot know its role, epoch or lag.";
+        return Card.of(peer.id(), Condition.CONNECTED, null, null, note);
+    }
+
+    static Summary summary(NodeReport report) {
+        if (!report.ready()) {
+            return report.role() == Role.LOOKING
+                    ? new Summary(Tone.BAD, "No leader", "This node serves neither writes nor linearizable reads.")
+                    : new Summary(Tone.WARNING, "Not serving", String.valueOf(report.missing()));
+        }
+        String leader = "Node " + report.leader() + " leads epoch " + report.epoch();
+        long unreachable =
+                report.peers().stream().filter(peer -> !peer.connected()).count();
+        return unreachable == 0
+                ? new Summary(Tone.GOOD, "Serving", leader + ".")
+                : new Summary(
+                        Tone.WARNING,
+                        "Serving",
+                        leader + ", and " + unreachable + (unreachable == 1 ? " node is" : " nodes are")
+                                + " unreachable.");
+    }
+}

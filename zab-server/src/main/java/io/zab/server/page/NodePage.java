@@ -1,0 +1,101 @@
+package io.zab.server.page;
+
+import io.zab.MetricsListener;
+import io.zab.NodeStatus;
+import io.zab.ZabNode;
+import io.zab.server.http.Routes;
+import io.zab.server.page.PageState.Lag;
+import io.zab.recipes.Coordination;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** The read-only page of one node. It uses only local state, so it also works without a quorum. Thread-safe. */
+public final class NodePage implements AutoCloseable {
+    private final ZabNode node;
+    private final Coordination zab;
+    private final TrafficHistory traffic = new TrafficHistory();
+    private final FailoverHistory failovers = new FailoverHistory();
+    private final MetricsListener latencies = new MetricsListener() {
+        @Override
+        public void onProposal(long submittedNanos, @Nullable Throwable failure) {
+            if (failure == null) {
+                traffic.record(System.nanoTime() - submittedNanos);
+            }
+        }
+    };
+    private final ScheduledExecutorService sampler = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "page-sampler");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** The status at the previous sample. Only the sampler uses it. */
+    private @Nullable NodeStatus previous;
+
+    /** Starts recording the node's traffic and failovers. */
+    public NodePage(ZabNode node, Coordination zab) {
+        this.node = node;
+        this.zab = zab;
+        node.addMetricsListener(latencies);
+        var unused = sampler.scheduleWithFixedDelay(this::sample, 1, 1, TimeUnit.SECONDS);
+    }
+
+    /** Returns the routes of the page, its assets and its data. */
+    public Routes routes() {
+        return new PageRoutes(Map.of(
+                PageRoutes.STATE,
+                this::state,
+                NodeReport.PATH,
+                this::report,
+                MemberReport.PATH,
+                () -> MemberReport.of(node)));
+    }
+
+    private void sample() {
+        NodeStatus status = node.status();
+        NodeStatus before = previous;
+        previous = status;
+        // Replaying the log or catching up is not throughput.
+        traffic.sample(
+                before == null || !before.ready()
+                        ? 0
+                        : Lag.between(
+                                        before.committedZxid().value(),
+                                        status.committedZxid().value())
+                                .records());
+        // The status keeps few steps, so collect them even while no page is open.
+        if (before == null || !before.failoverSteps().equals(status.failoverSteps())) {
+            failovers.add(NodeReport.of(status, null).steps());
+        }
+    }
+
+    private NodeReport report() {
+        NodeStatus status = node.status();
+        return NodeReport.of(status, Recipes.of(zab.overview(), status.ready()));
+    }
+
+    private PageState state() {
+        NodeReport report = report();
+        failovers.add(report.steps());
+        return new PageState(
+                report.cluster(),
+                report.id(),
+                System.currentTimeMillis(),
+                NodeCards.summary(report),
+                NodeCards.all(report),
+                traffic.samples(),
+                List.of(),
+                failovers.last(),
+                report.recipes());
+    }
+
+    @Override
+    public void close() {
+        sampler.shutdownNow();
+        node.removeMetricsListener(latencies);
+    }
+}

@@ -1,0 +1,16 @@
+package io.zab.server.program;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sets the level of the {@code io.zab} loggers. By default {@code logback.xml} logs warnings to stderr. */
+final class Logging {
+    private Logging() {}
+
+    static void level(Command.Level level) {
+        if (LoggerFactory.getLogger("io.zab") instanceof Logger logger) {
+            logger.setLevel(Level.toLevel(level.name()));
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.zab.server.recipes;
+
+import io.zab.server.json.Json;
+import io.zab.server.kv.Keys;
+import io.zab.server.http.Response;
+import io.zab.server.http.Request;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** One request to a recipe route: its validated parameters and its deadline. Invalid input throws. */
+final class Call {
+    private final Request request;
+    private final List<String> variables;
+    private final Executor threads;
+    private final Duration timeout;
+    private final long deadline;
+    private final Set<String> known = new LinkedHashSet<>(List.of("timeout"));
+
+    /** Creates a call. {@code variables} are the percent-encoded variable parts of the path. */
+    Call(Request request, List<String> variables, Executor threads) {
+        this.request = request;
+        this.variables = variables;
+        this.threads = threads;
+        this.timeout = request.timeout();
+        this.deadline = System.nanoTime() + timeout.toNanos();
+    }
+
+    /** Returns a variable of the path. {@code what} is its noun in error messages. */
+    String name(int index, String what) {
+        return Keys.decode(what, variables.get(index));
+    }
+
+    /** Returns a variable of the path that is a positive number. */
+    long id(int index) {
+        return parse("The id", variables.get(index), 1, Long.MAX_VALUE);
+    }
+
+    /** Returns a text parameter; empty if it is absent. */
+    String text(String parameter) {
+        known.add(parameter);
+        String encoded = request.query().getOrDefault(parameter, "");
+        return encoded.isEmpty() ? "" : Keys.decode("value of " + parameter, encoded);
+    }
+
+    /** Returns a numeric parameter, or {@code absent}, which may be out of range. */
+    long number(String parameter, long absent, long min, long max) {
+        known.add(parameter);
+        String text = request.query().get(parameter);
+        return text == null ? absent : parse(parameter, text, min, max);
+    }
+
+    Duration millis(String parameter, long absent, long min, long max) {
+        return Duration.ofMillis(number(parameter, absent, min, max));
+    }
+
+    private static long parse(String what, String text, long min, long max) {
+        try {
+            long number = Long.parseLong(text);
+            if (number >= min && number <= max) {
+                return number;
+            }
+        } catch (NumberFormatException e) {
+            // Reported below, like a number out of range.
+        }
+        throw new Rejection(400, what + " is \"" + text + "\"; use a whole number from " + min + " to " + max);
+    }
+
+    /** Rejects parameters that the route did not ask for, so that a misspelled condition is not ignored. */
+    void requireKnownParameters() {
+        for (String parameter : request.query().keySet()) {
+            if (!parameter.isEmpty() && !known.contains(parameter)) {
+                throw new Rejection(
+                        400, "Unknown parameter \"" + parameter + "\"; this route has " + String.join(", ", known));
+            }
+        }
+    }
+
+    /** Returns the body. The server has checked its length against {@link RecipeRoutes#bodyBytesMax}. */
+    byte[] body() {
+        return request.body();
+    }
+
+    Duration timeout() {
+        return timeout;
+    }
+
+    /** Returns the time until the deadline; negative once it has passed. */
+    long leftNanos() {
+        return deadline - System.nanoTime();
+    }
+
+    /** Returns the executor for building large responses. */
+    Executor threads() {
+        return threads;
+    }
+
+    /** Returns a copy of the future that fails at the deadline. The operation itself continues. */
+    <T> CompletableFuture<T> inTime(CompletableFuture<T> future) {
+        return future.copy().orTimeout(leftNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Returns a 200 response with a JSON object. */
+    static Response ok(@Nullable Object... namesAndValues) {
+        return Response.json(200, Json.object(namesAndValues));
+    }
+}

@@ -1,0 +1,194 @@
+package io.zab.server.recipes;
+
+import io.zab.server.json.Json;
+import io.zab.server.http.Response;
+import io.zab.recipes.config.Change;
+import io.zab.recipes.config.ConfigStore;
+import io.zab.recipes.config.Entry;
+import io.zab.recipes.config.Txn;
+import io.zab.recipes.config.TxnResult;
+import io.zab.recipes.config.Watch;
+import io.zab.recipes.config.Watcher;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The routes under {@code /config}. */
+final class ConfigRoutes {
+    private static final long ABSENT = -1;
+    private static final long WAIT_MIN_MILLIS = 100;
+    private static final long WAIT_DEFAULT_MILLIS = 30_000;
+
+    private final ConfigStore config;
+    private final LongPolls polls;
+
+    ConfigRoutes(ConfigStore config, LongPolls polls) {
+        this.config = config;
+        this.polls = polls;
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.of("GET", "/config/keys/{key}", this::get),
+                Route.of("PUT", "/config/keys/{key}", this::put),
+                Route.of("DELETE", "/config/keys/{key}", this::delete),
+                Route.of("GET", "/config/keys", this::list),
+                Route.of("GET", "/config/history/{key}", this::history),
+                Route.of("POST", "/config/rollback/{key}", this::rollback),
+                Route.of("GET", "/config/watch", this::watch));
+    }
+
+    private Route.Action get(Call call) {
+        String key = call.name(0, "key");
+        return () -> call.inTime(config.get(key))
+                .thenApplyAsync(
+                        entry -> Response.json(
+                                200, json(entry.orElseThrow(() -> new Rejection(404, "There is no key " + key)))),
+                        call.threads());
+    }
+
+    private static String writableKey(Call call) {
+        String key = call.name(0, "key");
+        if (key.startsWith(RemoteLock.MARKER_PREFIX)) {
+            throw new Rejection(
+                    400, "Keys under " + RemoteLock.MARKER_PREFIX + " belong to the lock routes. Use another key");
+        }
+        return key;
+    }
+
+    private Route.Action put(Call call) {
+        String key = writableKey(call);
+        Txn txn = conditional(call, key).put(key, call.body());
+        return () -> commit(call, txn).thenApply(result -> Call.ok("revision", result.revision()));
+    }
+
+    private Route.Action delete(Call call) {
+        String key = writableKey(call);
+        Txn txn = conditional(call, key).delete(key);
+        return () -> commit(call, txn).thenApply(result -> Call.ok("existed", result.revision() != 0));
+    }
+
+    private Txn conditional(Call call, String key) {
+        long revision = call.number("ifRevision", ABSENT, 0, Long.MAX_VALUE);
+        return revision == ABSENT ? config.txn() : config.txn().ifRevision(key, revision);
+    }
+
+    private static CompletableFuture<TxnResult> commit(Call call, Txn txn) {
+        return call.inTime(txn.commit()).thenApply(result -> {
+            if (!result.succeeded()) {
+                throw new Rejection(412, "Condition failed: the key does not have the expected revision");
+            }
+            return result;
+        });
+    }
+
+    private Route.Action list(Call call) {
+        String prefix = call.text("prefix");
+        String after = call.text("after");
+        int max = (int) call.number("max", Values.PAGE_ENTRIES_MAX, 1, Values.PAGE_ENTRIES_MAX);
+        return () -> call.inTime(config.list(prefix, after, max + 1))
+                .thenApplyAsync(
+                        found -> {
+                            List<Entry> page = page(found, max);
+                            return Call.ok("entries", json(page), "more", page.size() < found.size());
+                        },
+                        call.threads());
+    }
+
+    private Route.Action history(Call call) {
+        String key = call.name(0, "key");
+        return () -> call.inTime(config.history(key))
+                .thenApplyAsync(versions -> Call.ok("entries", json(versions)), call.threads());
+    }
+
+    private Route.Action rollback(Call call) {
+        String key = writableKey(call);
+        long to = call.number("to", ABSENT, 1, Long.MAX_VALUE);
+        if (to == ABSENT) {
+            throw new Rejection(400, "The parameter \"to\" is missing; use a revision from the key's history");
+        }
+        Txn txn = conditional(call, key);
+        // ConfigStore.rollback does the same in one step, but requires a condition and does not return the revision.
+        return () -> call.inTime(config.history(key))
+                .thenApply(versions -> versions.stream()
+                        .filter(version -> version.revision() == to)
+                        .findFirst()
+                        .orElseThrow(() -> new Rejection(404, "The history of " + key + " has no revision " + to)))
+                .thenCompose(version -> commit(call, txn.put(key, version.value())))
+                .thenApply(result -> Call.ok("revision", result.revision()));
+    }
+
+    /** Responds with the first event after a revision. The client keeps the cursor, so nothing outlives the request. */
+    private Route.Action watch(Call call) {
+        String prefix = call.text("prefix");
+        long after = call.number("after", ABSENT, 0, Long.MAX_VALUE);
+        Duration wait = call.millis("wait", WAIT_DEFAULT_MILLIS, WAIT_MIN_MILLIS, LongPolls.WAIT_MAX_MILLIS);
+        return () -> polls.start(() -> {
+            FirstEvent first = new FirstEvent();
+            Watch watch = after == ABSENT ? config.watch(prefix, first) : config.watch(prefix, after, first);
+            first.watch.complete(watch);
+            CompletableFuture<Supplier<Response>> event = after == ABSENT
+                    ? call.inTime(first.reply)
+                    : first.reply.completeOnTimeout(
+                            () -> changes(after, List.of()), wait.toNanos(), TimeUnit.NANOSECONDS);
+            return event.whenComplete((reply, failure) -> watch.close()).thenApplyAsync(Supplier::get, call.threads());
+        });
+    }
+
+    private static final class FirstEvent implements Watcher {
+        final CompletableFuture<Watch> watch = new CompletableFuture<>();
+        final CompletableFuture<Supplier<Response>> reply = new CompletableFuture<>();
+
+        @Override
+        public void onReset(List<Entry> entries) {
+            // The revision is that of this reset only during this call. The join waits at most until watch() returns.
+            long revision = watch.join().revision();
+            reply.complete(() -> reset(revision, entries));
+        }
+
+        @Override
+        public void onChanges(List<Change> changes) {
+            reply.complete(() -> changes(changes.get(0).revision(), changes));
+        }
+    }
+
+    private static Response reset(long revision, List<Entry> entries) {
+        if (page(entries, entries.size()).size() < entries.size()) {
+            throw new Rejection(
+                    413,
+                    "The entries under the prefix exceed " + Values.PAGE_BYTES_MAX + " bytes. Watch a longer prefix");
+        }
+        return Call.ok("revision", revision, "reset", true, "entries", json(entries));
+    }
+
+    private static Response changes(long revision, List<Change> changes) {
+        List<?> entries = changes.stream()
+                .map(change -> change.after()
+                        .map(ConfigRoutes::json)
+                        .orElseGet(() -> Json.object("key", change.key(), "revision", revision, "deleted", true)))
+                .toList();
+        return Call.ok("revision", revision, "reset", false, "entries", entries);
+    }
+
+    private static List<Entry> page(List<Entry> entries, int max) {
+        return Values.page(entries, max, entry -> entry.key().length() + entry.value().length);
+    }
+
+    private static List<?> json(List<Entry> entries) {
+        return entries.stream().map(ConfigRoutes::json).toList();
+    }
+
+    private static Map<String, @Nullable Object> json(Entry entry) {
+        return Values.with(
+                Json.object(
+                        "key", entry.key(),
+                        "revision", entry.revision(),
+                        "author", entry.author().value(),
+                        "time", entry.time()),
+                entry.value());
+    }
+}

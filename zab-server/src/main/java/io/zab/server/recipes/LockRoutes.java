@@ -1,0 +1,91 @@
+package io.zab.server.recipes;
+
+import io.zab.server.json.Json;
+import io.zab.server.http.Response;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Hold;
+import io.zab.recipes.Limits;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** The routes under {@code /locks}. */
+final class LockRoutes {
+    private static final int REQUESTS_MAX = 1_024;
+    private static final int NAME_BYTES_MAX = Limits.NAME_BYTES - RemoteLock.MARKER_PREFIX.length();
+
+    private final Coordination zab;
+    private final LongPolls polls;
+    private final OwnershipLog ownership;
+    private final HandleTable<RemoteLock> requests;
+
+    LockRoutes(int node, Coordination zab, LongPolls polls, OwnershipLog ownership) {
+        this.zab = zab;
+        this.polls = polls;
+        this.ownership = ownership;
+        this.requests = new HandleTable<>(node, "lock request", REQUESTS_MAX);
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.of("POST", "/locks/{name}", this::acquire),
+                Route.local("PUT", "/locks/{name}/{request}", this::renew),
+                Route.local("DELETE", "/locks/{name}/{request}", this::release));
+    }
+
+    void sweep() {
+        requests.sweep();
+    }
+
+    private Route.Action acquire(Call call) {
+        String name = call.name(0, "lock name");
+        int bytes = name.getBytes(StandardCharsets.UTF_8).length;
+        if (bytes > NAME_BYTES_MAX) {
+            throw new Rejection(
+                    400, "A lock name may have " + NAME_BYTES_MAX + " bytes of UTF-8; this one has " + bytes);
+        }
+        Duration ttl = call.millis("ttl", Ttl.DEFAULT_MILLIS, Ttl.MIN_MILLIS, Ttl.MAX_MILLIS);
+        Duration wait = call.millis("wait", -1, 0, Limits.DELAY.toMillis());
+        return () -> polls.start(() -> {
+            RemoteLock lock = new RemoteLock(zab, ownership, name, ttl);
+            String id = requests.add(lock);
+            lock.start(wait.isNegative() ? null : wait);
+            return poll(call, id, lock);
+        });
+    }
+
+    private Route.Action renew(Call call) {
+        String id = call.name(1, "lock request");
+        RemoteLock lock = requests.get(call.name(0, "lock name"), id);
+        // A holder's renewal needs no permit, so waiting clients cannot make it fail.
+        return () -> lock.isDecided() ? poll(call, id, lock) : polls.start(() -> poll(call, id, lock));
+    }
+
+    private static CompletableFuture<Response> poll(Call call, String id, RemoteLock lock) {
+        long nanos = Math.min(call.leftNanos(), TimeUnit.MILLISECONDS.toNanos(LongPolls.WAIT_MAX_MILLIS));
+        return lock.awaitDecision(nanos).thenApply(decided -> {
+            Optional<Hold> hold = lock.renew();
+            return Response.json(
+                    hold.isPresent() ? 200 : 202,
+                    Json.object(
+                            "request", id,
+                            "held", hold.isPresent(),
+                            "token", hold.map(Hold::token).orElse(null),
+                            "ttl", lock.ttl().toMillis()));
+        });
+    }
+
+    private Route.Action release(Call call) {
+        String id = call.name(1, "lock request");
+        RemoteLock lock = requests.get(call.name(0, "lock name"), id);
+        return () -> {
+            if (!lock.end()) {
+                throw requests.gone(id);
+            }
+            return call.inTime(lock.release()).thenApply(released -> Call.ok("request", id));
+        };
+    }
+}

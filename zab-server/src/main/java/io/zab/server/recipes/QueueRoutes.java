@@ -1,0 +1,208 @@
+package io.zab.server.recipes;
+
+import io.zab.Codec;
+import io.zab.server.json.Json;
+import io.zab.server.http.Response;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Limits;
+import io.zab.recipes.queue.DeadLetter;
+import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.WorkQueue;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The routes under {@code /queues}. */
+final class QueueRoutes {
+    /** A delivery keeps its value in memory, so this allows 64 MiB. */
+    private static final int RECEIPTS_MAX = 256;
+
+    /** The JSON of a longer message, which can be seven times as large, is built when there is memory for it. */
+    private static final int EAGER_BYTES_MAX = 4 * 1024;
+
+    private static final long LEASE_DEFAULT_MILLIS = 30_000;
+    private static final long LEASE_MAX_MILLIS = 3_600_000;
+
+    /** A receipt outlives its lease by this much, because the cluster's timer may fire late. */
+    private static final Duration RECEIPT_GRACE = Duration.ofSeconds(5);
+
+    /** A delivery that a client may still acknowledge. It is created before the take, to reserve its place. */
+    private static final class Receipt extends Handle {
+        volatile @Nullable Delivery<byte[]> delivery;
+
+        Receipt(String queue, Duration keep) {
+            super(queue, keep);
+        }
+
+        @Override
+        void expire() {
+            // The cluster returns the message to the queue when its lease ends.
+            delivery = null;
+        }
+    }
+
+    private final Coordination zab;
+    private final LongPolls polls;
+    private final HandleTable<Receipt> receipts;
+
+    QueueRoutes(int node, Coordination zab, LongPolls polls) {
+        this.zab = zab;
+        this.polls = polls;
+        this.receipts = new HandleTable<>(node, "receipt", RECEIPTS_MAX);
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.of("POST", "/queues/{name}", this::offer),
+                Route.of("GET", "/queues/{name}", this::stats),
+                Route.of("POST", "/queues/{name}/take", this::take),
+                Route.of("POST", "/queues/{name}/ack/{receipt}", call -> settle(call, Delivery::ack, null)),
+                Route.of("POST", "/queues/{name}/nack/{receipt}", this::nack),
+                Route.of("POST", "/queues/{name}/extend/{receipt}", this::extend),
+                Route.of("GET", "/queues/{name}/dead", this::deadLetters),
+                Route.of("POST", "/queues/{name}/dead/{id}", call -> changeDeadLetter(call, WorkQueue::redrive)),
+                Route.of("DELETE", "/queues/{name}/dead/{id}", call -> changeDeadLetter(call, WorkQueue::discard)));
+    }
+
+    void sweep() {
+        receipts.sweep();
+    }
+
+    private static String name(Call call) {
+        return call.name(0, "queue name");
+    }
+
+    private WorkQueue<byte[]> queue(Call call) {
+        return zab.queue(name(call), Codec.bytes());
+    }
+
+    private static Duration delay(Call call) {
+        return call.millis("delay", 0, 0, Limits.DELAY.toMillis());
+    }
+
+    private static Duration lease(Call call) {
+        return call.millis("lease", LEASE_DEFAULT_MILLIS, 1, LEASE_MAX_MILLIS);
+    }
+
+    private Route.Action offer(Call call) {
+        WorkQueue<byte[]> queue = queue(call);
+        byte[] value = call.body();
+        int priority = (int) call.number("priority", 0, Integer.MIN_VALUE, Integer.MAX_VALUE);
+        Duration delay = delay(call);
+        return () -> call.inTime(queue.offer(value, priority, delay)).thenApply(id -> Call.ok("id", id));
+    }
+
+    private Route.Action stats(Call call) {
+        WorkQueue<byte[]> queue = queue(call);
+        return () -> call.inTime(queue.stats())
+                .thenApply(stats -> Call.ok(
+                        "ready", stats.ready(),
+                        "delayed", stats.delayed(),
+                        "leased", stats.leased(),
+                        "dead", stats.dead(),
+                        "bytes", stats.bytes()));
+    }
+
+    private Route.Action take(Call call) {
+        WorkQueue<byte[]> queue = queue(call);
+        Duration lease = lease(call);
+        Duration wait = call.millis("wait", 0, 0, LongPolls.WAIT_MAX_MILLIS);
+        return () -> polls.start(() -> {
+            Receipt receipt = new Receipt(name(call), wait.plus(call.timeout()).plus(RECEIPT_GRACE));
+            String id = receipts.add(receipt);
+            // A timeout on the take's own future withdraws the take.
+            return queue.take(lease, wait)
+                    .orTimeout(wait.toNanos() + call.leftNanos(), TimeUnit.NANOSECONDS)
+                    .whenComplete((taken, failure) -> {
+                        if (failure != null || taken.isEmpty()) {
+                            receipt.end();
+                        } else {
+                            receipt.delivery = taken.get();
+                            receipt.keepFor(lease.plus(RECEIPT_GRACE));
+                        }
+                    })
+                    .thenApplyAsync(taken -> delivered(taken, id), call.threads());
+        });
+    }
+
+    private static Response delivered(Optional<Delivery<byte[]>> taken, String receipt) {
+        if (taken.isEmpty()) {
+            return Call.ok("id", null);
+        }
+        Delivery<byte[]> delivery = taken.get();
+        byte[] value = delivery.value();
+        Supplier<?> json = () -> Values.with(
+                Json.object(
+                        "id", delivery.id(),
+                        "attempt", delivery.attempt(),
+                        "token", delivery.token(),
+                        "receipt", receipt),
+                value);
+        return value.length <= EAGER_BYTES_MAX ? Response.json(200, json.get()) : Response.deferredJson(json);
+    }
+
+    private Route.Action nack(Call call) {
+        Duration delay = delay(call);
+        return settle(call, delivery -> delivery.nack(delay), null);
+    }
+
+    private Route.Action extend(Call call) {
+        Duration lease = lease(call);
+        return settle(call, delivery -> delivery.extend(lease), lease);
+    }
+
+    /** Applies an operation to a delivery. {@code newLease} is null if the operation ends the delivery. */
+    private Route.Action settle(
+            Call call, Function<Delivery<byte[]>, CompletableFuture<Boolean>> operation, @Nullable Duration newLease) {
+        String id = call.name(1, "receipt");
+        Receipt receipt = receipts.get(name(call), id);
+        Delivery<byte[]> delivery = receipt.delivery;
+        if (delivery == null) {
+            throw receipts.gone(id);
+        }
+        return () -> call.inTime(operation.apply(delivery).thenApply(current -> {
+            if (current && newLease != null) {
+                receipt.keepFor(newLease.plus(RECEIPT_GRACE));
+            } else {
+                receipt.end();
+            }
+            if (!current) {
+                throw receipts.gone(id);
+            }
+            return Call.ok("id", delivery.id());
+        }));
+    }
+
+    private Route.Action deadLetters(Call call) {
+        WorkQueue<byte[]> queue = queue(call);
+        long after = call.number("after", 0, 0, Long.MAX_VALUE);
+        int max = (int) call.number("max", Values.PAGE_ENTRIES_MAX, 1, Values.PAGE_ENTRIES_MAX);
+        return () -> call.inTime(queue.deadLetters(after, max + 1))
+                .thenApplyAsync(found -> deadLetterPage(found, max), call.threads());
+    }
+
+    private static Response deadLetterPage(List<DeadLetter<byte[]>> found, int max) {
+        List<?> page = Values.page(found, max, dead -> dead.bytes().length).stream()
+                .map(dead -> Values.with(Json.object("id", dead.id(), "attempts", dead.attempts()), dead.value()))
+                .toList();
+        return Call.ok("messages", page, "more", page.size() < found.size());
+    }
+
+    private Route.Action changeDeadLetter(
+            Call call, BiFunction<WorkQueue<byte[]>, Long, CompletableFuture<Boolean>> operation) {
+        WorkQueue<byte[]> queue = queue(call);
+        long id = call.id(1);
+        return () -> call.inTime(operation.apply(queue, id)).thenApply(found -> {
+            if (!found) {
+                throw new Rejection(404, "The queue has no dead letter " + id);
+            }
+            return Call.ok("id", id);
+        });
+    }
+}

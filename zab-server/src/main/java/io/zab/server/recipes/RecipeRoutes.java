@@ -1,0 +1,176 @@
+package io.zab.server.recipes;
+
+import io.zab.ZabNode;
+import io.zab.server.json.Json;
+import io.zab.server.http.Response;
+import io.zab.server.http.Request;
+import io.zab.server.http.Routes;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.Limits;
+import io.zab.recipes.NameConflictException;
+import io.zab.recipes.SessionLostException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves the recipes of one node: finds the route, maps failures to responses, and expires the handles (lock requests,
+ * receipts and workers) that HTTP clients no longer renew. Thread-safe.
+ */
+public final class RecipeRoutes implements Routes, AutoCloseable {
+    /** The longest queue message, in bytes. The codec puts a length before it. */
+    public static final int MESSAGE_BYTES_MAX = Limits.VALUE_BYTES - Integer.BYTES;
+
+    private static final Logger LOG = LoggerFactory.getLogger("io.zab.examples.recipes.RecipeRoutes");
+    private static final long SWEEP_MILLIS = 100;
+
+    private final ZabNode node;
+    private final Coordination zab;
+    private final Map<String, List<Route>> routes;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "recipe-routes");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /** Creates the routes of a started node that has the mount of {@code zab}. */
+    public RecipeRoutes(ZabNode node, Coordination zab, OwnershipLog ownership) {
+        this.node = node;
+        this.zab = zab;
+        int id = node.status().id().value();
+        LongPolls polls = new LongPolls();
+        LockRoutes locks = new LockRoutes(id, zab, polls, ownership);
+        QueueRoutes queues = new QueueRoutes(id, zab, polls);
+        WorkRoutes work = new WorkRoutes(id, zab, ownership);
+        this.routes = Map.of(
+                "locks", locks.routes(),
+                "queues", queues.routes(),
+                "config", new ConfigRoutes(zab.config(), polls).routes(),
+                "work", work.routes());
+        List<Runnable> sweeps = List.of(locks::sweep, queues::sweep, work::sweep, ownership::sample);
+        var unused = timer.scheduleWithFixedDelay(
+                () -> sweeps.forEach(RecipeRoutes::runLogged), SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** An exception would cancel the periodic task, and no handle would expire again. */
+    private static void runLogged(Runnable sweep) {
+        try {
+            sweep.run();
+        } catch (RuntimeException e) {
+            LOG.warn("could not expire a handle", e);
+        }
+    }
+
+    @Override
+    public @Nullable CompletableFuture<Response> handle(Request request, Executor threads) {
+        String[] segments = request.path().split("/", 3);
+        List<Route> candidates = segments.length < 2 ? null : routes.get(segments[1]);
+        if (candidates == null) {
+            return null;
+        }
+        boolean write = !request.method().equals("GET");
+        try {
+            return dispatch(candidates, request, threads).exceptionally(thrown -> failure(thrown, write));
+        } catch (RuntimeException e) {
+            return CompletableFuture.completedFuture(failure(e, write));
+        }
+    }
+
+    @Override
+    public int bodyBytesMax(String path) {
+        if (path.startsWith("/queues/")) {
+            return MESSAGE_BYTES_MAX;
+        }
+        return path.startsWith("/config/") ? Limits.VALUE_BYTES : Routes.super.bodyBytesMax(path);
+    }
+
+    private CompletableFuture<Response> dispatch(List<Route> candidates, Request request, Executor threads) {
+        List<String> allowed = new ArrayList<>();
+        for (Route route : candidates) {
+            List<String> variables = route.match(request.path());
+            if (variables == null) {
+                continue;
+            }
+            if (route.method().equals(request.method())) {
+                Call call = new Call(request, variables, threads);
+                Route.Action action = route.parser().apply(call);
+                call.requireKnownParameters();
+                return route.needsQuorum() ? confirmQuorum(call).thenCompose(confirmed -> action.run()) : action.run();
+            }
+            allowed.add(route.method());
+        }
+        if (allowed.isEmpty()) {
+            String paths = candidates.stream().map(Route::path).distinct().collect(Collectors.joining(", "));
+            throw new Rejection(404, "Unknown path " + request.path() + "; use " + paths);
+        }
+        return CompletableFuture.completedFuture(Response.wrongMethod(request.method(), String.join(", ", allowed)));
+    }
+
+    /**
+     * Without this read, a node that is cut off would report a busy lock, an empty queue or an unknown outcome. With
+     * it, the client learns that nothing happened and can try another node.
+     */
+    private CompletableFuture<Void> confirmQuorum(Call call) {
+        return node.read(() -> zab.mount().activeVersion() > 0, call.timeout()).thenAccept(active -> {
+            if (!active) {
+                throw new Rejection(
+                        503,
+                        "The recipes are not active yet. They become active once every node has run with a version"
+                                + " that has them");
+            }
+        });
+    }
+
+    private static Response failure(Throwable thrown, boolean write) {
+        Throwable cause =
+                thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+        if (cause instanceof TimeoutException) {
+            return error(504, "The cluster did not answer within the timeout", write ? "unknown" : null);
+        }
+        int status = notAppliedStatus(cause);
+        return status == 0
+                ? Response.failure(cause, write)
+                : error(status, String.valueOf(cause.getMessage()), write ? "not_applied" : null);
+    }
+
+    /** Returns the HTTP status for a rejection by the recipes, or 0 to leave the mapping to {@link Response}. */
+    private static int notAppliedStatus(Throwable cause) {
+        if (cause instanceof Rejection rejection) {
+            return rejection.status();
+        }
+        if (cause instanceof IllegalArgumentException) {
+            return 400;
+        }
+        if (cause instanceof NameConflictException) {
+            return 409;
+        }
+        if (cause instanceof LimitExceededException) {
+            return 507;
+        }
+        return cause instanceof SessionLostException ? 503 : 0;
+    }
+
+    private static Response error(int status, String message, @Nullable String outcome) {
+        return Response.json(
+                status,
+                outcome == null ? Json.object("error", message) : Json.object("error", message, "outcome", outcome));
+    }
+
+    /** Stops expiring handles. Call this after closing the node, which ends them all. */
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

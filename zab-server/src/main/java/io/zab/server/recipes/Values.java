@@ -1,0 +1,40 @@
+package io.zab.server.recipes;
+
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Puts users' values into JSON responses. */
+final class Values {
+    /** The most entries in one page. */
+    static final int PAGE_ENTRIES_MAX = 1_000;
+
+    /** The most bytes of keys and values in one page, before JSON encoding. */
+    static final int PAGE_BYTES_MAX = 1 << 20;
+
+    private Values() {}
+
+    /** Adds a value to an object, both as text and as exact bytes. */
+    static Map<String, @Nullable Object> with(Map<String, @Nullable Object> object, byte[] value) {
+        object.put("value", new String(value, StandardCharsets.UTF_8));
+        object.put("base64", Base64.getEncoder().encodeToString(value));
+        return object;
+    }
+
+    /** Returns the first elements, as many as {@code max} and {@link #PAGE_BYTES_MAX} allow. */
+    static <T> List<T> page(List<T> elements, int max, ToIntFunction<T> size) {
+        long bytes = 0;
+        int count = 0;
+        while (count < Math.min(max, elements.size())) {
+            bytes += size.applyAsInt(elements.get(count));
+            if (bytes > PAGE_BYTES_MAX) {
+                break;
+            }
+            count++;
+        }
+        return elements.subList(0, count);
+    }
+}

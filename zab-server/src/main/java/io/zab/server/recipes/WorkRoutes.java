@@ -1,0 +1,114 @@
+package io.zab.server.recipes;
+
+import io.zab.PeerId;
+import io.zab.server.json.Json;
+import io.zab.server.http.Response;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.work.Assignment;
+import io.zab.recipes.work.WorkGroup;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** The routes under {@code /work}. */
+final class WorkRoutes {
+    private static final int WORKERS_MAX = 64;
+    private static final int WEIGHT_MAX = 1_000_000;
+
+    private final Coordination zab;
+    private final OwnershipLog ownership;
+    private final HandleTable<RemoteWorker> workers;
+
+    WorkRoutes(int node, Coordination zab, OwnershipLog ownership) {
+        this.zab = zab;
+        this.ownership = ownership;
+        this.workers = new HandleTable<>(node, "worker", WORKERS_MAX);
+    }
+
+    List<Route> routes() {
+        return List.of(
+                Route.of("GET", "/work/{group}", this::assignment),
+                Route.of("PUT", "/work/{group}/items/{item}", this::put),
+                Route.of("DELETE", "/work/{group}/items/{item}", this::remove),
+                Route.of("POST", "/work/{group}/workers", this::join),
+                Route.local("PUT", "/work/{group}/workers/{worker}", this::renew),
+                Route.local("DELETE", "/work/{group}/workers/{worker}", this::drain));
+    }
+
+    void sweep() {
+        workers.sweep();
+    }
+
+    private static String name(Call call) {
+        return call.name(0, "group name");
+    }
+
+    private Route.Action assignment(Call call) {
+        WorkGroup group = zab.workGroup(name(call));
+        return () -> call.inTime(group.assignment()).thenApplyAsync(WorkRoutes::list, call.threads());
+    }
+
+    private static Response list(List<Assignment> items) {
+        return Call.ok(
+                "items",
+                items.stream()
+                        .map(item -> Json.object(
+                                "item", item.item(),
+                                "weight", item.weight(),
+                                "owner", item.owner().map(PeerId::value).orElse(null),
+                                "token", item.token()))
+                        .toList());
+    }
+
+    private Route.Action put(Call call) {
+        WorkGroup group = zab.workGroup(name(call));
+        String item = call.name(1, "work item");
+        int weight = (int) call.number("weight", 1, 1, WEIGHT_MAX);
+        return () -> call.inTime(group.put(item, weight)).thenApply(done -> Call.ok("item", item, "weight", weight));
+    }
+
+    private Route.Action remove(Call call) {
+        WorkGroup group = zab.workGroup(name(call));
+        String item = call.name(1, "work item");
+        return () -> call.inTime(group.remove(item)).thenApply(done -> Call.ok("item", item));
+    }
+
+    private Route.Action join(Call call) {
+        String name = name(call);
+        int capacity = (int) call.number("capacity", 1, 1, WEIGHT_MAX);
+        Duration ttl = call.millis("ttl", Ttl.DEFAULT_MILLIS, Ttl.MIN_MILLIS, Ttl.MAX_MILLIS);
+        return () -> {
+            RemoteWorker worker = new RemoteWorker(name, ttl, call.timeout(), ownership);
+            String id = workers.add(worker);
+            return call.inTime(worker.join(zab.workGroup(name), capacity))
+                    .whenComplete((joined, failure) -> {
+                        if (failure != null && worker.end()) {
+                            worker.expire();
+                        }
+                    })
+                    .thenApply(joined -> renewed(id, worker));
+        };
+    }
+
+    private Route.Action renew(Call call) {
+        String id = call.name(1, "worker");
+        RemoteWorker worker = workers.get(name(call), id);
+        return () -> CompletableFuture.completedFuture(renewed(id, worker));
+    }
+
+    private Response renewed(String id, RemoteWorker worker) {
+        if (!worker.renew()) {
+            throw workers.gone(id);
+        }
+        return Call.ok("worker", id, "items", worker.items());
+    }
+
+    private Route.Action drain(Call call) {
+        String id = call.name(1, "worker");
+        RemoteWorker worker = workers.get(name(call), id);
+        return () -> {
+            worker.end();
+            return call.inTime(worker.drain()).thenApply(drained -> Call.ok("worker", id));
+        };
+    }
+}

@@ -1,0 +1,31 @@
+package io.zab.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.server.http.HttpServer;
+import io.zab.server.http.RawClient;
+import io.zab.server.recipes.ServedCluster;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Test;
+
+class MetricsRouteTest {
+    @Test
+    void publishesNodeRecipeAndServerMetricsInPrometheusFormat() throws Exception {
+        try (ServedCluster cluster = new ServedCluster(1);
+                HttpServer server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+            server.serve(new MetricsRoute(
+                    cluster.nodes().node(1), cluster.nodes().get(1).zab(), server));
+            try (RawClient client = new RawClient(server.address().getPort())) {
+                RawClient.Reply reply = client.ask("GET /metrics");
+
+                assertThat(reply.headers().get("Content-Type")).startsWith("text/plain; version=0.0.4");
+                assertThat(reply.body())
+                        .contains("# TYPE zab_epoch gauge", "# TYPE zab_lock")
+                        .containsPattern("(?m)^zab_http_connections\\{zab_cluster=\"\\w+\",zab_node=\"1\"} 1.0$");
+                assertThat(client.ask("POST /metrics").status()).isEqualTo(405);
+                assertThat(client.ask("GET /other").status()).isEqualTo(404);
+            }
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.zab.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class AddressesTest {
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a:1,[::1]:2",
+                "a:1, [::1]:2,",
+                "a:1;[::1]:2\r",
+                "\uFEFFa:1\r\n[::1]:2\r\n",
+                "\"a:1\u00A0[::1]:2\"",
+                "HTTP://a:1/,http://user@[::1]:2/status?x=1"
+            })
+    void serverListAcceptsCommonForms(String text) {
+        assertThat(Addresses.servers(List.of(text))).map(URI::toString).containsExactly("http://a:1", "http://[::1]:2");
+    }
+
+    @Test
+    void portAloneMeansThisMachineAndHostAloneMeansTheHttpPort() {
+        assertThat(Addresses.servers(List.of("8081", ":8082")))
+                .map(URI::toString)
+                .containsExactly("http://127.0.0.1:8081", "http://127.0.0.1:8082");
+        assertThat(Addresses.servers(List.of("a,[::1]")))
+                .map(URI::toString)
+                .containsExactly("http://a", "http://[::1]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "' , '|is empty",
+                "a:99999|from 1 to 65535",
+                "0|from 1 to 65535",
+                "a:|invalid port",
+                "a 8081|port in a list of hosts",
+                "https://a:1|only plain HTTP",
+                "${HOST}:1|unexpanded variable",
+                "1=a:7401|--cluster",
+                "::1:8081|more than one colon",
+                "my_node:1|underscore",
+                "http://|no valid host",
+                "http://:1|no valid host",
+                "[::1:1|no valid host",
+                "a\u001Bb:1|a\\u001bb"
+            })
+    void serverErrorNamesTheCause(String text, String cause) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Addresses.servers(List.of(text)))
+                .withMessageStartingWith("--server")
+                .withMessageContaining(cause);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"8081", ":8081", "8081\r", " '127.0.0.1:8081' ", "http://127.0.0.1:8081/"})
+    void listenAddressAcceptsCommonForms(String text) {
+        assertThat(Addresses.listen(text)).isEqualTo(new InetSocketAddress("127.0.0.1", 8081));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "''|not one address",
+                "1,2|not one address",
+                "localhost|no port",
+                "[::1]|no port",
+                "65536|from 0 to 65535",
+                "$PORT|unexpanded variable"
+            })
+    void listenErrorNamesTheCause(String text, String cause) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Addresses.listen(text))
+                .withMessageStartingWith("--http")
+                .withMessageContaining(cause);
+    }
+}

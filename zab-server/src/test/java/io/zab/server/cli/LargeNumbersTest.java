@@ -1,0 +1,94 @@
+package io.zab.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.Zxid;
+import io.zab.server.http.RawClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/** After a restore, tokens, revisions and ids exceed 2^53. The routes and the commands must not round them. */
+@Timeout(240)
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "needs sh")
+class LargeNumbersTest {
+    /** In this epoch, doubles are 128 apart, so they would round each of this test's few zxids to the epoch's first. */
+    private static final long EPOCH = 1 << 27;
+
+    @Test
+    void restoredNodeAndCommandsKeepEveryDigit(@TempDir Path directory) throws Exception {
+        try (LocalShell shell = new LocalShell(directory)) {
+            shell.node("--id 1 --cluster 1=127.0.0.1:7401 --data old --http 8081");
+            Object zxid = shell.json("backup --out backup --server 8081").get("zxid");
+            shell.stopAll();
+            shell.run(
+                    0,
+                    "restore --from backup --data new --name new --id 1 --epoch-above " + EPOCH
+                            + " --accept-loss-after " + zxid);
+            shell.node("--id 1 --cluster 1=127.0.0.1:7401 --data new --name new --http 8081 --lease 60000");
+
+            checkRevisions(shell);
+            checkMessageIds(shell);
+            checkToken(shell, directory.resolve("token"));
+            checkEntityTags(shell);
+        }
+    }
+
+    private static long exact(Object value) {
+        long number = Long.parseLong(value.toString().strip());
+        assertThat(number).isGreaterThan(EPOCH << 32);
+        assertThat((long) (double) number).as("the number as a double").isNotEqualTo(number);
+        return number;
+    }
+
+    private static String text(LocalShell shell, int status, String command) throws Exception {
+        return shell.run(status, command + " --server 8081 --timeout 60000").out();
+    }
+
+    private static void checkRevisions(LocalShell shell) throws Exception {
+        long first = exact(text(shell, 0, "config put a 1"));
+        text(shell, 1, "config put a 2 --if-revision " + (first + 1));
+        long second = exact(shell.json("config put a 2 --server 8081 --if-revision " + first)
+                .get("revision"));
+
+        assertThat(text(shell, 0, "config list")).contains("\t" + second + "\t");
+        assertThat(text(shell, 0, "config history a")).contains(first + "\t", second + "\t");
+        assertThat(text(shell, 0, "config watch --count 1 --after " + first)).contains("" + second);
+        text(shell, 0, "config rollback a " + first);
+        assertThat(text(shell, 0, "config get a")).isEqualTo("1\n");
+    }
+
+    private static void checkMessageIds(LocalShell shell) throws Exception {
+        long id = exact(text(shell, 0, "queue offer mail hello"));
+        Map<String, Object> taken = shell.json("queue take mail --server 8081");
+
+        assertThat(taken).containsEntry("id", id);
+        assertThat(exact(taken.get("token"))).isGreaterThan(id);
+    }
+
+    private static void checkToken(LocalShell shell, Path file) throws Exception {
+        String script = "echo $ZAB_LOCK_TOKEN > \"$0\"";
+        String server = "--server=" + shell.port(8081);
+        CommandRun.expect(0, "lock", "a", server, "--ttl=60000", "--timeout=60000", "--", "sh", "-c", script, file);
+
+        assertThat(new Zxid(exact(Files.readString(file))).epoch()).isGreaterThan(EPOCH);
+    }
+
+    private static void checkEntityTags(LocalShell shell) throws Exception {
+        Zxid zxid = Zxid.parse((String) shell.json("put key 1 --server 8081").get("zxid"));
+        String tag = "\"" + zxid + "\"";
+        try (RawClient client = new RawClient(shell.port(8081))) {
+            assertThat(client.ask("GET /kv/key?timeout=60000").headers()).containsValue(tag);
+            assertThat(client.ask("GET /kv/key?timeout=60000", "If-None-Match: " + tag)
+                            .status())
+                    .isEqualTo(304);
+        }
+        text(shell, 1, "put key 2 --if-match " + zxid.epoch() + ":" + (zxid.counter() + 1));
+        text(shell, 0, "put key 2 --if-match " + zxid);
+    }
+}

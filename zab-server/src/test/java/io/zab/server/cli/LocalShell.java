@@ -1,0 +1,133 @@
+package io.zab.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.server.json.JsonReader;
+import io.zab.server.http.RawClient;
+import io.zab.testkit.transport.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Runs command lines as the documentation writes them, in this JVM. It replaces the ports 74xx and 80xx with free ones,
+ * and resolves paths against a directory.
+ */
+final class LocalShell implements AutoCloseable {
+    private static final Pattern PORT = Pattern.compile("(?<=^|,|127\\.0\\.0\\.1:)(74|80)[0-9]{2}(?=,|$)");
+    private static final Pattern BLOCK = Pattern.compile("```(\\w*)\\R(.*?)```", Pattern.DOTALL);
+    private static final Pattern VARIABLE = Pattern.compile("\\$([A-Z0-9]+|!)");
+    private static final List<String> PATH_OPTIONS =
+            List.of("--data", "--out", "--from", "--shared-key", "--ownership-log");
+
+    private final Path directory;
+    private final Deque<Integer> freePorts = new ArrayDeque<>(FreePorts.ports(30));
+    private final Map<Integer, Integer> ports = new HashMap<>();
+    private final List<CommandRun> started = new ArrayList<>();
+    private final Thread.UncaughtExceptionHandler handler = Thread.getDefaultUncaughtExceptionHandler();
+
+    LocalShell(Path directory) throws IOException {
+        this.directory = directory;
+    }
+
+    int port(int documented) {
+        return ports.computeIfAbsent(documented, unused -> freePorts.remove());
+    }
+
+    /** Starts a node and waits until it serves HTTP. */
+    CommandRun node(String options) {
+        CommandRun node = new CommandRun(words("node " + options));
+        started.add(node);
+        RawClient.await(
+                "the start of node " + options,
+                () -> node.hasEnded() || node.out().contains("http://"));
+        assertThat(node.hasEnded()).as(node::err).isFalse();
+        return node;
+    }
+
+    /** Runs a command and checks its exit status. */
+    CommandRun run(int status, String line) throws Exception {
+        return CommandRun.expect(status, (Object[]) words(line));
+    }
+
+    /** Starts a command that is never repeated, whatever its outcome. */
+    CommandRun runOnce(String line) {
+        return new CommandRun(words(line));
+    }
+
+    /** Runs a client command with a generous timeout, and returns its JSON result. */
+    Map<String, Object> json(String line) throws Exception {
+        return JsonReader.parseObject(run(0, line + " --json --timeout 60000").out());
+    }
+
+    /** Returns the lines of the code blocks without a language on a page in {@code docs/operate}. */
+    static List<String> commandsOf(String page) throws IOException {
+        return BLOCK.matcher(Files.readString(Path.of("../docs/operate", page)))
+                .results()
+                .filter(block -> block.group(1).isEmpty())
+                .flatMap(block -> block.group(2).lines())
+                .toList();
+    }
+
+    /**
+     * Runs shell lines: assignments, {@code kill}, and commands of the jar, which must succeed.
+     *
+     * @return the output of the commands that ran in the foreground
+     */
+    List<String> script(List<String> lines) throws Exception {
+        Map<String, String> variables = new HashMap<>();
+        List<String> outputs = new ArrayList<>();
+        for (String written : lines) {
+            variables.put("!", "" + (started.size() - 1));
+            String line = VARIABLE.matcher(written).replaceAll(name -> variables.get(name.group(1)));
+            String command = line.replaceFirst("^java -jar \\S*zab-examples\\.jar ", "");
+            if (line.matches("[A-Z0-9]+=.*")) {
+                String[] assignment = line.split("=", 2);
+                variables.put(assignment[0], assignment[1].replace("\"", ""));
+            } else if (line.startsWith("kill ")) {
+                for (String index : line.substring("kill ".length()).split(" ")) {
+                    started.get(Integer.parseInt(index)).stop();
+                }
+            } else if (command.startsWith("node ") && command.endsWith(" &")) {
+                node(command.substring("node ".length(), command.length() - " &".length()));
+            } else {
+                outputs.add(run(0, command).out());
+            }
+        }
+        return outputs;
+    }
+
+    private String[] words(String line) {
+        String[] words = line.split(" +");
+        for (int i = 1; i < words.length; i++) {
+            words[i] = PATH_OPTIONS.contains(words[i - 1])
+                    ? directory.resolve(words[i]).toString()
+                    : PORT.matcher(words[i]).replaceAll(match -> "" + port(Integer.parseInt(match.group())));
+        }
+        return words;
+    }
+
+    /** Stops all nodes that still run. */
+    void stopAll() throws Exception {
+        for (CommandRun run : started) {
+            run.stop();
+        }
+        started.clear();
+    }
+
+    @Override
+    public void close() throws Exception {
+        try {
+            stopAll();
+        } finally {
+            Thread.setDefaultUncaughtExceptionHandler(handler);
+        }
+    }
+}

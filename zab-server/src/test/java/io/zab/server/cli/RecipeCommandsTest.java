@@ -1,0 +1,175 @@
+package io.zab.server.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.server.json.JsonReader;
+import io.zab.server.recipes.ServedCluster;
+import io.zab.recipes.Limits;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** Tests the output and exit status of {@code queue}, {@code config} and {@code work}. */
+class RecipeCommandsTest {
+    private static ServedCluster cluster;
+
+    @BeforeAll
+    static void startCluster() throws Exception {
+        cluster = new ServedCluster(2);
+    }
+
+    @AfterAll
+    static void stopCluster() {
+        cluster.close();
+    }
+
+    @Test
+    void takePrintsMessagesByPriorityAndAcknowledgesThem() throws Exception {
+        ok("queue", "offer", "mail", "low");
+        ok("queue", "offer", "mail", "high é", "--priority", "5");
+        ok("queue", "offer", "mail", "later", "--delay", "3600000");
+
+        assertThat(ok("queue", "take", "mail", "--wait", "50000")).isEqualTo("high é\n");
+        assertThat(ok("queue", "take", "mail", "--wait", "50000", "--raw")).isEqualTo("low");
+        assertFails(1, "No message is ready", "queue", "take", "mail");
+        assertThat(ok("queue", "stats", "mail")).startsWith("ready=0 delayed=1 leased=0 dead=0");
+    }
+
+    @Test
+    void ackFindsTheNodeThatIssuedTheReceipt() throws Exception {
+        ok("queue", "offer", "receipts", "m");
+        Object receipt = cluster.send(2, "POST /queues/receipts/take?wait=50000&lease=600000")
+                .json()
+                .get("receipt");
+
+        ok("queue", "extend", "receipts", "" + receipt, "--lease", "600000");
+        ok("queue", "ack", "receipts", "" + receipt);
+
+        assertFails(1, "has expired or ended", "queue", "ack", "receipts", "" + receipt);
+    }
+
+    @Test
+    void deadLetterIsListedAndRedriven() throws Exception {
+        String id = ok("queue", "offer", "poison", "bad\nline").trim();
+        for (int attempt = 1; attempt <= 10; attempt++) {
+            String taken = ok("queue", "take", "poison", "--no-ack", "--wait", "50000");
+            ok("queue", "nack", "poison", taken.lines().findFirst().orElseThrow());
+        }
+        assertThat(ok("queue", "dead", "poison")).isEqualTo(id + "\t10\tbad\\nline\n");
+
+        ok("queue", "redrive", "poison", id);
+
+        assertFails(1, "no dead letter", "queue", "discard", "poison", id);
+        assertThat(ok("queue", "stats", "poison")).startsWith("ready=1");
+    }
+
+    @Test
+    void configKeyIsChangedConditionallyAndRolledBack() throws Exception {
+        String key = "db/url?a=b&c d";
+        String first = ok("config", "put", key, "one", "--if-revision", "0").trim();
+        assertFails(1, "Condition failed", "config", "put", key, "two", "--if-revision", "0");
+        ok("config", "put", key, "two", "--if-revision", first);
+
+        String third = ok("config", "rollback", key, first).trim();
+
+        assertThat(ok("config", "get", key)).isEqualTo("one\n");
+        assertThat(ok("config", "history", key).lines().map(line -> line.split("\t")[3]))
+                .containsExactly("one", "two", "one");
+        assertThat(ok("config", "list", "db/")).isEqualTo(key + "\t" + third + "\tone\n");
+        ok("config", "delete", key);
+        assertFails(1, "There is no key", "config", "get", key);
+    }
+
+    @Test
+    void listJoinsAllPages() throws Exception {
+        for (int i = 0; i < 5; i++) {
+            cluster.send(1, "PUT /config/keys/paged/" + i, "x".repeat(Limits.VALUE_BYTES));
+        }
+        assertThat(cluster.send(1, "GET /config/keys?prefix=paged/").json()).containsEntry("more", true);
+
+        assertThat((List<?>) JsonReader.parseObject(ok("config", "list", "paged/", "--json"))
+                        .get("entries"))
+                .hasSize(5);
+        assertFails(2, "Watch a longer prefix", "config", "watch", "paged/");
+    }
+
+    @Test
+    void watchPrintsTheCurrentKeysAndThenTheChanges() throws Exception {
+        String first = ok("config", "put", "flags/a", "1").trim();
+        CommandRun watch = start("config", "watch", "flags/", "--count", "3");
+        cluster.nodes().await(() -> watch.out().contains("flags/a"));
+
+        String second = ok("config", "put", "flags/b", "\u001b[2J").trim();
+        ok("config", "delete", "flags/a");
+
+        assertThat(watch.status()).isZero();
+        assertThat(watch.out())
+                .matches("reset\t\\d+\nput\t" + first + "\tflags/a\t1\nput\t" + second
+                        + "\tflags/b\t\\\\u001b\\[2J\ndelete\t\\d+\tflags/a\n");
+    }
+
+    @Test
+    void joinPrintsTheItemsOfItsWorker() throws Exception {
+        ok("work", "put", "shards", "one", "--weight", "4");
+        assertThat(ok("work", "list", "shards")).isEqualTo("one\t4\t-\t0\n");
+
+        CommandRun join = start("work", "join", "shards", "--ttl", "600000");
+        cluster.nodes().await(() -> join.out().startsWith("start\tone\t"));
+        assertThat(ok("work", "list", "shards")).startsWith("one\t4\t1\t");
+        ok("work", "remove", "shards", "one");
+        cluster.nodes().await(() -> join.out().contains("stop\tone\t"));
+
+        join.closeOutput();
+        join.status();
+        // The worker has left, so the name is free.
+        cluster.nodes().await(() -> cluster.send(1, "GET /queues/shards").status() == 200);
+    }
+
+    @Test
+    void invalidInputExitsWithTwo() throws Exception {
+        assertFails(2, "queue name must have 1 to 512 bytes", "queue", "offer", "", "m");
+        assertFails(2, "at most 262144 bytes", "config", "put", "a", "x".repeat(Limits.VALUE_BYTES + 1));
+        assertFails(2, "weight is \"0\"", "work", "put", "group", "item", "--weight", "0");
+        assertFails(2, "not a valid receipt", "queue", "ack", "mail", "../take");
+    }
+
+    @Test
+    void busyLockDoesNotStartTheCommand() throws Exception {
+        cluster.send(2, "POST /locks/busy?ttl=600000");
+
+        CommandRun run = new CommandRun(
+                "lock",
+                "busy",
+                "--wait",
+                "0",
+                "--server",
+                "" + cluster.url(1),
+                "--timeout",
+                "50000",
+                "--",
+                "no-such-program");
+
+        assertThat(run.status()).isOne();
+        assertThat(run.err()).contains("The lock is busy");
+    }
+
+    private static CommandRun start(String... arguments) {
+        Stream<String> options = Stream.of("--server", cluster.url(1) + "," + cluster.url(2), "--timeout", "50000");
+        return new CommandRun(Stream.concat(Stream.of(arguments), options).toArray(String[]::new));
+    }
+
+    private static String ok(String... arguments) throws Exception {
+        CommandRun run = start(arguments);
+        assertThat(run.status()).as(run::err).isZero();
+        return run.out();
+    }
+
+    private static void assertFails(int status, String message, String... arguments) throws Exception {
+        CommandRun run = start(arguments);
+        assertThat(run.status()).as(run::err).isEqualTo(status);
+        assertThat(run.err()).contains(message);
+        assertThat(run.out()).isEmpty();
+    }
+}

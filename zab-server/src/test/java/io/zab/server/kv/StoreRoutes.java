@@ -1,0 +1,29 @@
+package io.zab.server.kv;
+
+import io.zab.server.admin.HealthRoutes;
+import io.zab.server.admin.StatusRoute;
+import io.zab.server.http.Routes;
+import io.zab.ZabNode;
+import io.zab.server.cli.UnknownPathRoute;
+import io.zab.transport.netty.NettyTransport;
+import io.zab.transport.netty.SecurityStatus;
+
+/** The routes of a node that has the key-value store, but no recipes and no TCP transport. */
+public final class StoreRoutes {
+    private static final SecurityStatus PLAINTEXT = plaintext();
+
+    private StoreRoutes() {}
+
+    public static Routes of(ZabNode node, KvStore store) {
+        return StatusRoute.of(node, () -> PLAINTEXT)
+                .or(HealthRoutes.of(node))
+                .or(new KvRoutes(node, store))
+                .or(new UnknownPathRoute());
+    }
+
+    private static SecurityStatus plaintext() {
+        try (NettyTransport transport = NettyTransport.builder().build()) {
+            return transport.security();
+        }
+    }
+}
