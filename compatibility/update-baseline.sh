@@ -28,7 +28,7 @@ done
 mkdir -p compatibility/api
 for jar in "$jars"/*.jar; do
   case ${jar##*/} in
-    zab-examples.jar | zab-benchmarks.jar) ;; # programs, not libraries
+    zab-server.jar | zab-examples.jar | zab-benchmarks.jar) ;; # programs, not libraries
     *) java -cp "$work/asm/*" compatibility/ApiStubs.java "$jar" "compatibility/api/${jar##*/}" ;;
   esac
 done

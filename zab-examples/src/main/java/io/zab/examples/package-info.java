@@ -1,18 +1,9 @@
 /**
- * The example program: a replicated key-value store, with commands to try, verify and benchmark the library.
+ * Runnable examples, and the entry point of {@code zab-examples.jar}.
  *
- * <pre>
- *   Main ──▶ demo      kills or pauses leaders and verifies the result  (io.zab.examples.demo)
- *        ──▶ node      runs one node with its HTTP server               (io.zab.examples.kv)
- *        ──▶ put, get, delete, status                                   HTTP clients of a node
- *        ──▶ lock, queue, config, work                                  HTTP clients of io.zab.examples.recipes
- *        ──▶ verify    inspects a stopped node's data directory
- *        ──▶ bench     benchmarks three nodes in this process           (io.zab.examples.bench)
- *        ──▶ simulate  runs the testkit's simulator over many seeds     (io.zab.examples.simulate)
- * </pre>
- *
- * <p>Start at {@link io.zab.examples.Main}. This package holds only the commands: their options, output and exit
- * status. Unlike the library, it may print, exit and configure logging.
+ * <p>The packages {@code lock}, {@code election}, {@code queue}, {@code config}, {@code work} and {@code typed} each
+ * hold one example to copy from. It runs three nodes in memory, and prints what happens when one fails. {@code counter}
+ * is the smallest state machine. {@code tools} has the commands {@code demo}, {@code bench} and {@code simulate}.
  */
 @NullMarked
 package io.zab.examples;

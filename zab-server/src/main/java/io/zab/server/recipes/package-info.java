@@ -1,11 +1,11 @@
 /**
- * HTTP routes for the recipes, and a client for their lock.
+ * HTTP routes for the recipes.
  *
  * <pre>
- *   HttpServer ──▶ RecipeRoutes ──▶ LockRoutes   ──▶ RemoteLock    ◀──HTTP── LockClient
- *                             ──▶ QueueRoutes
- *                             ──▶ ConfigRoutes
- *                             ──▶ WorkRoutes   ──▶ RemoteWorker
+ *   RecipeRoutes ──▶ LockRoutes   ──▶ RemoteLock
+ *                ──▶ QueueRoutes
+ *                ──▶ ConfigRoutes
+ *                ──▶ WorkRoutes   ──▶ RemoteWorker
  * </pre>
  *
  * <p>Recipes belong to a node's session, and an HTTP client has no session. So a node holds locks, deliveries and

@@ -1,0 +1,24 @@
+/**
+ * A runnable zab node with an HTTP API and a live page, and the operator's commands. It is a program, not a library:
+ * it prints, exits and configures logging, and its classes may change in any version.
+ *
+ * <p>A package uses only those below it:
+ *
+ * <pre>
+ *   cli       one class per command; NodeCommand starts a node and lists all its routes
+ *   program   argument parsing, help, output and exit status
+ *   client    the HTTP client that the commands use
+ *   page      / and /live
+ *   admin     /status, /health, /metrics, /members and /backup
+ *   recipes   /locks, /queues, /config and /work
+ *   kv        the key-value state machine; /kv, /dump and /entries
+ *   http      the HTTP server, which knows no route
+ *   json      reads and writes JSON
+ * </pre>
+ *
+ * <p>The loggers are named {@code io.zab.examples.*}, because existing logging configurations use those names.
+ */
+@NullMarked
+package io.zab.server;
+
+import org.jspecify.annotations.NullMarked;
