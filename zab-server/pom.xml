@@ -71,6 +71,11 @@
       <artifactId>jackson-jr-objects</artifactId>
       <version>${jackson.version}</version>
     </dependency>
+    <dependency>
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+      <version>5.0.0</version>
+    </dependency>
     <!-- The charts of the live page. PageRoutes names this version in the path of its files. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>

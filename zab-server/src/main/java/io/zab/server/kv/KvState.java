@@ -1,5 +1,7 @@
 package io.zab.server.kv;
 
+import java.util.Map;
+import org.pcollections.TreePMap;
 import io.zab.Zxid;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -9,14 +11,17 @@ import java.util.HexFormat;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** An immutable view of the whole store at one zxid. Any thread may keep and read it. */
+/**
+ * An immutable view of the whole store at one zxid. Any thread may keep and read it. An update copies only the path to the
+ * changed key, so keeping an old view is cheap at any size.
+ */
 public final class KvState {
-    static final KvState EMPTY = new KvState(Zxid.NONE, SortedTree.EMPTY);
+    static final KvState EMPTY = new KvState(Zxid.NONE, TreePMap.empty());
 
     private final Zxid zxid;
-    private final SortedTree tree;
+    private final TreePMap<String, KvEntry> tree;
 
-    KvState(Zxid zxid, SortedTree tree) {
+    private KvState(Zxid zxid, TreePMap<String, KvEntry> tree) {
         this.zxid = zxid;
         this.tree = tree;
     }
@@ -37,20 +42,21 @@ public final class KvState {
     /** Returns the first entry after a key, or null. The empty string precedes all keys. */
     @Nullable
     KvEntry after(String key) {
-        return tree.after(key);
+        Map.Entry<String, KvEntry> next = tree.higherEntry(key);
+        return next == null ? null : next.getValue();
     }
 
     /** Visits the entries in key order. */
     public void forEach(Consumer<KvEntry> action) {
-        tree.forEach(action);
+        tree.values().forEach(action);
     }
 
     KvState with(Zxid now, KvEntry entry) {
-        return new KvState(now, tree.with(entry));
+        return new KvState(now, tree.plus(entry.key(), entry));
     }
 
     KvState without(Zxid now, String key) {
-        return new KvState(now, tree.without(key));
+        return new KvState(now, tree.minus(key));
     }
 
     KvState at(Zxid now) {
@@ -66,7 +72,7 @@ public final class KvState {
             throw new AssertionError("Every Java platform has SHA-256", e);
         }
         ByteBuffer header = ByteBuffer.allocate(16);
-        tree.forEach(entry -> {
+        forEach(entry -> {
             byte[] key = entry.key().getBytes(StandardCharsets.UTF_8);
             // Include the lengths, so that "ab"+"c" and "a"+"bc" differ.
             header.clear()

@@ -91,14 +91,14 @@ public final class KvStore implements StateMachine {
         }
         Zxid zxid = new Zxid(in.readLong());
         int entries = in.readInt();
-        SortedTree tree = SortedTree.EMPTY;
+        KvState restored = KvState.EMPTY.at(zxid);
         for (int i = 0; i < entries; i++) {
             byte[] key = bytes(in, in.readUnsignedShort());
             Zxid changed = new Zxid(in.readLong());
             byte[] value = bytes(in, in.readInt());
-            tree = tree.with(new KvEntry(new String(key, StandardCharsets.UTF_8), changed, value));
+            restored = restored.with(zxid, new KvEntry(new String(key, StandardCharsets.UTF_8), changed, value));
         }
-        state = new KvState(zxid, tree);
+        state = restored;
     }
 
     private static byte[] bytes(DataInputStream in, int length) throws IOException {

@@ -9,28 +9,30 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class SortedTreeTest {
+class KvStateTest {
     @Test
     void matchesTreeMapAndLeavesOlderVersionsUnchanged() {
         Random random = new Random(1);
         TreeMap<String, KvEntry> model = new TreeMap<>();
-        SortedTree tree = SortedTree.EMPTY;
-        List<SortedTree> versions = new ArrayList<>();
+        KvState state = KvState.EMPTY;
+        List<KvState> versions = new ArrayList<>();
         List<List<KvEntry>> expected = new ArrayList<>();
         for (int i = 1; i <= 5_000; i++) {
             String key = "k" + random.nextInt(300);
             if (random.nextInt(3) == 0) {
-                tree = tree.without(key);
+                state = state.without(Zxid.NONE, key);
                 model.remove(key);
             } else {
                 KvEntry entry = new KvEntry(key, Zxid.of(1, i), new byte[0]);
-                tree = tree.with(entry);
+                state = state.with(Zxid.NONE, entry);
                 model.put(key, entry);
             }
-            assertThat(tree.get(key)).isSameAs(model.get(key));
-            assertThat(tree.size()).isEqualTo(model.size());
+            assertThat(state.get(key)).isSameAs(model.get(key));
+            assertThat(state.entries()).isEqualTo(model.size());
+            String next = model.higherKey(key);
+            assertThat(state.after(key)).isSameAs(next == null ? null : model.get(next));
             if (i % 500 == 0) {
-                versions.add(tree);
+                versions.add(state);
                 expected.add(List.copyOf(model.values()));
             }
         }
@@ -40,33 +42,33 @@ class SortedTreeTest {
     }
 
     @Test
-    void staysShallowWithAscendingKeys() {
-        SortedTree tree = SortedTree.EMPTY;
+    void holdsManyAscendingKeys() {
+        KvState state = KvState.EMPTY;
         // Recursion this deep in a degenerate tree would overflow the stack of the apply thread.
         for (int i = 0; i < 200_000; i++) {
-            tree = tree.with(new KvEntry(String.format("writer-01-%08d", i), Zxid.of(1, i + 1), new byte[0]));
+            state = state.with(Zxid.NONE, new KvEntry(String.format("writer-01-%08d", i), Zxid.of(1, i + 1), new byte[0]));
         }
-        assertThat(tree.size()).isEqualTo(200_000);
-        assertThat(tree.depth()).isLessThan(80);
+        assertThat(state.entries()).isEqualTo(200_000);
+        assertThat(entries(state)).extracting(KvEntry::key).hasSize(200_000).isSorted();
     }
 
     @Test
-    void staysShallowWithCollidingHashCodes() {
-        SortedTree tree = SortedTree.EMPTY;
+    void holdsManyKeysWithCollidingHashCodes() {
+        KvState state = KvState.EMPTY;
         for (int i = 0; i < 1 << 12; i++) {
             StringBuilder key = new StringBuilder();
             for (int bit = 11; bit >= 0; bit--) {
                 key.append((i >>> bit & 1) == 0 ? "Aa" : "BB");
             }
             assertThat(key.toString().hashCode()).isEqualTo("Aa".repeat(12).hashCode());
-            tree = tree.with(new KvEntry(key.toString(), Zxid.of(1, i + 1), new byte[0]));
+            state = state.with(Zxid.NONE, new KvEntry(key.toString(), Zxid.of(1, i + 1), new byte[0]));
         }
-        assertThat(tree.depth()).isLessThan(60);
+        assertThat(entries(state)).extracting(KvEntry::key).hasSize(1 << 12).isSorted();
     }
 
-    private static List<KvEntry> entries(SortedTree tree) {
+    private static List<KvEntry> entries(KvState state) {
         List<KvEntry> entries = new ArrayList<>();
-        tree.forEach(entries::add);
+        state.forEach(entries::add);
         return entries;
     }
 }
