@@ -2,8 +2,8 @@ package io.zab.examples;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.zab.server.program.Terminal;
 import io.zab.examples.tools.machine.FreePorts;
+import io.zab.server.program.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

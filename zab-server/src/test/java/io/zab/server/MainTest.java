@@ -2,15 +2,15 @@ package io.zab.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.program.Terminal;
-import io.zab.server.kv.StoreRoutes;
 import io.zab.DeadlinePassedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.OverloadedException;
+import io.zab.server.http.HttpServer;
 import io.zab.server.json.JsonReader;
 import io.zab.server.kv.FakeNode;
-import io.zab.server.http.HttpServer;
 import io.zab.server.kv.KvStore;
+import io.zab.server.kv.StoreRoutes;
+import io.zab.server.program.Terminal;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -64,24 +64,12 @@ class MainTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "node",
-                "keygen",
-                "put",
-                "get",
-                "delete",
-                "status",
-                "members",
-                "lock",
-                "verify",
-                "backup",
-                "salvage",
+                "node", "keygen", "put", "get", "delete", "status", "members", "lock", "verify", "backup", "salvage",
                 "restore"
             })
     void everyCommandPrintsHelp(String command) {
         assertThat(run(command, "--help")).isZero();
-        assertThat(out())
-                .contains("Usage: java -jar zab-server.jar " + command)
-                .contains("--json");
+        assertThat(out()).contains("Usage: java -jar zab-server.jar " + command).contains("--json");
         assertThat(err()).isEmpty();
     }
 

@@ -1,15 +1,15 @@
 package io.zab.examples.tools;
 
-import io.zab.server.program.Command;
-import io.zab.server.program.ExitStatus;
-import io.zab.server.program.Terminal;
 import io.zab.examples.tools.bench.Bench;
 import io.zab.examples.tools.bench.BenchResult;
 import io.zab.examples.tools.bench.InMemoryStart;
 import io.zab.examples.tools.bench.MetricsBench;
 import io.zab.examples.tools.bench.TlsBench;
-import io.zab.server.json.Json;
 import io.zab.examples.tools.machine.Folders;
+import io.zab.server.json.Json;
+import io.zab.server.program.Command;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.Terminal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

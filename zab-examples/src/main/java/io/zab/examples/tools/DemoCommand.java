@@ -1,18 +1,18 @@
 package io.zab.examples.tools;
 
-import io.zab.server.program.Command;
-import io.zab.server.program.CommandFailed;
-import io.zab.server.program.ExitStatus;
-import io.zab.server.program.StopRequest;
-import io.zab.server.program.Terminal;
 import io.zab.examples.tools.demo.Demo;
 import io.zab.examples.tools.demo.DemoFailed;
 import io.zab.examples.tools.demo.DemoResult;
 import io.zab.examples.tools.demo.HistoryDemo;
 import io.zab.examples.tools.demo.HistorySummary;
 import io.zab.examples.tools.demo.WebDemo;
-import io.zab.server.json.Json;
 import io.zab.examples.tools.machine.Folders;
+import io.zab.server.json.Json;
+import io.zab.server.program.Command;
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.StopRequest;
+import io.zab.server.program.Terminal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package io.zab.examples.tools;
 
+import io.zab.examples.tools.simulate.LongRun;
+import io.zab.server.json.Json;
 import io.zab.server.program.Command;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
-import io.zab.server.json.Json;
-import io.zab.examples.tools.simulate.LongRun;
 import io.zab.testkit.run.Failure;
 import io.zab.testkit.run.Lengths;
 import io.zab.testkit.run.Plan;

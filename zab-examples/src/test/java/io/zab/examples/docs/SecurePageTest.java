@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
-import io.zab.server.kv.KvStore;
 import io.zab.examples.tools.machine.FreePorts;
+import io.zab.server.kv.KvStore;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.Tls;
 import java.io.IOException;

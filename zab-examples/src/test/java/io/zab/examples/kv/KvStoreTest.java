@@ -17,7 +17,9 @@ class KvStoreTest {
     void deprecatedStoreAppliesTheServersCommandsAndRestoresItsSnapshot() throws Exception {
         ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
         try (TestCluster<KvStore> cluster = TestCluster.start(1, KvStore::new)) {
-            cluster.node(1).propose(new KvCommand.Put("a", new byte[] {7}, new Condition.Always()).encode()).get();
+            cluster.node(1)
+                    .propose(new KvCommand.Put("a", new byte[] {7}, new Condition.Always()).encode())
+                    .get();
             cluster.get(1).snapshot().writeTo(new DataOutputStream(snapshot));
         }
 

@@ -5,9 +5,9 @@ import static io.zab.examples.processes.HoldWorkload.ITEMS;
 import static io.zab.examples.processes.HoldWorkload.KEPT_LOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.ChildJvm;
-import io.zab.examples.tools.machine.FreePorts;
 import io.zab.examples.processes.HoldIntervals.Interval;
+import io.zab.examples.tools.machine.FreePorts;
+import io.zab.server.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,10 +3,10 @@ package io.zab.examples.processes;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.ChildJvm;
 import io.zab.examples.compatibility.BaselineRelease;
-import io.zab.server.client.NodeClient;
 import io.zab.examples.tools.machine.FreePorts;
+import io.zab.server.ChildJvm;
+import io.zab.server.client.NodeClient;
 import java.io.File;
 import java.io.IOException;
 import java.net.URI;

@@ -2,12 +2,12 @@ package io.zab.examples.tools;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.program.Terminal;
 import io.zab.PeerId;
 import io.zab.Snapshot;
 import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.server.json.JsonReader;
+import io.zab.server.program.Terminal;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.run.Worlds;
 import io.zab.testkit.sim.Application;

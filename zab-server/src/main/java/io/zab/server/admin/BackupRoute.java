@@ -1,10 +1,10 @@
 package io.zab.server.admin;
 
+import io.zab.ZabNode;
+import io.zab.Zxid;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.http.Routes;
-import io.zab.ZabNode;
-import io.zab.Zxid;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,8 +1,5 @@
 package io.zab.server.admin;
 
-import io.zab.server.http.Request;
-import io.zab.server.http.Response;
-import io.zab.server.http.Routes;
 import io.zab.Members;
 import io.zab.NodeStatus;
 import io.zab.NotAppliedException;
@@ -10,6 +7,9 @@ import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.VoterChange;
 import io.zab.ZabNode;
+import io.zab.server.http.Request;
+import io.zab.server.http.Response;
+import io.zab.server.http.Routes;
 import io.zab.server.json.Json;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;

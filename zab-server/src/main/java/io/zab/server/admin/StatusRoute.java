@@ -1,9 +1,9 @@
 package io.zab.server.admin;
 
-import io.zab.server.http.Response;
-import io.zab.server.http.Routes;
 import io.zab.PeerId;
 import io.zab.ZabNode;
+import io.zab.server.http.Response;
+import io.zab.server.http.Routes;
 import io.zab.server.json.Json;
 import io.zab.transport.netty.SecurityStatus;
 import java.util.Map;

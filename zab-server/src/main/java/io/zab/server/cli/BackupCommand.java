@@ -1,11 +1,11 @@
 package io.zab.server.cli;
 
-import io.zab.server.program.ExitStatus;
-import io.zab.server.program.Terminal;
 import io.zab.Backups;
 import io.zab.Zxid;
-import io.zab.server.json.Json;
 import io.zab.server.admin.BackupRoute;
+import io.zab.server.json.Json;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.Terminal;
 import io.zab.storage.disk.NewFile;
 import java.io.IOException;
 import java.nio.file.Files;

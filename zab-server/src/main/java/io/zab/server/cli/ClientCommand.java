@@ -1,12 +1,12 @@
 package io.zab.server.cli;
 
+import io.zab.server.client.NodeClient;
+import io.zab.server.client.NodeClient.Answer;
+import io.zab.server.kv.Keys;
 import io.zab.server.program.Command;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
-import io.zab.server.kv.Keys;
-import io.zab.server.client.NodeClient;
-import io.zab.server.client.NodeClient.Answer;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

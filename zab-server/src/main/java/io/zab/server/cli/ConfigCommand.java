@@ -1,10 +1,10 @@
 package io.zab.server.cli;
 
+import io.zab.recipes.Limits;
+import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.program.CommandGroup;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
-import io.zab.server.client.NodeClient.Answer;
-import io.zab.recipes.Limits;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;

@@ -1,8 +1,8 @@
 package io.zab.server.cli;
 
+import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
-import io.zab.server.client.NodeClient.Answer;
 import picocli.CommandLine;
 
 /** The {@code delete KEY} command. */

@@ -1,10 +1,10 @@
 package io.zab.server.cli;
 
-import io.zab.server.program.ExitStatus;
-import io.zab.server.program.Terminal;
+import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.json.Json;
 import io.zab.server.kv.Keys;
-import io.zab.server.client.NodeClient.Answer;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.Terminal;
 import java.util.Base64;
 import picocli.CommandLine;
 

@@ -1,10 +1,10 @@
 package io.zab.server.cli;
 
+import io.zab.server.json.Json;
 import io.zab.server.program.Command;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
-import io.zab.server.json.Json;
 import io.zab.transport.netty.Tls;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package io.zab.server.cli;
 
+import io.zab.recipes.Limits;
+import io.zab.server.client.LockClient;
+import io.zab.server.client.NodeClient.Answer;
+import io.zab.server.json.Json;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.StopRequest;
 import io.zab.server.program.Terminal;
-import io.zab.server.json.Json;
-import io.zab.server.client.NodeClient.Answer;
-import io.zab.server.client.LockClient;
 import io.zab.server.recipes.Ttl;
-import io.zab.recipes.Limits;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -158,7 +158,8 @@ final class LockCommand extends RecipeCommand {
         String problem = lock.problem();
         boolean released = lock.release();
         if (lost) {
-            terminal.err().println("Lost the lock " + Terminal.escape(name) + " while the command was running. " + problem);
+            terminal.err()
+                    .println("Lost the lock " + Terminal.escape(name) + " while the command was running. " + problem);
         } else if (!released) {
             terminal.err().println("Could not release the lock " + Terminal.escape(name) + "; it expires by itself");
         }

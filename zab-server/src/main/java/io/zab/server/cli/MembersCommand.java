@@ -1,14 +1,14 @@
 package io.zab.server.cli;
 
+import io.zab.PeerId;
+import io.zab.VoterChange;
+import io.zab.server.admin.MembersRoute;
+import io.zab.server.client.NodeClient;
+import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.OptionNames;
 import io.zab.server.program.Terminal;
-import io.zab.PeerId;
-import io.zab.VoterChange;
-import io.zab.server.client.NodeClient;
-import io.zab.server.client.NodeClient.Answer;
-import io.zab.server.admin.MembersRoute;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URI;

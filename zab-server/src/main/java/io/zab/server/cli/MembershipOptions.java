@@ -1,7 +1,7 @@
 package io.zab.server.cli;
 
-import io.zab.server.program.Command;
 import io.zab.ZabNodeBuilder;
+import io.zab.server.program.Command;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 

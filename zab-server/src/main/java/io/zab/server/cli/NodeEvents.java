@@ -1,13 +1,13 @@
 package io.zab.server.cli;
 
-import io.zab.server.program.ExitStatus;
-import io.zab.server.program.OptionNames;
-import io.zab.server.program.Terminal;
 import io.zab.NodeListener;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.RoleChange;
 import io.zab.server.json.Json;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.OptionNames;
+import io.zab.server.program.Terminal;
 import java.net.InetSocketAddress;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;

@@ -1,9 +1,9 @@
 package io.zab.server.cli;
 
-import io.zab.server.program.ExitStatus;
-import io.zab.server.program.Terminal;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.kv.KvCommand;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.Terminal;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 

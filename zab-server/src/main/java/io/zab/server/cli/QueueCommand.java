@@ -1,12 +1,12 @@
 package io.zab.server.cli;
 
+import io.zab.recipes.Limits;
+import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.CommandGroup;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
-import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.recipes.RecipeRoutes;
-import io.zab.recipes.Limits;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

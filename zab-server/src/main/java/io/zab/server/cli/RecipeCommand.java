@@ -1,11 +1,11 @@
 package io.zab.server.cli;
 
+import io.zab.server.client.NodeClient.Answer;
+import io.zab.server.json.Json;
+import io.zab.server.kv.Keys;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
-import io.zab.server.json.Json;
-import io.zab.server.kv.Keys;
-import io.zab.server.client.NodeClient.Answer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -135,6 +135,8 @@ abstract class RecipeCommand extends ClientCommand {
 
     /** Formats some members of an object as one line, separated by tabs. */
     static String row(Map<?, ?> object, String... columns) {
-        return Arrays.stream(columns).map(column -> Terminal.escape(object.get(column))).collect(Collectors.joining("\t"));
+        return Arrays.stream(columns)
+                .map(column -> Terminal.escape(object.get(column)))
+                .collect(Collectors.joining("\t"));
     }
 }

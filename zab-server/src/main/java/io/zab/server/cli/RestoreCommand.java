@@ -1,12 +1,12 @@
 package io.zab.server.cli;
 
+import io.zab.Backups;
+import io.zab.Zxid;
+import io.zab.server.json.Json;
 import io.zab.server.program.Command;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
-import io.zab.Backups;
-import io.zab.Zxid;
-import io.zab.server.json.Json;
 import java.nio.file.Path;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;

@@ -1,11 +1,11 @@
 package io.zab.server.cli;
 
-import io.zab.server.program.Command;
-import io.zab.server.program.Terminal;
 import io.zab.Backups;
 import io.zab.Zxid;
-import io.zab.server.kv.KvStore;
 import io.zab.recipes.Coordination;
+import io.zab.server.kv.KvStore;
+import io.zab.server.program.Command;
+import io.zab.server.program.Terminal;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine;

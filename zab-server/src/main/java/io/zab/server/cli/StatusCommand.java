@@ -1,9 +1,9 @@
 package io.zab.server.cli;
 
+import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.OptionNames;
 import io.zab.server.program.Terminal;
-import io.zab.server.client.NodeClient.Answer;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.zab.server.cli;
 
-import io.zab.server.http.Response;
 import io.zab.server.http.Request;
+import io.zab.server.http.Response;
 import io.zab.server.http.Routes;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

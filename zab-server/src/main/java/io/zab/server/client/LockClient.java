@@ -1,7 +1,7 @@
 package io.zab.server.client;
 
-import io.zab.server.kv.Keys;
 import io.zab.server.client.NodeClient.Answer;
+import io.zab.server.kv.Keys;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;

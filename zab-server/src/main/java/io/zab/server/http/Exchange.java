@@ -56,7 +56,11 @@ final class Exchange {
     private long discarded;
     private volatile Response.@Nullable Body routed;
 
-    Exchange(Exchanges exchanges, org.eclipse.jetty.server.Request request, org.eclipse.jetty.server.Response response, Callback callback) {
+    Exchange(
+            Exchanges exchanges,
+            org.eclipse.jetty.server.Request request,
+            org.eclipse.jetty.server.Response response,
+            Callback callback) {
         this.exchanges = exchanges;
         this.request = request;
         this.response = response;

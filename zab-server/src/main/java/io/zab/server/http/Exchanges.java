@@ -60,7 +60,8 @@ final class Exchanges {
                 () -> inFlight.forEach(Exchange::abortIfOverdue), SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    void begin(org.eclipse.jetty.server.Request request, org.eclipse.jetty.server.Response response, Callback callback) {
+    void begin(
+            org.eclipse.jetty.server.Request request, org.eclipse.jetty.server.Response response, Callback callback) {
         lastRequestNanos = System.nanoTime();
         Exchange exchange = new Exchange(this, request, response, callback);
         inFlight.add(exchange);

@@ -1,15 +1,15 @@
 package io.zab.server.kv;
 
+import io.zab.ZabNode;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
 import io.zab.server.http.Routes;
-import org.jspecify.annotations.Nullable;
-import io.zab.ZabNode;
 import io.zab.server.json.Json;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Serves {@code /kv/{key}}, {@code /dump} and {@code /entries}. A write is a proposal, and a read is linearizable unless

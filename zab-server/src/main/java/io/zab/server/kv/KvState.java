@@ -1,15 +1,15 @@
 package io.zab.server.kv;
 
-import java.util.Map;
-import org.pcollections.TreePMap;
 import io.zab.Zxid;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePMap;
 
 /**
  * An immutable view of the whole store at one zxid. Any thread may keep and read it. An update copies only the path to the

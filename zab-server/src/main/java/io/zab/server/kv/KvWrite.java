@@ -1,10 +1,10 @@
 package io.zab.server.kv;
 
-import io.zab.server.http.Request;
-import io.zab.server.http.Response;
 import io.zab.Applied;
 import io.zab.ZabNode;
 import io.zab.Zxid;
+import io.zab.server.http.Request;
+import io.zab.server.http.Response;
 import io.zab.server.json.Json;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package io.zab.server.page;
 
 import com.fasterxml.jackson.jr.ob.JSON;
-import io.zab.server.http.Response;
 import io.zab.server.http.Request;
+import io.zab.server.http.Response;
 import io.zab.server.http.Routes;
 import java.io.IOException;
 import java.io.InputStream;

@@ -36,8 +36,7 @@ final class Failures {
         CommandLine.Model.CommandSpec command = problem.getCommandLine().getCommandSpec();
         String word = problem.getUnmatched().get(0);
         boolean isCommand = !word.startsWith("-") && !command.subcommands().isEmpty();
-        terminal.err()
-                .println(isCommand ? "Unknown command \"" + Terminal.escape(word) + "\"" : problem.getMessage());
+        terminal.err().println(isCommand ? "Unknown command \"" + Terminal.escape(word) + "\"" : problem.getMessage());
         List<String> names = new ArrayList<>(command.subcommands().keySet());
         command.options().stream()
                 .filter(option -> !option.hidden())

@@ -81,7 +81,8 @@ public final class Program {
                     new Help.Column(width - NAME_WIDTH, INDENT, Help.Column.Overflow.WRAP));
             help.subcommands().forEach((name, command) -> {
                 if (section.commands().contains(name)) {
-                    table.addRowValues(name, command.commandSpec().usageMessage().description()[0]);
+                    table.addRowValues(
+                            name, command.commandSpec().usageMessage().description()[0]);
                 }
             });
             text.append(String.format("%n%s:%n%s", section.heading(), table));
@@ -108,38 +109,38 @@ public final class Program {
 
     /** The options that need no command. */
     @CommandLine.Command(
-        synopsisSubcommandLabel = "COMMAND",
-        footer = {
-            "",
-            "Use \"help COMMAND\" for the options of a command.",
-            "",
-            "Exit status: 0 success, 1 rejected or failed, 2 usage error,",
-            "3 no quorum in time, 4 data directory unusable.",
-            "Results go to stdout, logs to stderr."
-        })
+            synopsisSubcommandLabel = "COMMAND",
+            footer = {
+                "",
+                "Use \"help COMMAND\" for the options of a command.",
+                "",
+                "Exit status: 0 success, 1 rejected or failed, 2 usage error,",
+                "3 no quorum in time, 4 data directory unusable.",
+                "Results go to stdout, logs to stderr."
+            })
     private static final class Root implements Runnable {
-    @CommandLine.Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private CommandLine.Model.CommandSpec spec;
+        @CommandLine.Spec
+        @SuppressWarnings("NullAway.Init") // picocli sets it
+        private CommandLine.Model.CommandSpec spec;
 
-    @CommandLine.Option(
-            names = {"-h", "--help"},
-            usageHelp = true,
-            description = "Show this help.")
-    @SuppressWarnings("UnusedVariable") // read by picocli
-    private boolean help;
+        @CommandLine.Option(
+                names = {"-h", "--help"},
+                usageHelp = true,
+                description = "Show this help.")
+        @SuppressWarnings("UnusedVariable") // read by picocli
+        private boolean help;
 
-    @CommandLine.Option(
-            names = {"-V", "--version"},
-            versionHelp = true,
-            description = "Show the version.")
-    @SuppressWarnings("UnusedVariable") // read by picocli
-    private boolean version;
+        @CommandLine.Option(
+                names = {"-V", "--version"},
+                versionHelp = true,
+                description = "Show the version.")
+        @SuppressWarnings("UnusedVariable") // read by picocli
+        private boolean version;
 
-    /** Called when no command is given. */
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(spec.commandLine(), "Missing command");
+        /** Called when no command is given. */
+        @Override
+        public void run() {
+            throw new CommandLine.ParameterException(spec.commandLine(), "Missing command");
+        }
     }
-}
 }

@@ -1,9 +1,9 @@
 package io.zab.server.recipes;
 
+import io.zab.server.http.Request;
+import io.zab.server.http.Response;
 import io.zab.server.json.Json;
 import io.zab.server.kv.Keys;
-import io.zab.server.http.Response;
-import io.zab.server.http.Request;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.zab.server.recipes;
 
-import io.zab.server.json.Json;
-import io.zab.server.http.Response;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.config.Entry;
@@ -9,6 +7,8 @@ import io.zab.recipes.config.Txn;
 import io.zab.recipes.config.TxnResult;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
+import io.zab.server.http.Response;
+import io.zab.server.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.zab.server.recipes;
 
-import io.zab.server.json.Json;
-import io.zab.server.http.Response;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
 import io.zab.recipes.Limits;
+import io.zab.server.http.Response;
+import io.zab.server.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.zab.server.recipes;
 
-import io.zab.server.json.Json;
 import io.zab.recipes.Hold;
+import io.zab.server.json.Json;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,13 +1,13 @@
 package io.zab.server.recipes;
 
 import io.zab.Codec;
-import io.zab.server.json.Json;
-import io.zab.server.http.Response;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
 import io.zab.recipes.queue.DeadLetter;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.WorkQueue;
+import io.zab.server.http.Response;
+import io.zab.server.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,15 @@
 package io.zab.server.recipes;
 
 import io.zab.ZabNode;
-import io.zab.server.json.Json;
-import io.zab.server.http.Response;
-import io.zab.server.http.Request;
-import io.zab.server.http.Routes;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.Limits;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
+import io.zab.server.http.Request;
+import io.zab.server.http.Response;
+import io.zab.server.http.Routes;
+import io.zab.server.json.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,10 +1,10 @@
 package io.zab.server.recipes;
 
-import io.zab.server.json.Json;
 import io.zab.recipes.Hold;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkHandler;
 import io.zab.recipes.work.Worker;
+import io.zab.server.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.zab.server.recipes;
 
 import io.zab.PeerId;
-import io.zab.server.json.Json;
-import io.zab.server.http.Response;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.work.Assignment;
 import io.zab.recipes.work.WorkGroup;
+import io.zab.server.http.Response;
+import io.zab.server.json.Json;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

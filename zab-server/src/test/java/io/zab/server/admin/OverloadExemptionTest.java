@@ -19,7 +19,8 @@ class OverloadExemptionTest {
     void onlyTheRoutesForMonitoringNeedNoQuorum() throws Exception {
         try (ServedCluster cluster = new ServedCluster(1);
                 HttpServer server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-                NodePage page = new NodePage(cluster.nodes().node(1), cluster.nodes().get(1).zab())) {
+                NodePage page = new NodePage(
+                        cluster.nodes().node(1), cluster.nodes().get(1).zab())) {
             ZabNode node = cluster.nodes().node(1);
             Routes routes = new MembersRoute(node, false)
                     .or(page.routes())

@@ -3,17 +3,17 @@ package io.zab.server.cli;
 import static io.zab.server.cli.CommandRun.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.kv.StoreRoutes;
 import io.zab.Backups;
 import io.zab.Storage;
-import io.zab.server.json.JsonReader;
+import io.zab.recipes.Coordination;
 import io.zab.server.admin.BackupRoute;
 import io.zab.server.client.NodeClient;
-import io.zab.server.http.Response;
 import io.zab.server.http.HttpServer;
-import io.zab.server.kv.KvStore;
 import io.zab.server.http.RawClient;
-import io.zab.recipes.Coordination;
+import io.zab.server.http.Response;
+import io.zab.server.json.JsonReader;
+import io.zab.server.kv.KvStore;
+import io.zab.server.kv.StoreRoutes;
 import io.zab.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,7 +64,8 @@ class BackupCommandsTest {
                         .mount(Coordination.create().mount());
                 return store;
             });
-            server.serve(BackupRoute.of(cluster.node(1), temporary).or(StoreRoutes.of(cluster.node(1), cluster.get(1))));
+            server.serve(
+                    BackupRoute.of(cluster.node(1), temporary).or(StoreRoutes.of(cluster.node(1), cluster.get(1))));
             port = server.address().getPort();
         }
 

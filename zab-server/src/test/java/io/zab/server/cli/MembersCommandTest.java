@@ -2,11 +2,11 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.json.Json;
-import io.zab.server.json.JsonReader;
-import io.zab.server.http.Response;
 import io.zab.server.http.HttpServer;
 import io.zab.server.http.RawClient;
+import io.zab.server.http.Response;
+import io.zab.server.json.Json;
+import io.zab.server.json.JsonReader;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -2,9 +2,9 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.recipes.Limits;
 import io.zab.server.json.JsonReader;
 import io.zab.server.recipes.ServedCluster;
-import io.zab.recipes.Limits;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;

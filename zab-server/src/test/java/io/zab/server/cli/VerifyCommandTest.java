@@ -2,13 +2,13 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.Main;
-import io.zab.server.program.Terminal;
 import io.zab.ZabNode;
+import io.zab.server.Main;
 import io.zab.server.json.JsonReader;
 import io.zab.server.kv.Condition;
 import io.zab.server.kv.KvCommand;
 import io.zab.server.kv.KvStore;
+import io.zab.server.program.Terminal;
 import io.zab.transport.InMemoryNetwork;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

@@ -2,10 +2,6 @@ package io.zab.server.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.http.HttpServer;
-import io.zab.server.kv.FakeNode;
-import io.zab.server.kv.KvStore;
-import io.zab.server.kv.StoreRoutes;
 import com.sun.jdi.Bootstrap;
 import com.sun.jdi.ReferenceType;
 import com.sun.jdi.VMDisconnectedException;
@@ -19,6 +15,10 @@ import com.sun.jdi.event.EventSet;
 import com.sun.jdi.event.VMDisconnectEvent;
 import com.sun.jdi.request.ClassPrepareRequest;
 import com.sun.jdi.request.EventRequest;
+import io.zab.server.http.HttpServer;
+import io.zab.server.kv.FakeNode;
+import io.zab.server.kv.KvStore;
+import io.zab.server.kv.StoreRoutes;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;

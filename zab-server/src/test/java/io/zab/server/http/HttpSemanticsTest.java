@@ -2,15 +2,15 @@ package io.zab.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.DeadlinePassedException;
+import io.zab.server.http.RawClient.Reply;
+import io.zab.server.json.JsonReader;
 import io.zab.server.kv.Condition;
 import io.zab.server.kv.FakeNode;
 import io.zab.server.kv.Keys;
 import io.zab.server.kv.KvCommand;
 import io.zab.server.kv.KvStore;
 import io.zab.server.kv.StoreRoutes;
-import io.zab.DeadlinePassedException;
-import io.zab.server.json.JsonReader;
-import io.zab.server.http.RawClient.Reply;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -3,15 +3,15 @@ package io.zab.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.zab.server.kv.FakeNode;
-import io.zab.server.kv.KvStore;
-import io.zab.server.kv.StoreRoutes;
 import io.zab.DeadlinePassedException;
 import io.zab.NodeClosedException;
 import io.zab.OutcomeUnknownException;
 import io.zab.OverloadedException;
 import io.zab.ResultLostException;
 import io.zab.server.json.JsonReader;
+import io.zab.server.kv.FakeNode;
+import io.zab.server.kv.KvStore;
+import io.zab.server.kv.StoreRoutes;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -4,12 +4,12 @@ import static io.zab.server.http.RawClient.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.zab.server.http.RawClient.Reply;
 import io.zab.server.kv.Condition;
 import io.zab.server.kv.FakeNode;
 import io.zab.server.kv.KvCommand;
 import io.zab.server.kv.KvStore;
 import io.zab.server.kv.StoreRoutes;
-import io.zab.server.http.RawClient.Reply;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;

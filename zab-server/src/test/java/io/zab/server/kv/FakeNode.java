@@ -1,19 +1,19 @@
 package io.zab.server.kv;
 
+import io.zab.Applied;
 import io.zab.ClusterAdmin;
 import io.zab.Members;
-import io.zab.VoterChange;
-import java.nio.file.Path;
-import io.zab.Applied;
 import io.zab.NodeStatus;
 import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.RoleChange;
 import io.zab.Transaction;
+import io.zab.VoterChange;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

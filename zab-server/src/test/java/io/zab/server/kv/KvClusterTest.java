@@ -2,10 +2,10 @@ package io.zab.server.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.client.NodeClient;
-import io.zab.server.http.HttpServer;
 import io.zab.Storage;
 import io.zab.ZabNode;
+import io.zab.server.client.NodeClient;
+import io.zab.server.http.HttpServer;
 import io.zab.transport.InMemoryNetwork;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -46,7 +46,8 @@ class KvStateTest {
         KvState state = KvState.EMPTY;
         // Recursion this deep in a degenerate tree would overflow the stack of the apply thread.
         for (int i = 0; i < 200_000; i++) {
-            state = state.with(Zxid.NONE, new KvEntry(String.format("writer-01-%08d", i), Zxid.of(1, i + 1), new byte[0]));
+            state = state.with(
+                    Zxid.NONE, new KvEntry(String.format("writer-01-%08d", i), Zxid.of(1, i + 1), new byte[0]));
         }
         assertThat(state.entries()).isEqualTo(200_000);
         assertThat(entries(state)).extracting(KvEntry::key).hasSize(200_000).isSorted();

@@ -3,13 +3,13 @@ package io.zab.server.page;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
-import io.zab.server.http.Response;
-import io.zab.server.http.Request;
-import io.zab.server.page.Recipes.Share;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.queue.Delivery;
 import io.zab.recipes.queue.WorkQueue;
+import io.zab.server.http.Request;
+import io.zab.server.http.Response;
+import io.zab.server.page.Recipes.Share;
 import io.zab.testkit.cluster.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,9 +2,9 @@ package io.zab.server.page;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.http.Response;
-import io.zab.server.http.Request;
 import io.zab.server.http.HttpServer;
+import io.zab.server.http.Request;
+import io.zab.server.http.Response;
 import io.zab.server.http.Routes;
 import io.zab.server.page.PageState.Card;
 import io.zab.server.page.PageState.Condition;

@@ -2,9 +2,9 @@ package io.zab.server.recipes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.json.JsonReader;
-import io.zab.server.client.NodeClient.Answer;
 import io.zab.recipes.Limits;
+import io.zab.server.client.NodeClient.Answer;
+import io.zab.server.json.JsonReader;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package io.zab.server.recipes;
 
-import io.zab.server.kv.StoreRoutes;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.CoordinationOptions;
 import io.zab.server.client.NodeClient;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.http.HttpServer;
 import io.zab.server.kv.KvStore;
-import io.zab.recipes.Coordination;
-import io.zab.recipes.CoordinationOptions;
+import io.zab.server.kv.StoreRoutes;
 import io.zab.testkit.cluster.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -46,7 +46,8 @@ public final class ServedCluster implements AutoCloseable {
             RecipeRoutes recipes =
                     new RecipeRoutes(cluster.node(id), cluster.get(id).zab(), ownership);
             HttpServer server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-            server.serve(recipes.or(StoreRoutes.of(cluster.node(id), cluster.get(id).store())));
+            server.serve(
+                    recipes.or(StoreRoutes.of(cluster.node(id), cluster.get(id).store())));
             routes.add(recipes);
             servers.add(server);
         }

@@ -2,8 +2,8 @@ package io.zab.examples.tools.bench;
 
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.zab.server.json.Json;
 import io.zab.micrometer.ZabMetrics;
+import io.zab.server.json.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.zab.examples.tools.bench;
 
-import io.zab.server.json.Json;
 import io.zab.examples.tools.machine.Folders;
+import io.zab.server.json.Json;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.Tls;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.zab.examples.tools.demo;
 
-import io.zab.server.client.NodeClient;
 import io.zab.examples.tools.machine.FreePorts;
+import io.zab.server.client.NodeClient;
 import io.zab.transport.netty.Tls;
 import java.io.IOException;
 import java.nio.file.Path;

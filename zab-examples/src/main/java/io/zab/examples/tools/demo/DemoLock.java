@@ -1,8 +1,8 @@
 package io.zab.examples.tools.demo;
 
+import io.zab.server.client.LockClient;
 import io.zab.server.client.NodeClient;
 import io.zab.server.client.NodeClient.Answer;
-import io.zab.server.client.LockClient;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

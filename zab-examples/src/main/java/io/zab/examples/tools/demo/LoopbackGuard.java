@@ -1,7 +1,7 @@
 package io.zab.examples.tools.demo;
 
-import io.zab.server.http.Response;
 import io.zab.server.http.Request;
+import io.zab.server.http.Response;
 import io.zab.server.http.Routes;
 import java.util.List;
 import java.util.Locale;

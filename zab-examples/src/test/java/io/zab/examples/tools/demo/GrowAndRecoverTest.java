@@ -1,13 +1,13 @@
 package io.zab.examples.tools.demo;
 
-import static io.zab.server.cli.CommandRun.expect;
 import static io.zab.examples.tools.demo.ClusterUnderLoad.DEADLINE;
+import static io.zab.server.cli.CommandRun.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Zxid;
-import io.zab.server.json.JsonReader;
-import io.zab.server.client.NodeClient;
 import io.zab.examples.tools.machine.FreePorts;
+import io.zab.server.client.NodeClient;
+import io.zab.server.json.JsonReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

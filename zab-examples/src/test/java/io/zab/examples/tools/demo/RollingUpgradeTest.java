@@ -1,14 +1,14 @@
 package io.zab.examples.tools.demo;
 
-import static io.zab.server.cli.CommandRun.expect;
 import static io.zab.examples.tools.demo.ClusterUnderLoad.CURRENT;
 import static io.zab.examples.tools.demo.ClusterUnderLoad.DEADLINE;
+import static io.zab.server.cli.CommandRun.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.zab.server.cli.CommandRun;
 import io.zab.examples.compatibility.BaselineRelease;
-import io.zab.server.client.NodeClient;
 import io.zab.examples.tools.machine.FreePorts;
+import io.zab.server.cli.CommandRun;
+import io.zab.server.client.NodeClient;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
