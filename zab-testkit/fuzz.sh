@@ -14,7 +14,7 @@ out=$PWD/target/fuzz
 class_of() {
   case $1 in
     hello) echo io.zab.transport.netty.HelloFuzzTest ;;
-    frames) echo io.zab.transport.netty.FramesFuzzTest ;;
+    frames) echo io.zab.transport.netty.codec.FramesFuzzTest ;;
     log) echo io.zab.testkit.fuzz.LogFuzzTest ;;
     snapshot) echo io.zab.testkit.fuzz.SnapshotFuzzTest ;;
     meta) echo io.zab.testkit.fuzz.MetaFuzzTest ;;

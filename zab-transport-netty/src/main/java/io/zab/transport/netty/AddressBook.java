@@ -3,6 +3,8 @@ package io.zab.transport.netty;
 import io.netty.util.concurrent.Future;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
+import io.zab.transport.netty.codec.AddressCodec;
+import io.zab.transport.netty.codec.MalformedFrameException;
 import io.zab.transport.netty.wire.Wire;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

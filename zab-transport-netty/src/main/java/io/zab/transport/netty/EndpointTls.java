@@ -2,6 +2,11 @@ package io.zab.transport.netty;
 
 import io.zab.PeerId;
 import io.zab.transport.Hello;
+import io.zab.transport.netty.keys.Certificates;
+import io.zab.transport.netty.keys.PeerChain;
+import io.zab.transport.netty.keys.PeerIdentity;
+import io.zab.transport.netty.keys.PeerTrust;
+import io.zab.transport.netty.keys.TlsKeys;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;

@@ -16,6 +16,7 @@ import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
 import io.zab.transport.Waiting;
+import io.zab.transport.netty.codec.HelloCodec;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;

@@ -10,6 +10,7 @@ import io.zab.transport.Endpoint;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.Transport;
+import io.zab.transport.netty.codec.HelloCodec;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;

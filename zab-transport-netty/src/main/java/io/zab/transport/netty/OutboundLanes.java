@@ -2,6 +2,8 @@ package io.zab.transport.netty;
 
 import io.netty.buffer.ByteBuf;
 import io.zab.message.Message;
+import io.zab.transport.netty.codec.Encoded;
+import io.zab.transport.netty.codec.MessageEncoder;
 import io.zab.transport.netty.wire.Wire;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;

@@ -6,6 +6,7 @@ import io.zab.PeerId;
 import io.zab.message.Message;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkLoss;
+import io.zab.transport.netty.codec.MalformedFrameException;
 import io.zab.transport.netty.wire.Wire;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

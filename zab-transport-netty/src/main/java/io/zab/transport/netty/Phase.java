@@ -1,5 +1,6 @@
 package io.zab.transport.netty;
 
+import io.zab.transport.netty.codec.MalformedFrameException;
 import io.zab.transport.netty.wire.Wire;
 
 /**

@@ -1,6 +1,10 @@
 package io.zab.transport.netty;
 
 import io.zab.transport.Hello;
+import io.zab.transport.netty.keys.KeySource;
+import io.zab.transport.netty.keys.KeySources;
+import io.zab.transport.netty.keys.PeerIdentity;
+import io.zab.transport.netty.keys.SharedKeyGenerator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;

@@ -1,6 +1,11 @@
 package io.zab.transport.netty;
 
 import io.zab.transport.Hello;
+import io.zab.transport.netty.keys.Certificates;
+import io.zab.transport.netty.keys.KeyException;
+import io.zab.transport.netty.keys.PeerChain;
+import io.zab.transport.netty.keys.TlsFailures;
+import io.zab.transport.netty.keys.TlsKeys;
 import java.nio.ByteBuffer;
 import java.security.cert.X509Certificate;
 import java.util.Comparator;

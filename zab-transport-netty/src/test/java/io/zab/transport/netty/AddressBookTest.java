@@ -12,6 +12,8 @@ import io.zab.PeerId;
 import io.zab.testkit.transport.LinkEvent;
 import io.zab.testkit.transport.SampleMessages;
 import io.zab.testkit.transport.TestPeer;
+import io.zab.transport.netty.codec.AddressCodec;
+import io.zab.transport.netty.codec.HelloCodec;
 import io.zab.transport.netty.wire.Wire;
 import java.io.IOException;
 import java.util.HexFormat;

@@ -15,6 +15,7 @@ import io.zab.testkit.transport.SampleMessages;
 import io.zab.testkit.transport.TestPeer;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkLoss;
+import io.zab.transport.netty.codec.HelloCodec;
 import io.zab.transport.netty.wire.Wire;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -7,7 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
 /** Repairs a mutated stream of frames, so that a fuzzer gets past its checksums. */
-final class FrameChecksums {
+public final class FrameChecksums {
     private static final int HEADER_BYTES = 8;
 
     private FrameChecksums() {}
@@ -16,7 +16,7 @@ final class FrameChecksums {
      * Returns the stream with valid checksums for frames and for raw bytes that come in one piece. A frame that claims
      * more bytes than remain is shortened.
      */
-    static byte[] repair(byte[] stream) {
+    public static byte[] repair(byte[] stream) {
         ByteBuffer in = ByteBuffer.wrap(stream);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         while (in.remaining() > HEADER_BYTES && in.getInt(in.position()) > 0) {

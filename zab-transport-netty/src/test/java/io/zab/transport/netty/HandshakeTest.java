@@ -14,6 +14,8 @@ import io.zab.testkit.transport.LinkEvent;
 import io.zab.testkit.transport.SampleMessages;
 import io.zab.testkit.transport.TestPeer;
 import io.zab.transport.Hello;
+import io.zab.transport.netty.codec.HelloCodec;
+import io.zab.transport.netty.codec.MessageEncoder;
 import io.zab.transport.netty.wire.Wire;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -14,6 +14,8 @@ import io.zab.message.StorageId;
 import io.zab.testkit.fuzz.FuzzTarget;
 import io.zab.testkit.fuzz.Fuzzing;
 import io.zab.transport.Hello;
+import io.zab.transport.netty.codec.HelloCodec;
+import io.zab.transport.netty.codec.MalformedFrameException;
 import io.zab.transport.netty.wire.Wire;
 import java.io.IOException;
 import java.nio.ByteBuffer;

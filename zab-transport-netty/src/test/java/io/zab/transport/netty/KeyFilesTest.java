@@ -7,6 +7,10 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.zab.PeerId;
 import io.zab.StartException;
+import io.zab.transport.netty.keys.Certificates;
+import io.zab.transport.netty.keys.KeyFile;
+import io.zab.transport.netty.keys.PeerIdentity;
+import io.zab.transport.netty.keys.PemFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -2,6 +2,8 @@ package io.zab.transport.netty;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.transport.netty.codec.MessageCodecTest;
+import io.zab.transport.netty.codec.WireFormatTest;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

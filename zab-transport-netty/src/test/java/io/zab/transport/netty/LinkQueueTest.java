@@ -29,6 +29,8 @@ import io.zab.testkit.transport.SampleMessages;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
+import io.zab.transport.netty.codec.FrameReader;
+import io.zab.transport.netty.codec.MalformedFrameException;
 import io.zab.transport.netty.wire.Wire;
 import java.util.List;
 import java.util.TreeMap;

@@ -2,6 +2,7 @@ package io.zab.transport.netty;
 
 import io.zab.PeerAddress;
 import io.zab.transport.Hello;
+import io.zab.transport.netty.codec.HelloCodec;
 import io.zab.transport.netty.wire.Wire;
 import java.io.DataInputStream;
 import java.io.IOException;

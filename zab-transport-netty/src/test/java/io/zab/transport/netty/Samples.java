@@ -30,14 +30,14 @@ import java.util.TreeSet;
 import java.util.UUID;
 
 /** At least one message of each kind, as sent by peer 2. Each optional part is both present and absent. */
-final class Samples {
-    static final PeerId SENDER = PeerId.of(2);
+public final class Samples {
+    public static final PeerId SENDER = PeerId.of(2);
     private static final long EPOCH = Zxid.MAX_EPOCH;
     private static final Zxid LAST = Zxid.of(EPOCH, Zxid.MAX_COUNTER);
 
     private Samples() {}
 
-    static List<Message> all() {
+    public static List<Message> all() {
         List<Message> all = new ArrayList<>();
         for (PeerState state : PeerState.values()) {
             all.add(new Message.Notify(
@@ -87,7 +87,7 @@ final class Samples {
         return all;
     }
 
-    static Message.Records records(int payloadBytes) {
+    public static Message.Records records(int payloadBytes) {
         return new Message.Records(
                 7,
                 5,
@@ -139,11 +139,11 @@ final class Samples {
                         new PeerEntry(PeerId.of(2), Zxid.of(1, 3), new BootId(uuid(5)), Long.MAX_VALUE)));
     }
 
-    static UUID uuid(long n) {
+    public static UUID uuid(long n) {
         return new UUID(n, -n);
     }
 
-    static TreeSet<PeerId> peers(int... ids) {
+    public static TreeSet<PeerId> peers(int... ids) {
         TreeSet<PeerId> peers = new TreeSet<>();
         for (int id : ids) {
             peers.add(PeerId.of(id));

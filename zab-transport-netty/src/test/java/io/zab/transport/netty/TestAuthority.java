@@ -1,5 +1,6 @@
 package io.zab.transport.netty;
 
+import io.zab.transport.netty.keys.Certificates;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -26,12 +27,12 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A certificate authority for tests. Its peers belong to the cluster "test". */
-final class TestAuthority {
+public final class TestAuthority {
     private static final AtomicLong SERIALS = new AtomicLong();
 
     private final TestKey own;
 
-    TestAuthority(String name) {
+    public TestAuthority(String name) {
         this(new Request(null, "CN=" + name).authority().issue());
     }
 
@@ -52,7 +53,7 @@ final class TestAuthority {
         return requestFor(id).issue();
     }
 
-    Request requestFor(int id) {
+    public Request requestFor(int id) {
         return request("CN=node-" + id).uris("zab://test/" + id);
     }
 
@@ -76,7 +77,7 @@ final class TestAuthority {
     }
 
     /** The contents of a certificate. By default it has a P-256 key, both usages and a year to live. */
-    static final class Request {
+    public static final class Request {
         private final TestKey issuer;
         private final X500Principal subject;
         private List<GeneralName> names = List.of();
@@ -109,7 +110,7 @@ final class TestAuthority {
         }
 
         /** Sets the validity period relative to now. */
-        Request valid(Duration start, Duration end) {
+        public Request valid(Duration start, Duration end) {
             from = start;
             until = end;
             return this;
@@ -129,7 +130,7 @@ final class TestAuthority {
             return valid(Duration.ofDays(-1000), Duration.ofDays(1000));
         }
 
-        TestKey issue() {
+        public TestKey issue() {
             KeyPair pair = keys == null ? keyPair("EC", 256) : keys;
             Instant now = Instant.now();
             var builder = new JcaX509v3CertificateBuilder(

@@ -21,10 +21,10 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /** A private key with its certificate chain, and the forms in which a node can load it. */
-record TestKey(PrivateKey key, List<X509Certificate> chain) {
+public record TestKey(PrivateKey key, List<X509Certificate> chain) {
     static final String PASSWORD = "correct-horse-battery";
 
-    X509Certificate certificate() {
+    public X509Certificate certificate() {
         return chain.get(0);
     }
 

@@ -5,6 +5,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.zab.testkit.transport.LinkEvent;
 import io.zab.testkit.transport.TestPeer;
+import io.zab.transport.netty.keys.Certificates;
+import io.zab.transport.netty.keys.TlsFailures;
 import io.zab.transport.netty.wire.Wire;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.zab.testkit.transport.TestPeer;
+import io.zab.transport.netty.keys.Certificates;
+import io.zab.transport.netty.keys.TlsFailures;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

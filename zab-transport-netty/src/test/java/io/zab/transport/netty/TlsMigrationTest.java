@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.zab.PeerId;
 import io.zab.testkit.transport.LinkEvent;
 import io.zab.testkit.transport.TestPeer;
+import io.zab.transport.netty.keys.TlsFailures;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

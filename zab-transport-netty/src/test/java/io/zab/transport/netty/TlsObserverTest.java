@@ -11,6 +11,8 @@ import io.zab.StartException;
 import io.zab.testkit.transport.LinkEvent;
 import io.zab.testkit.transport.TestPeer;
 import io.zab.transport.Hello;
+import io.zab.transport.netty.codec.HelloCodec;
+import io.zab.transport.netty.keys.TlsFailures;
 import io.zab.transport.netty.wire.Wire;
 import java.io.IOException;
 import java.net.InetAddress;

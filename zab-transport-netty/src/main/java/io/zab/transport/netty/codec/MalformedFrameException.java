@@ -1,10 +1,10 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.codec;
 
 /** Thrown when received bytes violate the wire protocol. The connection is then closed. */
-final class MalformedFrameException extends Exception {
+public final class MalformedFrameException extends Exception {
     private static final long serialVersionUID = 1;
 
-    MalformedFrameException(String message) {
+    public MalformedFrameException(String message) {
         super(message);
     }
 

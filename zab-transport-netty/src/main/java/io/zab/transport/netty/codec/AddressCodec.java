@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.codec;
 
 import io.netty.util.NetUtil;
 import io.zab.PeerAddress;
@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Converts announced addresses to and from their wire form. */
-final class AddressCodec {
+public final class AddressCodec {
     /** The most addresses in one frame. */
     static final int ADDRESSES_MAX = 64;
 
@@ -21,19 +21,19 @@ final class AddressCodec {
     private AddressCodec() {}
 
     /** Returns whether another peer could connect to {@code address}. A wildcard such as 0.0.0.0 names no host. */
-    static boolean isAnnounceable(PeerAddress address) {
+    public static boolean isAnnounceable(PeerAddress address) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(address.host());
         return HOST.matcher(address.host()).matches() && (literal == null || !literal.isAnyLocalAddress());
     }
 
     /** Returns whether {@code address} is valid only on the machine that announces it. */
-    static boolean isLoopback(PeerAddress address) {
+    public static boolean isLoopback(PeerAddress address) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(address.host());
         return literal == null ? address.host().equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
     }
 
     /** Encodes the first {@link #ADDRESSES_MAX} addresses. */
-    static Wire.Frame encode(Collection<PeerAddress> addresses) {
+    public static Wire.Frame encode(Collection<PeerAddress> addresses) {
         Wire.Addresses.Builder out = Wire.Addresses.newBuilder();
         addresses.stream()
                 .limit(ADDRESSES_MAX)
@@ -44,7 +44,7 @@ final class AddressCodec {
         return Wire.Frame.newBuilder().setAddresses(out).build();
     }
 
-    static SortedMap<PeerId, PeerAddress> decode(Wire.Addresses in) throws MalformedFrameException {
+    public static SortedMap<PeerId, PeerAddress> decode(Wire.Addresses in) throws MalformedFrameException {
         if (in.getAddressesCount() > ADDRESSES_MAX) {
             throw new MalformedFrameException(
                     "A frame has " + in.getAddressesCount() + " addresses; at most " + ADDRESSES_MAX + " are allowed");

@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,5 +1,6 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
+import io.zab.transport.netty.codec.ValueCodec;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.security.cert.Certificate;
@@ -15,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Checks single certificates and describes them. Text from a certificate is untrusted: it is escaped and cut short. */
-final class Certificates {
+public final class Certificates {
     private static final int RSA_BITS_MIN = 2048;
     private static final int TEXT_CHARS_MAX = 160;
 
@@ -29,15 +30,15 @@ final class Certificates {
         return certificates.stream().map(X509Certificate.class::cast).toList();
     }
 
-    static boolean isSelfIssued(X509Certificate certificate) {
+    public static boolean isSelfIssued(X509Certificate certificate) {
         return certificate.getSubjectX500Principal().equals(certificate.getIssuerX500Principal());
     }
 
-    static Instant notBefore(X509Certificate certificate) {
+    public static Instant notBefore(X509Certificate certificate) {
         return certificate.getNotBefore().toInstant();
     }
 
-    static Instant notAfter(X509Certificate certificate) {
+    public static Instant notAfter(X509Certificate certificate) {
         return certificate.getNotAfter().toInstant();
     }
 
@@ -90,16 +91,16 @@ final class Certificates {
                 + ", but a node needs both serverAuth and clientAuth. Issue it with both";
     }
 
-    static String subject(X509Certificate certificate) {
+    public static String subject(X509Certificate certificate) {
         return '"' + text(certificate.getSubjectX500Principal().getName()) + '"';
     }
 
-    static String issuer(X509Certificate certificate) {
+    public static String issuer(X509Certificate certificate) {
         return '"' + text(certificate.getIssuerX500Principal().getName()) + '"';
     }
 
     /** Returns the SHA-256 fingerprint as {@code openssl x509 -fingerprint -sha256} and keytool print it. */
-    static String fingerprint(X509Certificate certificate) {
+    public static String fingerprint(X509Certificate certificate) {
         try {
             return sha256(certificate.getEncoded());
         } catch (CertificateEncodingException e) {

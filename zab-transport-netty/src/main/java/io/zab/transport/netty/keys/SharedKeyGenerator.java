@@ -1,7 +1,8 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.zab.transport.netty.codec.ValueCodec;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -27,7 +28,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /** Creates a shared key file. The JDK has no API that issues a certificate, so this runs its keytool program. */
-final class SharedKeyGenerator {
+public final class SharedKeyGenerator {
     private static final String ALIAS = "zab";
     private static final String PASSWORD_VARIABLE = "ZAB_KEYTOOL_PASSWORD";
     private static final long KEYTOOL_SECONDS = 120;
@@ -39,7 +40,7 @@ final class SharedKeyGenerator {
 
     private SharedKeyGenerator() {}
 
-    static void create(Path file) throws IOException {
+    public static void create(Path file) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw exists(file);
         }

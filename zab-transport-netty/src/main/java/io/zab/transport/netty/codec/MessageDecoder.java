@@ -1,16 +1,16 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.codec;
 
-import static io.zab.transport.netty.ValueCodec.epoch;
-import static io.zab.transport.netty.ValueCodec.notNegative;
-import static io.zab.transport.netty.ValueCodec.peer;
-import static io.zab.transport.netty.ValueCodec.peerOrNull;
-import static io.zab.transport.netty.ValueCodec.peers;
-import static io.zab.transport.netty.ValueCodec.place;
-import static io.zab.transport.netty.ValueCodec.promise;
-import static io.zab.transport.netty.ValueCodec.range;
-import static io.zab.transport.netty.ValueCodec.sighting;
-import static io.zab.transport.netty.ValueCodec.uuid;
-import static io.zab.transport.netty.ValueCodec.zxid;
+import static io.zab.transport.netty.codec.ValueCodec.epoch;
+import static io.zab.transport.netty.codec.ValueCodec.notNegative;
+import static io.zab.transport.netty.codec.ValueCodec.peer;
+import static io.zab.transport.netty.codec.ValueCodec.peerOrNull;
+import static io.zab.transport.netty.codec.ValueCodec.peers;
+import static io.zab.transport.netty.codec.ValueCodec.place;
+import static io.zab.transport.netty.codec.ValueCodec.promise;
+import static io.zab.transport.netty.codec.ValueCodec.range;
+import static io.zab.transport.netty.codec.ValueCodec.sighting;
+import static io.zab.transport.netty.codec.ValueCodec.uuid;
+import static io.zab.transport.netty.codec.ValueCodec.zxid;
 
 import io.zab.PeerId;
 import io.zab.message.Batch;
@@ -29,7 +29,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes and validates frames. Any input yields a message or a {@link MalformedFrameException}. Stateless. */
-final class MessageDecoder {
+public final class MessageDecoder {
     private MessageDecoder() {}
 
     /**
@@ -38,7 +38,7 @@ final class MessageDecoder {
      * @param from the sender
      * @param raw the frame's raw bytes, possibly empty; the message takes ownership of them
      */
-    static Message decode(PeerId from, Wire.Frame frame, byte[] raw) throws MalformedFrameException {
+    public static Message decode(PeerId from, Wire.Frame frame, byte[] raw) throws MalformedFrameException {
         checkRaw(frame, raw);
         return switch (frame.getBodyCase()) {
             case RECORDS -> records(frame.getRecords(), raw);

@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import java.security.GeneralSecurityException;
 import java.util.Comparator;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param context creates the engines
  * @param trust what the context trusts, or null if the application supplied the context
  */
-record TlsKeys(SSLContext context, @Nullable PeerTrust trust) {
+public record TlsKeys(SSLContext context, @Nullable PeerTrust trust) {
     private static final String PROTOCOL = "TLSv1.3";
 
     /** The fastest suite on processors with AES instructions. Its strength matches that of the key exchange. */
@@ -36,7 +36,7 @@ record TlsKeys(SSLContext context, @Nullable PeerTrust trust) {
     }
 
     /** Creates an engine for mutual TLS 1.3. It has no host and port, so it never tries to resume a session. */
-    SSLEngine newEngine(boolean client) {
+    public SSLEngine newEngine(boolean client) {
         SSLEngine engine = context.createSSLEngine();
         engine.setUseClientMode(client);
         SSLParameters parameters = engine.getSSLParameters();

@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import io.zab.PeerId;
 import io.zab.transport.Hello;
@@ -10,15 +10,15 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** The rule that binds a trusted certificate to a cluster and a peer id. */
-final class PeerIdentity {
+public final class PeerIdentity {
     /**
      * Requires exactly one URI name for the cluster, {@code zab://<cluster>/<id>}. A dial-only peer may have
      * {@code zab://<cluster>/observer} instead.
      */
-    static final PeerIdentity URI_NAME = new PeerIdentity(null);
+    public static final PeerIdentity URI_NAME = new PeerIdentity(null);
 
     /** Accepts any id, for a shared key. */
-    static final PeerIdentity ANY = new PeerIdentity((certificate, hello) -> true);
+    public static final PeerIdentity ANY = new PeerIdentity((certificate, hello) -> true);
 
     /** The tag of a URI among the subject alternative names. */
     private static final Integer URI_TAG = 6;
@@ -29,13 +29,12 @@ final class PeerIdentity {
         this.check = check;
     }
 
-    static PeerIdentity custom(BiPredicate<X509Certificate, Hello> check) {
+    public static PeerIdentity custom(BiPredicate<X509Certificate, Hello> check) {
         return new PeerIdentity(check);
     }
 
     /** Returns why the holder cannot be the listening {@code peer}, or null if it can or the rule needs its hello. */
-    @Nullable
-    String whyNot(X509Certificate certificate, String cluster, PeerId peer) {
+    public @Nullable String whyNot(X509Certificate certificate, String cluster, PeerId peer) {
         return check == null ? whyNotNamed(certificate, cluster, peer, true) : null;
     }
 
@@ -59,8 +58,7 @@ final class PeerIdentity {
     }
 
     /** Returns why the holder may not send {@code hello} to a node of {@code cluster}, or null. */
-    @Nullable
-    String whyNot(X509Certificate certificate, String cluster, Hello hello) {
+    public @Nullable String whyNot(X509Certificate certificate, String cluster, Hello hello) {
         if (check == null) {
             return whyNotNamed(certificate, cluster, hello.peer(), hello.listens());
         }

@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.codec;
 
 import io.zab.PeerId;
 import io.zab.Zxid;
@@ -25,7 +25,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the values in messages to and from their wire form. Decoding checks that each value is in range. */
-final class ValueCodec {
+public final class ValueCodec {
     /** Free text is truncated to this length. */
     private static final int TEXT_CHARS_MAX = 1000;
 
@@ -239,7 +239,7 @@ final class ValueCodec {
     // ---- Texts
 
     /** Makes remote text safe to log by truncating it and replacing control characters and line breaks. */
-    static String text(String foreign) {
+    public static String text(String foreign) {
         StringBuilder text = new StringBuilder();
         int end = Math.min(foreign.length(), TEXT_CHARS_MAX);
         for (int i = 0; i < end; i++) {

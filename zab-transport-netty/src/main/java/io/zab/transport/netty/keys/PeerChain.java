@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -15,18 +15,18 @@ import org.jspecify.annotations.Nullable;
  * @param certificates the chain, starting with the holder's own certificate
  * @param verified when the handshake completed
  */
-record PeerChain(List<X509Certificate> certificates, Instant verified) {
-    static PeerChain of(SSLEngine engine) throws SSLPeerUnverifiedException {
+public record PeerChain(List<X509Certificate> certificates, Instant verified) {
+    public static PeerChain of(SSLEngine engine) throws SSLPeerUnverifiedException {
         return new PeerChain(
                 Certificates.x509(Arrays.asList(engine.getSession().getPeerCertificates())), Instant.now());
     }
 
-    X509Certificate leaf() {
+    public X509Certificate leaf() {
         return certificates.get(0);
     }
 
     /** Returns the certificate that expires first. Roots do not count, because validation ignores their dates. */
-    X509Certificate firstToExpire() {
+    public X509Certificate firstToExpire() {
         return certificates.stream()
                 .filter(certificate -> certificate.equals(leaf()) || !Certificates.isSelfIssued(certificate))
                 .min(Comparator.comparing(Certificates::notAfter))
@@ -37,8 +37,7 @@ record PeerChain(List<X509Certificate> certificates, Instant verified) {
      * Returns why the certificate is unacceptable although the handshake succeeded, or null. The JDK allows RSA keys of
      * 1024 bits, and checks no dates for a resumed session or a certificate that is trusted directly.
      */
-    @Nullable
-    String whyUnacceptable() {
+    public @Nullable String whyUnacceptable() {
         String invalid = Certificates.whyNotCurrent(leaf(), verified);
         return invalid != null ? invalid : Certificates.whyWeak(leaf());
     }

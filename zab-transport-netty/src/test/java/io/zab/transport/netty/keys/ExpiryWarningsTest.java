@@ -1,7 +1,8 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.transport.netty.TestAuthority;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import java.util.List;
 
@@ -8,12 +8,12 @@ import java.util.List;
  * @param name names the source in messages
  * @param reader reads the current contents; may block
  */
-record KeySource(String name, Reader reader) {
-    interface Reader {
+public record KeySource(String name, Reader reader) {
+    public interface Reader {
         Contents read() throws KeyException;
     }
 
-    interface Parser {
+    public interface Parser {
         TlsKeys parse() throws KeyException;
     }
 
@@ -24,5 +24,5 @@ record KeySource(String name, Reader reader) {
      * @param warnings problems that do not prevent the use of the keys
      * @param parser turns exactly these contents into keys
      */
-    record Contents(Object version, List<String> warnings, Parser parser) {}
+    public record Contents(Object version, List<String> warnings, Parser parser) {}
 }

@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.zab.message.Message;
 import io.zab.message.SyncPlan;
 import io.zab.testkit.transport.SampleMessages;
+import io.zab.transport.netty.Samples;
+import io.zab.transport.netty.Wiring;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -16,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that every message round-trips and that no partial or corrupt message is delivered. */
-class MessageCodecTest {
+public class MessageCodecTest {
     static List<Message> samples() {
         return Samples.all();
     }

@@ -1,5 +1,6 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
+import io.zab.transport.netty.codec.ValueCodec;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -7,11 +8,11 @@ import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/** Creates the {@link KeySource} behind each factory method of {@link Tls}. */
-final class KeySources {
+/** Creates the {@link KeySource} behind each factory method of {@code Tls}. */
+public final class KeySources {
     private KeySources() {}
 
-    static KeySource pem(Path chainPath, Path keyPath, Path trustedPath) {
+    public static KeySource pem(Path chainPath, Path keyPath, Path trustedPath) {
         return new KeySource(KeyFile.name("certificate file", chainPath), () -> {
             KeyFile chain = KeyFile.read("certificate file", chainPath);
             KeyFile key = KeyFile.read("key file", keyPath);
@@ -25,7 +26,7 @@ final class KeySources {
         });
     }
 
-    static KeySource pkcs12(Path keysPath, char[] password, Path trustedPath, char[] trustPassword) {
+    public static KeySource pkcs12(Path keysPath, char[] password, Path trustedPath, char[] trustPassword) {
         return new KeySource(KeyFile.name("key store", keysPath), () -> {
             KeyFile keys = KeyFile.read("key store", keysPath);
             KeyFile trusted = KeyFile.read("trust store", trustedPath);
@@ -38,7 +39,7 @@ final class KeySources {
         });
     }
 
-    static KeySource sharedKey(Path path) {
+    public static KeySource sharedKey(Path path) {
         return new KeySource(KeyFile.name("shared key file", path), () -> {
             KeyFile file = KeyFile.read("shared key file", path);
             return new KeySource.Contents(file.digest(), file.permissionWarnings(), () -> {
@@ -50,7 +51,7 @@ final class KeySources {
         });
     }
 
-    static KeySource context(Supplier<SSLContext> supplier) {
+    public static KeySource context(Supplier<SSLContext> supplier) {
         return new KeySource("the supplied SSLContext", () -> {
             SSLContext context;
             try {

@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +11,8 @@ import io.zab.message.Opening;
 import io.zab.message.Promise;
 import io.zab.message.StorageId;
 import io.zab.transport.Hello;
+import io.zab.transport.netty.Samples;
+import io.zab.transport.netty.Wiring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +30,7 @@ import org.junit.jupiter.api.Test;
  * Pins the bytes of every message, because peers of different versions must interoperate. After an intended change, run
  * with {@code -Dframes.regenerate} and review the diff. Existing encodings must remain readable.
  */
-class WireFormatTest {
+public class WireFormatTest {
     private static final Path GOLDEN = Path.of("src/test/resources/frames.txt");
     /** For a longer frame, only its beginning and a digest are stored. */
     private static final int WHOLE_BYTES_MAX = 2048;

@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
  * Reads certificates and private keys from PEM and DER files. Text outside the PEM blocks and white space within them
  * are ignored. An incomplete block is an error, so that a half-written trust file does not drop an authority.
  */
-final class PemFiles {
+public final class PemFiles {
     private static final Pattern MARKER = Pattern.compile("-----(BEGIN|END) ([A-Z0-9 ]{1,40})-----");
 
     /** White space, no-break spaces, and line breaks that were escaped for JSON or an environment variable. */
@@ -46,7 +46,7 @@ final class PemFiles {
     }
 
     /** Returns the file's distinct certificates, in order. There is at least one. */
-    static List<X509Certificate> certificates(KeyFile file) throws KeyException {
+    public static List<X509Certificate> certificates(KeyFile file) throws KeyException {
         List<Block> blocks = blocks(file);
         Set<X509Certificate> found = new LinkedHashSet<>(blocks.isEmpty() ? decode(file.bytes()) : List.of());
         for (Block block : blocks) {

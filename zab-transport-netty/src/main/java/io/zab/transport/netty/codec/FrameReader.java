@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.codec;
 
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Lengths are untrusted: each is checked against its limit before any allocation, and buffers grow with the bytes
  * that have actually arrived. Confined to the event loop.
  */
-final class FrameReader {
+public final class FrameReader {
     /** Receives the reader's output. */
-    interface Sink {
+    public interface Sink {
         /**
          * Called for each complete message.
          *
@@ -68,26 +68,26 @@ final class FrameReader {
     private byte[] raw = NO_BYTES;
     private int rawFilled;
 
-    FrameReader(int frameBytesMax, int rawBytesMax, Sink sink) {
+    public FrameReader(int frameBytesMax, int rawBytesMax, Sink sink) {
         this.frameBytesMax = frameBytesMax;
         this.rawBytesMax = rawBytesMax;
         this.sink = sink;
     }
 
     /** Sets the limits for later frames. They are tighter during the handshake. */
-    void setLimits(int frameBytes, int rawBytes, int trusted) {
+    public void setLimits(int frameBytes, int rawBytes, int trusted) {
         this.frameBytesMax = frameBytes;
         this.rawBytesMax = rawBytes;
         this.trustedBytes = trusted;
     }
 
     /** Stops reading. The sink may call this. */
-    void stop() {
+    public void stop() {
         stopped = true;
     }
 
     /** Reads all of {@code in}. */
-    void read(ByteBuf in) throws MalformedFrameException {
+    public void read(ByteBuf in) throws MalformedFrameException {
         while (!stopped && in.isReadable()) {
             if (rawLeftInFrame > 0) {
                 readRaw(in);

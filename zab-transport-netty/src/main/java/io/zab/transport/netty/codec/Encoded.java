@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.codec;
 
 import io.zab.transport.netty.wire.Wire;
 import java.nio.ByteBuffer;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param raw the raw bytes from position 0, or null
  * @param checksum whether the frame must carry a checksum of the raw bytes; a batch has its own
  */
-record Encoded(Wire.Frame.Builder frame, @Nullable ByteBuffer raw, boolean checksum) {
+public record Encoded(Wire.Frame.Builder frame, @Nullable ByteBuffer raw, boolean checksum) {
     static Encoded of(Wire.Frame.Builder frame) {
         return new Encoded(frame, null, false);
     }
@@ -21,7 +21,7 @@ record Encoded(Wire.Frame.Builder frame, @Nullable ByteBuffer raw, boolean check
         return raw == null ? 0 : raw.remaining();
     }
 
-    static int checksum(ByteBuffer bytes) {
+    public static int checksum(ByteBuffer bytes) {
         CRC32C crc = new CRC32C();
         crc.update(bytes.duplicate());
         return (int) crc.getValue();

@@ -1,13 +1,13 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 /**
  * Thrown when keys or certificates are unusable. The message names the source, the cause and the remedy. There is no
  * nested exception, because a parser's message may quote a part of a private key.
  */
-final class KeyException extends Exception {
+public final class KeyException extends Exception {
     private static final long serialVersionUID = 1;
 
-    KeyException(String message) {
+    public KeyException(String message) {
         super(message);
     }
 }

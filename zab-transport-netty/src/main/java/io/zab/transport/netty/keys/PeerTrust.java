@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import java.io.IOException;
 import java.net.Socket;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Decides which certificate chains this node trusts, and explains each rejection. The JDK validates a chain against
  * authorities; a shared key's certificate must equal one in the file. Thread-safe.
  */
-final class PeerTrust extends X509ExtendedTrustManager {
+public final class PeerTrust extends X509ExtendedTrustManager {
     /** A rejection whose message is written for the operator. */
     static final class Rejection extends CertificateException {
         private static final long serialVersionUID = 1;
@@ -58,7 +58,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     /** Trusts the chains that lead to one of {@code trusted}. */
-    static PeerTrust authorities(List<X509Certificate> trusted, KeyFile file) throws KeyException {
+    public static PeerTrust authorities(List<X509Certificate> trusted, KeyFile file) throws KeyException {
         try {
             KeyStore store = KeyStore.getInstance("PKCS12");
             store.load(null, null);
@@ -79,12 +79,12 @@ final class PeerTrust extends X509ExtendedTrustManager {
     }
 
     /** Returns whether this trusts every certificate that {@code earlier} trusted. */
-    boolean includes(PeerTrust earlier) {
+    public boolean includes(PeerTrust earlier) {
         return trusted.containsAll(earlier.trusted);
     }
 
     /** Returns whether this would have trusted {@code chain} at the time of an earlier handshake. */
-    boolean wouldHaveTrusted(List<X509Certificate> chain, Instant handshake) {
+    public boolean wouldHaveTrusted(List<X509Certificate> chain, Instant handshake) {
         if (authorities == null || trusted.contains(chain.get(0))) {
             return trusted.contains(chain.get(0));
         }

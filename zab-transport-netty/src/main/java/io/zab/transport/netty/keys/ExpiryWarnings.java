@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -10,20 +10,19 @@ import org.jspecify.annotations.Nullable;
  * Decides when to warn that one certificate expires: once each at 30, 7 and 1 days before, and once after. There is no
  * warning before the last third of its lifetime, by which time a short-lived certificate is normally renewed.
  */
-final class ExpiryWarnings {
+public final class ExpiryWarnings {
     private static final List<Duration> THRESHOLDS =
             List.of(Duration.ofDays(30), Duration.ofDays(7), Duration.ofDays(1), Duration.ZERO);
 
     private final X509Certificate certificate;
     private long thresholdsReported;
 
-    ExpiryWarnings(X509Certificate certificate) {
+    public ExpiryWarnings(X509Certificate certificate) {
         this.certificate = certificate;
     }
 
     /** Returns the warning that is due at {@code now}, or null. */
-    @Nullable
-    String next(Instant now) {
+    public @Nullable String next(Instant now) {
         Instant expiry = Certificates.notAfter(certificate);
         Duration left = Duration.between(now, expiry);
         Duration lifetime = Duration.between(Certificates.notBefore(certificate), expiry);

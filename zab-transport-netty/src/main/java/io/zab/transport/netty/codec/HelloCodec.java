@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.codec;
 
 import io.zab.message.BootId;
 import io.zab.message.FormationId;
@@ -11,17 +11,17 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a {@link Hello} to and from its wire form, and encodes refusals. */
-final class HelloCodec {
+public final class HelloCodec {
     /** The first four bytes of every connection: "ZABP". */
-    static final int MAGIC = 0x5A414250;
+    public static final int MAGIC = 0x5A414250;
 
     /** The magic number, followed by two 16-bit versions. */
-    static final int PREFACE_BYTES = 8;
+    public static final int PREFACE_BYTES = 8;
 
     /** The range of wire protocol versions that this code supports. Version n carries feature level n. */
-    static final int VERSION_MIN = 1;
+    public static final int VERSION_MIN = 1;
 
-    static final int VERSION_MAX = 2;
+    public static final int VERSION_MAX = 2;
 
     private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
@@ -30,7 +30,7 @@ final class HelloCodec {
 
     private HelloCodec() {}
 
-    static Wire.Frame encode(Hello hello, long number) {
+    public static Wire.Frame encode(Hello hello, long number) {
         Opening opening = hello.opening();
         Wire.Hello.Builder out = Wire.Hello.newBuilder()
                 .setCluster(hello.cluster())
@@ -51,13 +51,13 @@ final class HelloCodec {
         return Wire.Frame.newBuilder().setHello(out).build();
     }
 
-    static Wire.Frame refusal(Wire.Refusal.Kind kind, String reason) {
+    public static Wire.Frame refusal(Wire.Refusal.Kind kind, String reason) {
         return Wire.Frame.newBuilder()
                 .setRefusal(Wire.Refusal.newBuilder().setKind(kind).setWhy(ValueCodec.text(reason)))
                 .build();
     }
 
-    static Hello decode(Wire.Hello in) throws MalformedFrameException {
+    public static Hello decode(Wire.Hello in) throws MalformedFrameException {
         if (!CLUSTER.matcher(in.getCluster()).matches()) {
             throw new MalformedFrameException(
                     "A hello has the invalid cluster name \"" + ValueCodec.text(in.getCluster()) + "\"");

@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Set;
 
 /** The contents of a file of keys or certificates. Each read follows symbolic links again. */
-final class KeyFile {
+public final class KeyFile {
     /** Several times the size of a bundle of all public authorities. */
     private static final int BYTES_MAX = 4 << 20;
 
@@ -20,7 +20,7 @@ final class KeyFile {
     private final Path path;
     private final byte[] bytes;
 
-    KeyFile(String role, Path path, byte[] bytes) {
+    public KeyFile(String role, Path path, byte[] bytes) {
         this.role = role;
         this.path = path;
         this.bytes = bytes;

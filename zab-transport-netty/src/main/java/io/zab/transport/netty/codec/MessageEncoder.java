@@ -1,12 +1,12 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.codec;
 
-import static io.zab.transport.netty.ValueCodec.numbers;
-import static io.zab.transport.netty.ValueCodec.orZero;
-import static io.zab.transport.netty.ValueCodec.place;
-import static io.zab.transport.netty.ValueCodec.promise;
-import static io.zab.transport.netty.ValueCodec.range;
-import static io.zab.transport.netty.ValueCodec.sighting;
-import static io.zab.transport.netty.ValueCodec.uuid;
+import static io.zab.transport.netty.codec.ValueCodec.numbers;
+import static io.zab.transport.netty.codec.ValueCodec.orZero;
+import static io.zab.transport.netty.codec.ValueCodec.place;
+import static io.zab.transport.netty.codec.ValueCodec.promise;
+import static io.zab.transport.netty.codec.ValueCodec.range;
+import static io.zab.transport.netty.codec.ValueCodec.sighting;
+import static io.zab.transport.netty.codec.ValueCodec.uuid;
 
 import io.zab.message.Message;
 import io.zab.message.PeerState;
@@ -14,11 +14,11 @@ import io.zab.message.SyncPlan;
 import io.zab.transport.netty.wire.Wire;
 
 /** Encodes messages as frames; the inverse of {@link MessageDecoder}. Stateless. */
-final class MessageEncoder {
+public final class MessageEncoder {
     private MessageEncoder() {}
 
     /** Encodes a message. The result refers to the message's raw bytes without copying them. */
-    static Encoded encode(Message message) {
+    public static Encoded encode(Message message) {
         // Ordered by frequency. MessageCodecTest fails if a message type is missing here.
         if (message instanceof Message.Records m) {
             return records(m);

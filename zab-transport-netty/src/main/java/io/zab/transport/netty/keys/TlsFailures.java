@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.keys;
 
 import java.io.IOException;
 import java.security.cert.CertificateException;
@@ -11,31 +11,33 @@ import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Turns TLS errors into messages that tell the operator what to do. In them, "it" is the other side. */
-final class TlsFailures {
+public final class TlsFailures {
     /** The first byte of a TLS handshake record. */
-    static final int HANDSHAKE_RECORD = 0x16;
+    public static final int HANDSHAKE_RECORD = 0x16;
 
     /** The first byte of a TLS alert record. */
-    static final int ALERT_RECORD = 0x15;
+    public static final int ALERT_RECORD = 0x15;
 
-    static final String PLAINTEXT_CLIENT = "it connected without TLS, which this node requires. Set tls(...) there, or"
-            + " set allowPlaintext(true) here until every node has TLS";
+    public static final String PLAINTEXT_CLIENT =
+            "it connected without TLS, which this node requires. Set tls(...) there, or"
+                    + " set allowPlaintext(true) here until every node has TLS";
 
-    static final String CLOSED_BEFORE_TLS =
+    public static final String CLOSED_BEFORE_TLS =
             ". If that peer runs without TLS, set tls(...) there; until then this node needs allowPlaintext(true)";
 
-    static final String CLOSED_AFTER_TLS = ". That peer may have rejected this node's certificate; see its log";
+    public static final String CLOSED_AFTER_TLS = ". That peer may have rejected this node's certificate; see its log";
 
     /** Sent instead of the reason, because the holder of the certificate is not known to be a member. */
-    static final String IDENTITY_REFUSAL = "the certificate is not valid for this peer id and cluster. The log of the"
-            + " refusing peer has the details";
+    public static final String IDENTITY_REFUSAL =
+            "the certificate is not valid for this peer id and cluster. The log of the"
+                    + " refusing peer has the details";
 
     private static final int CAUSES_MAX = 16;
 
     private TlsFailures() {}
 
     /** Returns the explanation if a plaintext stream starts like TLS, or null. */
-    static @Nullable String inPlaintextStream(int firstFourBytes) {
+    public static @Nullable String inPlaintextStream(int firstFourBytes) {
         if ((firstFourBytes >>> 16 & 0xFF) != 3) {
             return null; // Every TLS record has the major version 3.
         }
@@ -51,14 +53,14 @@ final class TlsFailures {
     }
 
     /** Returns whether TLS failed, as opposed to the socket. */
-    static boolean isTlsFailure(Throwable failure) {
+    public static boolean isTlsFailure(Throwable failure) {
         Throwable tls = find(failure, SSLException.class);
         // Netty wraps a socket error in an SSLException if it occurs while sending a handshake message.
         return tls != null && !(tls.getCause() instanceof IOException io && !(io instanceof SSLException));
     }
 
     /** Explains a failure on a connection. */
-    static String onConnection(Throwable failure) {
+    public static String onConnection(Throwable failure) {
         String certificate = ofCertificate(failure);
         if (certificate != null) {
             return certificate;
@@ -83,8 +85,8 @@ final class TlsFailures {
         return "TLS failed: " + message;
     }
 
-    /** Explains a failure of the {@link TlsSelfTest}. */
-    static String inSelfTest(Throwable failure) {
+    /** Explains a failure of the {@code TlsSelfTest}. */
+    public static String inSelfTest(Throwable failure) {
         String certificate = ofCertificate(failure);
         return certificate != null
                 ? certificate

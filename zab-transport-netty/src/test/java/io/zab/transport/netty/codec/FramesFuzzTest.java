@@ -1,4 +1,4 @@
-package io.zab.transport.netty;
+package io.zab.transport.netty.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -8,6 +8,9 @@ import io.zab.PeerId;
 import io.zab.message.Message;
 import io.zab.testkit.fuzz.FuzzTarget;
 import io.zab.testkit.fuzz.Fuzzing;
+import io.zab.transport.netty.FrameChecksums;
+import io.zab.transport.netty.Samples;
+import io.zab.transport.netty.Wiring;
 import io.zab.transport.netty.wire.Wire;
 import java.io.IOException;
 import java.nio.ByteBuffer;
