@@ -387,6 +387,8 @@
                 <exclude>io.zab.recipes.internal</exclude>
                 <exclude>io.zab.runtime</exclude>
                 <exclude>io.zab.storage</exclude>
+                <exclude>io.zab.transport.netty.codec</exclude>
+                <exclude>io.zab.transport.netty.keys</exclude>
                 <exclude>io.zab.transport.netty.wire</exclude>
               </excludes>
               <overrideCompatibilityChangeParameters>
@@ -610,7 +612,7 @@
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>
               <!-- Internal packages. zab-testkit lists its own. -->
-              <excludePackageNames>io.zab.recipes.internal:io.zab.recipes.internal.*:io.zab.concurrent:io.zab.protocol:io.zab.runtime:io.zab.runtime.*:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.wire</excludePackageNames>
+              <excludePackageNames>io.zab.recipes.internal:io.zab.recipes.internal.*:io.zab.concurrent:io.zab.protocol:io.zab.runtime:io.zab.runtime.*:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.*</excludePackageNames>
             </configuration>
             <executions>
               <execution>

@@ -19,10 +19,13 @@
  * <p>TLS sits below the framing. Start at {@link io.zab.transport.netty.EndpointTls}, which joins two groups:
  *
  * <ul>
- *   <li>Connections: {@code TlsConnection}, {@code TlsHandler}, {@code HandshakeWorker} and {@code PeerIdentity}.
- *   <li>Keys: {@code KeySources} reads the files, {@code TlsKeys} holds the result, {@code TlsSelfTest} checks it, and
- *       {@code KeyReloader} replaces it.
+ *   <li>Connections: {@code TlsConnection}, {@code TlsHandler} and {@code HandshakeWorker}.
+ *   <li>Keys: the {@code keys} package reads them, {@code TlsSelfTest} checks them, and {@code KeyReloader} replaces
+ *       them.
  * </ul>
+ *
+ * <p>The sub-packages are internal. Each uses only those after it: {@code keys}, {@code codec}, and the generated
+ * {@code wire}.
  *
  * <p>Each endpoint runs on one event loop and never blocks it. Methods that other threads may call are documented as
  * such.

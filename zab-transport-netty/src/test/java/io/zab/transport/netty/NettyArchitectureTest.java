@@ -4,12 +4,17 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.module.ModuleDescriptor;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -17,6 +22,9 @@ import org.junit.jupiter.api.Test;
 /** Checks that this module uses only the core's SPI, messages and value types, and does not expose Netty. */
 class NettyArchitectureTest {
     private static final String OURS = "io.zab.transport.netty";
+    /** Each of these packages may use only those after it. */
+    private static final List<String> LAYERS = List.of(OURS, OURS + ".keys", OURS + ".codec", OURS + ".wire");
+
     private static final List<String> PUBLIC = List.of("NettyTransport", "Tls", "SecurityStatus");
     private static final JavaClasses PRODUCTION = new ClassFileImporter().importPath(Path.of("target", "classes"));
 
@@ -41,6 +49,29 @@ class NettyArchitectureTest {
                 .check(PRODUCTION);
     }
 
+    @Test
+    void packagesUseOnlyThoseBelowThem() {
+        assertThat(PRODUCTION.stream().map(JavaClass::getPackageName).distinct())
+                .containsExactlyInAnyOrderElementsOf(LAYERS);
+        for (int layer = 1; layer < LAYERS.size(); layer++) {
+            noClasses()
+                    .that(resideInAPackage(LAYERS.get(layer)))
+                    .should()
+                    .dependOnClassesThat(
+                            resideInAnyPackage(LAYERS.subList(0, layer).toArray(String[]::new)))
+                    .check(PRODUCTION);
+        }
+    }
+
+    @Test
+    void moduleExportsNoSubPackage() throws IOException {
+        try (InputStream in = Files.newInputStream(Path.of("target", "classes", "module-info.class"))) {
+            assertThat(ModuleDescriptor.read(in).exports())
+                    .extracting(ModuleDescriptor.Exports::source)
+                    .containsExactly(OURS);
+        }
+    }
+
     /** Users compile against these classes only, so Netty and protobuf can be replaced. */
     @Test
     void onlyTheTransportAndItsTlsTypesArePublic() {
@@ -52,7 +83,7 @@ class NettyArchitectureTest {
     }
 
     @Test
-    void publicSignaturesExposeNeitherNettyNorProtobuf() {
+    void publicSignaturesExposeNoNettyProtobufOrInternalType() {
         assertThat(PUBLIC.stream()
                         .flatMap(name -> PRODUCTION.get(OURS + "." + name).getMembers().stream())
                         .filter(member -> member.getModifiers().contains(JavaModifier.PUBLIC))
@@ -60,13 +91,14 @@ class NettyArchitectureTest {
                         .map(type -> type.getBaseComponentType())
                         .filter(type -> !type.isPrimitive())
                         .map(JavaClass::getPackageName))
-                .allMatch(name -> name.matches("javax?\\..*") || name.startsWith("io.zab"));
+                .allMatch(name -> name.matches("javax?\\..*") || name.startsWith("io.zab"))
+                .noneMatch(name -> name.startsWith(OURS + "."));
     }
 
     @Test
     void noStaticFieldCanBeAssigned() {
         fields().that()
-                .areDeclaredInClassesThat(resideInAPackage(OURS))
+                .areDeclaredInClassesThat(resideInAnyPackage(OURS, OURS + ".keys", OURS + ".codec"))
                 .and()
                 .areStatic()
                 .should()
