@@ -37,16 +37,30 @@ final class SessionChecks {
 
             @Override
             public void onSession() {
-                Lease lease = client.session().usableLease();
-                if (lease != null) {
-                    owners.put(lease.session(), new Owner(node, lease));
-                    node.leaseBound.onLease(lease);
-                    run.note(node.id(), "has session", new Zxid(lease.session()).toString());
-                }
+                noteOwner();
                 if (hadSession) {
                     run.count(Activity.LAPSES);
                 }
                 hadSession = true;
+            }
+
+            /** A session that its process first sees in a snapshot may be suspected, and becomes usable only later. */
+            @Override
+            public void afterRecord() {
+                noteOwner();
+            }
+
+            @Override
+            public void afterRestore() {
+                noteOwner();
+            }
+
+            private void noteOwner() {
+                Lease lease = client.session().usableLease();
+                if (lease != null && owners.putIfAbsent(lease.session(), new Owner(node, lease)) == null) {
+                    node.leaseBound.onLease(lease);
+                    run.note(node.id(), "has session", new Zxid(lease.session()).toString());
+                }
             }
         });
     }
