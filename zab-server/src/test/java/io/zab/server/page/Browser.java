@@ -17,7 +17,10 @@ import java.util.function.Predicate;
 import java.util.logging.Level;
 import java.util.stream.Stream;
 import org.openqa.selenium.By;
+import org.openqa.selenium.ElementNotInteractableException;
+import org.openqa.selenium.NoSuchElementException;
 import org.openqa.selenium.OutputType;
+import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -126,9 +129,19 @@ public final class Browser implements AutoCloseable {
                 .orElseThrow();
     }
 
+    /** Waits for a matching element, and clicks it with the pointer. */
     public void click(String selector) {
-        awaitText(selector);
-        driver.findElement(By.cssSelector(selector)).click();
+        await(selector, texts -> !texts.isEmpty() && tryClick(selector));
+    }
+
+    private boolean tryClick(String selector) {
+        try {
+            driver.findElement(By.cssSelector(selector)).click();
+            return true;
+        } catch (NoSuchElementException | StaleElementReferenceException | ElementNotInteractableException e) {
+            // The page has changed since the element was seen, and nothing was clicked.
+            return false;
+        }
     }
 
     public void press(CharSequence key) {

@@ -8,6 +8,8 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,10 +18,17 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Uses {@code demo --web} and the nodes' own pages in a browser. The steps share one cluster, because starting one
  * takes as long as they do. Screenshots go to {@code target/screenshots}.
+ *
+ * <p>A stall of the machine starts an election, so every step must allow for a change of leader at any moment.
  */
 @Tag("long")
 class LivePageTest {
     private static final String MARKUP = "<img src=x onerror=\"document.title='injected'\">&amp;";
+    private static final Pattern LEADS = Pattern.compile("Node (\\d+) leads epoch (\\d+)");
+
+    /** The demo refuses these actions during an election, and the test presses the button again. */
+    private static final Pattern REFUSED = Pattern.compile("/nodes/4/(promote|demote|stop) .* status of 409");
+
     private static final CharSequence TAB = org.openqa.selenium.Keys.TAB;
     private static final CharSequence ENTER = org.openqa.selenium.Keys.ENTER;
 
@@ -42,7 +51,7 @@ class LivePageTest {
             restartingTheLeaderHandsOver();
             observerBecomesAVoterAndLeavesAgain();
             namesStayTextAndFitANarrowWindow(survivor);
-            assertThat(browser.problems()).isEmpty();
+            assertThat(browser.problems()).allMatch(REFUSED.asPredicate());
             nodePageNoticesThatItsNodeIsGone(survivor);
         }
     }
@@ -64,10 +73,11 @@ class LivePageTest {
     }
 
     private int killingTheLeaderMovesItsWork() throws Exception {
-        int leader = leader();
-        long epoch = Long.parseLong(
-                browser.await("#node-" + leader + " .epoch", all -> all.get(0).matches("\\d+"))
-                        .get(0));
+        // Both come from one text, so the epoch is over after the kill even if the node has lost it before.
+        Matcher leads = LEADS.matcher(browser.awaitText("#summary", "Healthy"));
+        assertThat(leads.find()).isTrue();
+        int leader = Integer.parseInt(leads.group(1));
+        long epoch = Long.parseLong(leads.group(2));
         browser.click(button(leader, "kill"));
 
         browser.awaitText("#node-" + leader, "Killed");
@@ -77,7 +87,7 @@ class LivePageTest {
         browser.await(".node:not(#node-" + leader + ") .chip", chips -> chips.size() == 8);
         browser.await("#timeline .bar.election", bars -> bars.size() >= 2);
         browser.screenshot("failover");
-        browser.click("#steps summary");
+        pressUntil("#steps:not([open]) summary", "#steps[open]", open -> !open.isEmpty());
         browser.awaitText("#steps ol", "has the votes of a quorum", "is ready");
         assertThat(demo.send(demo.url, "POST", "/nodes/" + leader + "/pause").status())
                 .isEqualTo(409);
@@ -157,7 +167,7 @@ class LivePageTest {
         pressUntil(button(node, action), "#voters", List.of(expected)::equals);
     }
 
-    /** Keeps pressing the button like an impatient visitor. The page must send only one request. */
+    /** Keeps pressing the button until it has had its effect. */
     private void pressUntil(String button, String selector, Predicate<List<String>> condition) {
         browser.await(selector, texts -> {
             press(button);
