@@ -160,6 +160,10 @@ final class ConfigWorkload implements RecipeWorkload {
                 ? OptionalLong.empty()
                 : OptionalLong.of(run.pick(history.since(0).boxed().toList()));
         watchers.add(new CheckedWatcher(run, history, node, run.pick(PREFIXES), after));
+        if (run.oneIn(3)) {
+            // The first callback of this watch may already be on its way.
+            new CheckedWatcher(run, history, node, run.pick(PREFIXES), after).close();
+        }
     }
 
     private static String serviceKey(SimNode node) {
