@@ -231,7 +231,7 @@ public final class Mishandled {
         voters().stream()
                 .filter(machine -> machine.isAlive() && machine.hello().voters().size() < size)
                 .forEach(rounds::crash);
-        for (int calm = 0; calm < QUIET_PERIODS_MAX; calm++) {
+        for (int quietPeriod = 0; quietPeriod < QUIET_PERIODS_MAX; quietPeriod++) {
             List<Long> before = rounds.acceptedEpochs();
             for (int round = 0; round < QUIET_ROUNDS; round++) {
                 for (StoredPeer machine : voters()) {

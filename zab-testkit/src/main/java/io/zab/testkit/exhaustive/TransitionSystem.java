@@ -264,8 +264,8 @@ final class TransitionSystem {
         state[at.queue(a, b)] = messages.remove(queue, place);
         long link = StateLayout.number(state[at.link(a, b)]);
         long code = 1L << 60 | (long) message << 24 | link << 4 | a;
-        Message said = messages.of(message);
-        step(state, b, code, new Input.Deliver(PeerId.of(a), link, said));
+        Message content = messages.of(message);
+        step(state, b, code, new Input.Deliver(PeerId.of(a), link, content));
     }
 
     private void notice(int[] state, int a, int b) {

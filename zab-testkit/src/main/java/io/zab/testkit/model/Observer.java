@@ -135,9 +135,9 @@ public interface Observer {
     default void rolledBack(ModelPeer peer) {}
 
     /**
-     * A queue of {@code peer} has size {@code much}, usually in bytes. Flow control must keep it within {@code bound}.
+     * A queue of {@code peer} has size {@code size}, usually in bytes. Flow control must keep it within {@code bound}.
      */
-    default void queued(ModelPeer peer, String queue, long much, long bound) {}
+    default void queued(ModelPeer peer, String queue, long size, long bound) {}
 
     /** Called periodically with the status that {@code peer} reports. */
     default void status(ModelPeer peer, PeerStatus status) {}

@@ -22,14 +22,14 @@ final class RecoveryCheck {
      */
     static boolean checkReplaced(ModelPeer peer, Recovered found) {
         StorageId before = peer.storage;
-        boolean anew = before != null && !before.equals(found.storage());
-        if (before != null && anew && !((peer.corrupt || peer.rolledBack) && found.replacesDamaged())) {
+        boolean replaced = before != null && !before.equals(found.storage());
+        if (before != null && replaced && !((peer.corrupt || peer.rolledBack) && found.replacesDamaged())) {
             throw Violation.of("Recovery", "%s changed its storage id from %s to %s", peer, before, found.storage());
         }
-        if (peer.markedRolledBack && !anew) {
+        if (peer.markedRolledBack && !replaced) {
             throw Violation.of("Recovery", "%s reopened a directory that it marked as rolled back", peer);
         }
-        return anew;
+        return replaced;
     }
 
     /** Checks that the recovered state is the durable state plus some prefix of the pending operations. */

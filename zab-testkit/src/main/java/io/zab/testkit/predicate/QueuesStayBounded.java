@@ -12,9 +12,9 @@ final class QueuesStayBounded extends Predicate {
     }
 
     @Override
-    public void queued(ModelPeer peer, String queue, long much, long bound) {
-        if (much > bound) {
-            throw broken("%s has a backlog of %d in %s, but the limit is %d", peer, much, queue, bound);
+    public void queued(ModelPeer peer, String queue, long size, long bound) {
+        if (size > bound) {
+            throw broken("%s has a backlog of %d in %s, but the limit is %d", peer, size, queue, bound);
         }
     }
 }

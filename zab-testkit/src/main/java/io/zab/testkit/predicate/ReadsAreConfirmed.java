@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class ReadsAreConfirmed extends Predicate {
     /** The state of one term as leader. */
     private static final class Leadership {
-        private long beats;
+        private long heartbeats;
         /** For each follower's read, the last heartbeat sent before it arrived. */
         private final Map<PeerId, Map<Long, Long>> asked = new LinkedHashMap<>();
 
@@ -56,7 +56,7 @@ final class ReadsAreConfirmed extends Predicate {
     public void readAsked(ModelPeer peer, ModelRead read) {
         Leadership leads = leaderships.get(peer.id());
         if (leads != null && read.linearizable()) {
-            leads.askedByItself.put(read.number(), leads.beats);
+            leads.askedByItself.put(read.number(), leads.heartbeats);
         }
     }
 
@@ -81,7 +81,7 @@ final class ReadsAreConfirmed extends Predicate {
         if (message instanceof Message.ReadIndex asks) {
             leads.asked
                     .computeIfAbsent(from.peer().peerId(), id -> new LinkedHashMap<>())
-                    .put(asks.id(), leads.beats);
+                    .put(asks.id(), leads.heartbeats);
         } else if (message instanceof Message.HeartbeatAck ack) {
             leads.answered.merge(from, ack.sequence(), Math::max);
         }
@@ -94,7 +94,7 @@ final class ReadsAreConfirmed extends Predicate {
             return;
         }
         if (message instanceof Message.Heartbeat beat) {
-            leads.beats = Math.max(leads.beats, beat.sequence());
+            leads.heartbeats = Math.max(leads.heartbeats, beat.sequence());
         } else if (message instanceof Message.ReadIndexReply reply) {
             Long before = leads.asked.getOrDefault(to, Collections.emptyMap()).get(reply.id());
             if (before != null) {

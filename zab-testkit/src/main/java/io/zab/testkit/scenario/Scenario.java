@@ -54,23 +54,23 @@ public final class Scenario {
      * Runs the scenario on a new cluster and returns its text with the actual output in place of the expected output.
      */
     public String play() {
-        ScenarioRunner stage = new ScenarioRunner();
-        marks = stage.marks();
+        ScenarioRunner runner = new ScenarioRunner();
+        marks = runner.marks();
         StringBuilder text = new StringBuilder();
         try {
             for (Part part : parts) {
                 for (String line : part.commands) {
                     text.append(line).append('\n');
                     if (!line.isBlank() && !line.startsWith("#")) {
-                        stage.command(line.strip());
+                        runner.command(line.strip());
                     }
                 }
                 text.append("----\n");
-                stage.takeObserved().forEach(line -> text.append(line).append('\n'));
+                runner.takeObserved().forEach(line -> text.append(line).append('\n'));
                 text.append('\n');
             }
         } catch (RuntimeException e) {
-            stage.takeObserved().forEach(line -> text.append(line).append('\n'));
+            runner.takeObserved().forEach(line -> text.append(line).append('\n'));
             e.addSuppressed(new IllegalStateException("The scenario so far:\n" + text));
             throw e;
         }

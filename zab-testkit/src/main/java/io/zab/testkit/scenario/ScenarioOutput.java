@@ -55,11 +55,11 @@ final class ScenarioOutput {
     }
 
     void sent(int from, PeerId to, Message message) {
-        boolean chatter = message instanceof Message.Notify
+        boolean background = message instanceof Message.Notify
                 || message instanceof Message.LinkPing
                 || message instanceof Message.Heartbeat
                 || message instanceof Message.HeartbeatAck;
-        if (!chatter && !quiet) {
+        if (!background && !quiet) {
             add(from + ": send " + Say.message(message) + " -> " + to);
         }
     }

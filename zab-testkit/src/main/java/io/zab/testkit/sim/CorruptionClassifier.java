@@ -111,10 +111,10 @@ final class CorruptionClassifier {
         boolean slot = corruption.takesMoreThanABitOf("meta") || intact.tornSlot && corruption.touches("meta");
         // The previous slot may lack an accepted epoch or a truncation that just began, but no records, unless the log
         // is corrupt too.
-        boolean noLess = !is.range().last().isBefore(was.range().last())
+        boolean holdsAtLeastAsMuch = !is.range().last().isBefore(was.range().last())
                 || corruption.besides() != null
                         && (corruption.touches("log/") || corruption.besides().touches("meta"));
-        if (tail || slot && noLess && !(proof.hasTwoMetaCopies() && corruption.besides() == null)) {
+        if (tail || slot && holdsAtLeastAsMuch && !(proof.hasTwoMetaCopies() && corruption.besides() == null)) {
             return CorruptionVerdict.LOOKS_TORN;
         }
         // A slot that was being written when the process ended may legitimately be missing.

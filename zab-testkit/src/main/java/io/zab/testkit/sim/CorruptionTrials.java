@@ -41,11 +41,11 @@ final class CorruptionTrials {
         if (peer.storage() == null || peer.corrupt() || peer.rolledBack() || !disk.exists("identity")) {
             return;
         }
-        CorruptionClassifier judge = simulation.machines().classifier(id);
+        CorruptionClassifier classifier = simulation.machines().classifier(id);
         try {
-            Store sound = open(copy(disk), id);
-            List<Batch> log = OpenedLog.content(sound);
-            ByteBuffer snapshot = snapshot(sound);
+            Store intact = open(copy(disk), id);
+            List<Batch> log = OpenedLog.content(intact);
+            ByteBuffer snapshot = snapshot(intact);
             PostCorruptionTrials after = new PostCorruptionTrials(
                     disk, PeerId.of(id), options.segmentBytes, Randoms.of(options.seed, "after damages " + times));
             after.checkContinuedWrites();
@@ -53,8 +53,8 @@ final class CorruptionTrials {
                 Rot corruption =
                         i == EACH_TIME - 1 ? Rot.drawAtABeginning(disk, random) : disk.chooseCorruption(random);
                 if (corruption != null) {
-                    if (judge.of(corruption) == CorruptionVerdict.DETECTED) {
-                        after.checkQuarantine(corruption, sound.recovered());
+                    if (classifier.of(corruption) == CorruptionVerdict.DETECTED) {
+                        after.checkQuarantine(corruption, intact.recovered());
                     }
                     // Read through a store that was opened before the corruption.
                     SimDisk corrupt = copy(disk);
@@ -77,7 +77,7 @@ final class CorruptionTrials {
         Object found;
         try {
             found = reading.read();
-        } catch (IOException noticed) {
+        } catch (IOException detected) {
             return;
         }
         if (!found.equals(written)) {

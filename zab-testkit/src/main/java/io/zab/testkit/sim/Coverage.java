@@ -76,8 +76,8 @@ public final class Coverage {
         return corruptions[CorruptionVerdict.DETECTED.ordinal()];
     }
 
-    void decided(boolean yes) {
-        histories[yes ? 0 : 1]++;
+    void decided(boolean decided) {
+        histories[decided ? 0 : 1]++;
     }
 
     /** Returns the number of client histories that exhausted the linearizability checker's budget. */

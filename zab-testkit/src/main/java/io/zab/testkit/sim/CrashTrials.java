@@ -60,11 +60,11 @@ final class CrashTrials {
         int during = moment == null ? 0 : 1 + moment.ordinal();
         String kind = kind(what);
         int nth = times.computeIfAbsent(kind, any -> new int[1 + DiskTrigger.values().length])[during]++ + 1;
-        boolean seldom =
+        boolean isRare =
                 what.startsWith("rename ") || (moment != null && moment.isRare() && moment != DiskTrigger.OPENED);
         // A separate random source per trial, so that omitting a fault changes few other trials.
         SplittableRandom random = Randoms.of(options.seed, kind.hashCode(), during, peer, nth);
-        if (random.nextInt(seldom ? nth : 10 * nth) == 0) {
+        if (random.nextInt(isRare ? nth : 10 * nth) == 0) {
             crash(model.peer(peer), disk.exactCopy(random.split()), what, random);
         }
     }

@@ -30,15 +30,17 @@ final class IdleTrafficCheck {
      * outside peer adds a proposal, an ack, a commit and one resend after a reconnect.
      */
     void check() {
-        long said = simulation.messagesAmong(healthyQuorum) - messages;
-        long beats = (simulation.now() - begun) / options.timings.heartbeat().toNanos() + 2;
+        long sent = simulation.messagesAmong(healthyQuorum) - messages;
+        long heartbeats =
+                (simulation.now() - begun) / options.timings.heartbeat().toNanos() + 2;
         long pairs =
                 (long) healthyQuorum.peers().size() * (healthyQuorum.peers().size() - 1);
-        if (said > (4 * beats + 20 + 4 * Math.max(0, committed() - committed)) * pairs) {
+        if (sent > (4 * heartbeats + 20 + 4 * Math.max(0, committed() - committed)) * pairs) {
             throw new Violation(
                     "IdleTrafficCheck",
                     "L7",
-                    said + " messages in " + beats + " heartbeat intervals of an idle cluster, after " + healthyQuorum);
+                    sent + " messages in " + heartbeats + " heartbeat intervals of an idle cluster, after "
+                            + healthyQuorum);
         }
     }
 }

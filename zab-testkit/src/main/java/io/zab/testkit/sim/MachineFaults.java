@@ -95,11 +95,14 @@ final class MachineFaults {
     /** Limits the disk's free space for a while, so that writes fail immediately or soon. */
     private void fill(int id) {
         SimDisk disk = simulation.machines().disk(id);
-        int room = random.nextInt(random.nextBoolean() ? 500 : 20_000);
+        int freeBytes = random.nextInt(random.nextBoolean() ? 500 : 20_000);
         boolean atSync = random.nextBoolean();
         simulation.note(
-                id, "disk", "has free space for " + room + " bytes" + (atSync ? ", reported at a sync" : ""), room);
-        disk.fill(room, atSync);
+                id,
+                "disk",
+                "has free space for " + freeBytes + " bytes" + (atSync ? ", reported at a sync" : ""),
+                freeBytes);
+        disk.fill(freeBytes, atSync);
         simulation.after(3 * targets.duration(), disk::makeRoom);
     }
 

@@ -211,8 +211,8 @@ public final class Options {
             chooseFaults(setup.faults());
         }
         if (beginning != null) {
-            int drawnToo = faultWeights[beginning.fault.ordinal()];
-            faultWeights[beginning.fault.ordinal()] = Math.max(drawnToo, beginning.weight);
+            int chosenWeight = faultWeights[beginning.fault.ordinal()];
+            faultWeights[beginning.fault.ordinal()] = Math.max(chosenWeight, beginning.weight);
         }
         // Always heal links from time to time, or the run would make little progress.
         faultWeights[Fault.HEAL.ordinal()] = 30 + random.nextInt(60);

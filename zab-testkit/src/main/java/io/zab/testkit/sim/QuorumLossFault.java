@@ -86,13 +86,13 @@ final class QuorumLossFault {
         simulation.note(0, "QUORUM LOSS", before.keySet() + " are lost", survivors);
     }
 
-    /** Corrupts or wipes a directory and returns whether it was corrupted. With {@code atAnyCost}, never wipes it. */
-    private boolean lose(int id, boolean corrupts, boolean atAnyCost) {
+    /** Corrupts or wipes a directory and returns whether it was corrupted. With {@code mustCorrupt}, never wipes it. */
+    private boolean lose(int id, boolean corrupts, boolean mustCorrupt) {
         SimDisk disk = simulation.machines().disk(id);
         // Cut the power too, so that corruption that shows only after a power loss is detected.
         simulation.machines().kill(id, true, false);
         Rot corruption = corrupts ? detectableCorruption(disk, id) : null;
-        if (corruption == null && atAnyCost) {
+        if (corruption == null && mustCorrupt) {
             return false;
         }
         before.put(id, disk.copy(false, Randoms.of(options.seed, "put back " + id)));
@@ -112,11 +112,11 @@ final class QuorumLossFault {
         if (!disk.exists("identity") || model.peer(id).corrupt()) {
             return null;
         }
-        CorruptionClassifier judge = simulation.machines().classifier(id);
+        CorruptionClassifier classifier = simulation.machines().classifier(id);
         // A new directory holds so little that most corruptions are harmless.
         for (int i = 0; i < TRIES; i++) {
             Rot corruption = disk.chooseCorruption(random);
-            if (corruption != null && judge.of(corruption) == CorruptionVerdict.DETECTED) {
+            if (corruption != null && classifier.of(corruption) == CorruptionVerdict.DETECTED) {
                 return corruption;
             }
         }

@@ -141,14 +141,14 @@ public final class SimClients {
     }
 
     private void reportOutcome(SimRequest request, Outcome outcome) {
-        Observer tell = environment.model().listeners();
+        Observer listeners = environment.model().listeners();
         if (outcome instanceof Outcome.NotApplied) {
-            tell.notApplied(model, request.number());
+            listeners.notApplied(model, request.number());
         } else if (outcome instanceof Outcome.Unknown) {
-            tell.unknown(model, request.number());
+            listeners.unknown(model, request.number());
         } else {
             request.resultLost();
-            tell.resultLost(model, request.number());
+            listeners.resultLost(model, request.number());
         }
     }
 

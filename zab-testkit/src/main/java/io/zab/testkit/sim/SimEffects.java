@@ -178,9 +178,9 @@ final class SimEffects implements Effects {
     @Override
     public void step(FailoverStep.Kind kind, @Nullable PeerId other, long epoch, Zxid zxid, String detail) {
         effectCount++;
-        String told = kind + (other == null ? "" : " peer " + other) + " epoch " + epoch + " " + zxid
+        String text = kind + (other == null ? "" : " peer " + other) + " epoch " + epoch + " " + zxid
                 + (detail.isEmpty() ? "" : " (" + detail + ")");
-        environment.note(id, "step", told, kind.ordinal());
+        environment.note(id, "step", text, kind.ordinal());
         if (kind == FailoverStep.Kind.ESTABLISHED) {
             leads = true;
             environment.model().listeners().established(model, epoch);
@@ -188,7 +188,7 @@ final class SimEffects implements Effects {
         if (kind == FailoverStep.Kind.SYNCHRONISING && other != null) {
             process.synchronises(other);
         }
-        environment.step(process, kind, told);
+        environment.step(process, kind, text);
     }
 
     @Override

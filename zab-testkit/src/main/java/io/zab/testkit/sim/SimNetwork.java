@@ -106,9 +106,9 @@ final class SimNetwork {
     void flap(int a, int b, long periodNanos) {
         pairs[a][b].flaps = true;
         simulation.after(random.nextLong(1, 2 * periodNanos), () -> {
-            boolean goes = !pairs[a][b].forth.blocked;
-            block(a, b, goes);
-            block(b, a, goes);
+            boolean forwardOpen = !pairs[a][b].forth.blocked;
+            block(a, b, forwardOpen);
+            block(b, a, forwardOpen);
             breakLink(a, b, "flaps");
             flap(a, b, periodNanos);
         });

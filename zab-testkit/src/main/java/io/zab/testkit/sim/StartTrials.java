@@ -45,13 +45,13 @@ final class StartTrials {
     /** Requires that opening fails with the given message and leaves the directory unchanged. */
     private void requireRefused(SimDisk copy, PeerId as, String why) throws IOException {
         long before = copy.operations();
-        String said = "nothing";
+        String outcome = "nothing";
         try {
             SimDirectories.PRODUCTION.open(copy, as, options.segmentBytes, random);
         } catch (DataDirectoryException refusal) {
-            said = String.valueOf(refusal.getMessage());
+            outcome = String.valueOf(refusal.getMessage());
         }
-        if (!said.contains(why) || copy.operations() != before) {
+        if (!outcome.contains(why) || copy.operations() != before) {
             throw Violation.of(
                     "Refusal",
                     "%s %s and must be refused unchanged, but peer %s made %d changes and reported: %s",
@@ -59,7 +59,7 @@ final class StartTrials {
                     why,
                     as,
                     copy.operations() - before,
-                    said);
+                    outcome);
         }
     }
 

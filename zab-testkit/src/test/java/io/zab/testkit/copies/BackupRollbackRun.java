@@ -153,12 +153,12 @@ final class BackupRollbackRun {
         if (viable && !serves) {
             return "no peer serves although a majority agrees";
         }
-        boolean said = false;
+        boolean reported = false;
         for (int id = 1; id <= size; id++) {
             String missing = machine(id).peer().status().notReadyReason();
-            said |= missing != null && missing.contains("data directory");
+            reported |= missing != null && missing.contains("data directory");
         }
-        return serves || said ? null : "no peer serves, and none reports why";
+        return serves || reported ? null : "no peer serves, and none reports why";
     }
 
     /**

@@ -18,21 +18,21 @@ class MachineDiskTest {
 
     @Test
     void onlyADriveThatIgnoresSyncsLosesSyncedData() throws IOException {
-        assertThat(promisesAfterCrashes(drive -> {})).containsOnly(PROMISE.epoch());
-        assertThat(promisesAfterCrashes(MachineDisk::ignoreSyncs)).contains(0L, PROMISE.epoch());
+        assertThat(acceptedEpochsAfterCrashes(drive -> {})).containsOnly(PROMISE.epoch());
+        assertThat(acceptedEpochsAfterCrashes(MachineDisk::ignoreSyncs)).contains(0L, PROMISE.epoch());
     }
 
     @Test
     void movingFileByFileKeepsTheContents() throws IOException {
-        MachineDisk drive = crashedAfterAPromise(1, any -> {});
+        MachineDisk drive = crashedAfterAcceptingAnEpoch(1, any -> {});
         drive.moveFileByFile();
         assertThat(drive.openCopy().recovered().promise()).isEqualTo(PROMISE);
     }
 
-    private static List<Long> promisesAfterCrashes(Consumer<MachineDisk> before) throws IOException {
+    private static List<Long> acceptedEpochsAfterCrashes(Consumer<MachineDisk> before) throws IOException {
         List<Long> found = new ArrayList<>();
         for (long seed = 1; seed <= 100; seed++) {
-            found.add(crashedAfterAPromise(seed, before)
+            found.add(crashedAfterAcceptingAnEpoch(seed, before)
                     .openCopy()
                     .recovered()
                     .promise()
@@ -41,7 +41,8 @@ class MachineDiskTest {
         return found;
     }
 
-    private static MachineDisk crashedAfterAPromise(long seed, Consumer<MachineDisk> before) throws IOException {
+    private static MachineDisk crashedAfterAcceptingAnEpoch(long seed, Consumer<MachineDisk> before)
+            throws IOException {
         MachineDisk drive = new MachineDisk(PeerId.of(1), new SplittableRandom(seed));
         Store store = drive.open();
         before.accept(drive);

@@ -28,7 +28,7 @@ class SightingsTest {
 
     @Test
     void detectsLowerAcceptedEpoch() {
-        promises(3);
+        accepts(3);
         assertThat(knows(new Promise(2, PeerId.of(3)), Zxid.of(2, 9))).isTrue();
         assertThat(knows(THREE, Zxid.NONE)).isFalse();
     }
@@ -68,28 +68,28 @@ class SightingsTest {
 
     @Test
     void tracksDirectoriesOfOnePeerSeparately() {
-        promises(3);
+        accepts(3);
         assertThat(model.sightings().of(leader, ANOTHER).isMoreThan(Promise.NONE, Zxid.NONE))
                 .isFalse();
     }
 
     @Test
     void ignoresDroppedMessages() {
-        promises(2);
-        model.dropped(promises(3));
+        accepts(2);
+        model.dropped(accepts(3));
         assertThat(knows(new Promise(2, PeerId.of(1)), Zxid.NONE)).isFalse();
         assertThat(knows(Promise.NONE, Zxid.NONE)).isTrue();
     }
 
     @Test
     void forgetsObservationsOnCrash() {
-        promises(3);
+        accepts(3);
         model.crashed(leader);
         assertThat(knows(Promise.NONE, Zxid.NONE)).isFalse();
         assertThat(model.sightings().of(leader)).isEmpty();
     }
 
-    private Message promises(long epoch) {
+    private Message accepts(long epoch) {
         Message ack = new Message.AckEpoch(1, epoch, new HistoryRange(Zxid.NONE, EpochEnds.EMPTY), Place.NONE);
         model.delivered(leader, follower, ack);
         return ack;

@@ -19,13 +19,13 @@ final class Jvm {
         process = new ProcessBuilder(command).directory(folder.toFile()).redirectError(ProcessBuilder.Redirect.DISCARD);
     }
 
-    /** Runs until the process exits, the time is up, or {@code goOn} returns false for a line; then kills it. */
-    void run(Predicate<String> goOn, long time, TimeUnit unit) throws IOException, InterruptedException {
+    /** Runs until the process exits, the time is up, or {@code continues} returns false for a line; then kills it. */
+    void run(Predicate<String> continues, long time, TimeUnit unit) throws IOException, InterruptedException {
         Process running = process.start();
         Thread reader = new Thread(() -> {
             try (BufferedReader in = running.inputReader()) {
                 String line = in.readLine();
-                while (line != null && goOn.test(line)) {
+                while (line != null && continues.test(line)) {
                     line = in.readLine();
                 }
             } catch (IOException ended) {

@@ -51,7 +51,7 @@ class RetryStormTest {
         long fourLatencies = 4 * PEERS * CLIENTS * SECOND / calm; // Little's law
         answeredInASecond(10 * CLIENTS, fourLatencies);
         answeredInASecond(10 * CLIENTS, fourLatencies);
-        List<SimRequest> storm = askedInASecond(10 * CLIENTS, fourLatencies);
+        List<SimRequest> storm = submittedInASecond(10 * CLIENTS, fourLatencies);
         assertThat(answered(storm))
                 .as("requests applied during the overload")
                 .isLessThan(Math.min(calm * 9 / 10, storm.size() / 2));
@@ -82,14 +82,14 @@ class RetryStormTest {
     }
 
     private long answeredInASecond(int clients, long timeoutNanos) {
-        return answered(askedInASecond(clients, timeoutNanos));
+        return answered(submittedInASecond(clients, timeoutNanos));
     }
 
     private static long answered(List<SimRequest> asked) {
         return asked.stream().filter(SimRequest::isApplied).count();
     }
 
-    private List<SimRequest> askedInASecond(int clients, long timeoutNanos) {
+    private List<SimRequest> submittedInASecond(int clients, long timeoutNanos) {
         List<SimRequest> asked = new ArrayList<>();
         long until = simulation.now() + SECOND;
         while (simulation.now() < until) {
