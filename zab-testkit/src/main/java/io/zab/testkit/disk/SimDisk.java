@@ -405,7 +405,7 @@ public final class SimDisk implements Disk {
     }
 
     private IOException diskFull(String name) {
-        return failure("no room is left for " + description + "/" + name);
+        return failure("no space is left for " + description + "/" + name);
     }
 
     private static IOException failure(String what) {

@@ -7,20 +7,20 @@ import org.jspecify.annotations.Nullable;
 enum DiskTrigger {
     /** Opening a directory: recovery, or quarantine and reinitialization. */
     OPENED,
-    PROMISED,
-    CUT,
+    EPOCH_ACCEPTED,
+    TRUNCATED,
     SNAPSHOT_RECEIVED,
     SNAPSHOT_INSTALLED,
     SNAPSHOT_PUBLISHED,
-    CONDEMNED;
+    MARKED_ROLLED_BACK;
 
     /** Classifies an operation. Returns null for an append, which is one write and one sync. */
     static @Nullable DiskTrigger of(StoreOp op) {
         if (op instanceof StoreOp.SavePromise) {
-            return PROMISED;
+            return EPOCH_ACCEPTED;
         }
         if (op instanceof StoreOp.Truncate) {
-            return CUT;
+            return TRUNCATED;
         }
         if (op instanceof StoreOp.ReceiveChunk) {
             return SNAPSHOT_RECEIVED;
@@ -31,12 +31,12 @@ enum DiskTrigger {
         if (op instanceof StoreOp.PublishSnapshot) {
             return SNAPSHOT_PUBLISHED;
         }
-        return op instanceof StoreOp.Condemn ? CONDEMNED : null;
+        return op instanceof StoreOp.Condemn ? MARKED_ROLLED_BACK : null;
     }
 
     /** Whether the operation is so rare that a run still makes progress if it almost always fails. */
     boolean isRare() {
-        return this == OPENED || this == CUT || this == SNAPSHOT_INSTALLED || this == CONDEMNED;
+        return this == OPENED || this == TRUNCATED || this == SNAPSHOT_INSTALLED || this == MARKED_ROLLED_BACK;
     }
 
     /** Returns an upper estimate of its disk operations, including those that follow it. */

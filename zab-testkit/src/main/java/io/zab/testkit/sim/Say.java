@@ -24,8 +24,8 @@ public final class Say {
         } else if (message instanceof Message.Forgotten m) {
             return "FORGOTTEN (" + m.why() + ")";
         } else if (message instanceof Message.FollowerInfo m) {
-            return "FOLLOWERINFO promised " + m.promise() + " last " + m.last()
-                    + (m.replacesDamaged() ? " in place of a damaged directory" : "");
+            return "FOLLOWERINFO accepted " + m.promise() + " last " + m.last()
+                    + (m.replacesDamaged() ? " replacing a corrupt directory" : "");
         } else if (message instanceof Message.NewEpoch m) {
             return "NEWEPOCH " + m.epoch();
         } else if (message instanceof Message.AckEpoch m) {
@@ -47,7 +47,7 @@ public final class Say {
         } else if (message instanceof Message.Records m) {
             return "RECORDS" + (m.batch() == null ? "" : " " + range(m.batch())) + " commit " + m.commit();
         } else if (message instanceof Message.UpToDate m) {
-            return "UPTODATE commit " + m.commit() + " gate " + m.gate();
+            return "UPTODATE commit " + m.commit() + " resend barrier " + m.gate();
         } else if (message instanceof Message.Ack m) {
             return "ACK " + m.durable();
         } else if (message instanceof Message.Heartbeat m) {
@@ -70,7 +70,7 @@ public final class Say {
         return sightings.stream()
                 .map(one -> one.peer()
                         + (one.isForgetful()
-                                ? " forget"
+                                ? " rolled back"
                                 : " <" + one.promise() + ">" + (one.epoch() == 0 ? "" : " " + one.end())))
                 .collect(Collectors.joining(", "));
     }
@@ -93,7 +93,7 @@ public final class Say {
         if (op instanceof StoreOp.Append append) {
             return "append " + range(append.batch());
         } else if (op instanceof StoreOp.SavePromise save) {
-            return "promise " + save.promise();
+            return "accept epoch " + save.promise();
         } else if (op instanceof StoreOp.Truncate truncate) {
             return "truncate to " + truncate.to();
         } else if (op instanceof StoreOp.ReceiveChunk chunk) {
@@ -102,8 +102,8 @@ public final class Say {
             return "install snapshot " + install.header().zxid();
         } else if (op instanceof StoreOp.PublishSnapshot publish) {
             return "publish snapshot " + publish.snapshot() + " keeping from " + publish.keepFrom();
-        } else if (op instanceof StoreOp.Condemn mark) {
-            return "condemn (" + mark.why() + ")";
+        } else if (op instanceof StoreOp.Condemn marker) {
+            return "mark as rolled back (" + marker.why() + ")";
         }
         return op.toString();
     }

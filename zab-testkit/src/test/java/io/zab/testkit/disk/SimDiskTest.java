@@ -218,10 +218,10 @@ class SimDiskTest {
         assertThatThrownBy(() -> write("a", "text", false))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(SimDisk.FAILURE)
-                .hasMessageContaining("no room");
+                .hasMessageContaining("no space");
         assertThat(read("a")).isEqualTo("te");
         assertThat(disk.usableBytes()).isZero();
-        assertThatThrownBy(() -> disk.open("b", true)).hasMessageContaining("no room");
+        assertThatThrownBy(() -> disk.open("b", true)).hasMessageContaining("no space");
         write("a", "TE", true); // existing bytes can be overwritten
         disk.delete("a");
         write("c", "te", true);
@@ -234,7 +234,7 @@ class SimDiskTest {
     void fullDiskMayFailOnlyAtSync() throws IOException {
         disk.fill(2, true);
         write("a", "text", false);
-        assertThatThrownBy(() -> write("a", "text", true)).hasMessageContaining("no room");
+        assertThatThrownBy(() -> write("a", "text", true)).hasMessageContaining("no space");
     }
 
     @Test

@@ -84,17 +84,17 @@ class FaultsTest {
 
     @Test
     void peerStopsOnFullDiskAndRestarts() {
-        assertFollows(Fault.DISK_FULL, "storage failed .*no room is left for.*", "starts .*");
+        assertFollows(Fault.DISK_FULL, "storage failed .*no space is left for.*", "starts .*");
     }
 
     @Test
     void startOnFullDiskIsRetried() {
-        assertFollows(Fault.DISK_FULL, "cannot start .*no room is left for.*", "starts .*");
+        assertFollows(Fault.DISK_FULL, "cannot start .*no space is left for.*", "starts .*");
     }
 
     @Test
     void snapshotFailureOnFullDiskDoesNotStopThePeer() {
-        assertFollows(Fault.DISK_FULL, "snapshot failed .*no room is left for.*", "to \\d .*");
+        assertFollows(Fault.DISK_FULL, "snapshot failed .*no space is left for.*", "to \\d .*");
     }
 
     @Test
