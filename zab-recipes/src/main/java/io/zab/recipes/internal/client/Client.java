@@ -1,5 +1,6 @@
 package io.zab.recipes.internal.client;
 
+import java.util.concurrent.locks.ReentrantLock;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.OverloadedException;
@@ -48,6 +49,7 @@ public final class Client {
     private final ExpiredWaits expiredWaits = new ExpiredWaits(this);
     private final LeaderDuties leader = new LeaderDuties(this);
     private final List<Observer> observers = new ArrayList<>();
+    private final ReentrantLock callers = new ReentrantLock();
     private final AtomicInteger operations = new AtomicInteger();
     private volatile Port.@Nullable Settings settings;
     private volatile @Nullable String closedBecause;
@@ -149,6 +151,32 @@ public final class Client {
     }
 
     // ---- Operations; the caller must not hold the monitor, because they may wait for room
+
+    /**
+     * Runs an action under the monitor for a call that thousands of threads may make at once. They queue for a separate
+     * lock first. Otherwise the apply thread would queue behind all of them, and the session could expire meanwhile.
+     */
+    public <T> T callLocked(Supplier<T> action) {
+        if (Thread.holdsLock(this)) {
+            return action.get();
+        }
+        callers.lock();
+        try {
+            synchronized (this) {
+                return action.get();
+            }
+        } finally {
+            callers.unlock();
+        }
+    }
+
+    /** Like {@link #callLocked}, without a result. */
+    public void runLocked(Runnable action) {
+        var unused = callLocked(() -> {
+            action.run();
+            return true;
+        });
+    }
 
     /** Proposes a command, unless the caller's own checks refused it. Completes with the mapped result. */
     public <C, T> CompletableFuture<T> submit(

@@ -53,16 +53,12 @@ public final class SessionHold implements Hold {
 
     @Override
     public CompletableFuture<Void> release() {
-        synchronized (client) {
-            return releaseOnce().subscribe();
-        }
+        return client.callLocked(() -> releaseOnce().subscribe());
     }
 
     @Override
     public void close() {
-        synchronized (client) {
-            releaseOnce();
-        }
+        client.runLocked(this::releaseOnce);
     }
 
     private SharedResult<Void> releaseOnce() {

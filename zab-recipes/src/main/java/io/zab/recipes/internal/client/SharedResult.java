@@ -57,10 +57,10 @@ public final class SharedResult<T extends @Nullable Object> {
     /** Returns a new future of the result. The caller need not hold the monitor. */
     public CompletableFuture<T> subscribe() {
         ZabFuture<T> future = new ZabFuture<>(client.port().stageExecutor());
-        synchronized (client) {
+        client.runLocked(() -> {
             if (decided) {
                 deliverTo(future);
-                return future;
+                return;
             }
             // A loop that polls lost().isDone() subscribes without end.
             if (subscribers.size() >= pruneAt) {
@@ -68,7 +68,7 @@ public final class SharedResult<T extends @Nullable Object> {
                 pruneAt = Math.max(STRONG_MAX, subscribers.size() + subscribers.size() / 2);
             }
             subscribers.add(new Subscriber(future));
-        }
+        });
         return future;
     }
 

@@ -60,9 +60,7 @@ public abstract class Wait<T> extends Claim {
             client.uncountOperation();
             ended = true;
             if (getHasExpired) {
-                synchronized (client) {
-                    client.expiredWaits().remove(this);
-                }
+                client.runLocked(() -> client.expiredWaits().remove(this));
             }
             if (!decided) {
                 abandon();
@@ -70,22 +68,22 @@ public abstract class Wait<T> extends Claim {
             // If the caller has ended the wait, a grant is given back before the caller's next request.
             future.runCompletion();
         });
-        synchronized (client) {
+        client.runLocked(() -> {
             startedAt = client.scheduler().now();
             client.expiredWaits().onRequest(name);
             submit();
-        }
+        });
         return future;
     }
 
     /** Undoes {@link #decide}, and waits for the rest of the original time. The caller need not hold the monitor. */
     protected final void continueWaiting() {
-        synchronized (client) {
+        client.runLocked(() -> {
             submit();
             if (future.isDone()) {
                 abandon();
             }
-        }
+        });
     }
 
     private void submit() {
@@ -100,11 +98,11 @@ public abstract class Wait<T> extends Claim {
     }
 
     private void abandon() {
-        synchronized (client) {
+        client.runLocked(() -> {
             if (decide()) {
                 client.claims().withdraw(this, Outbox.Waiter.NONE);
             }
-        }
+        });
     }
 
     protected final boolean queues() {
@@ -185,16 +183,15 @@ public abstract class Wait<T> extends Claim {
     }
 
     private void onExpiredGet() {
-        synchronized (client) {
-            if (getHasExpired) {
-                client.expiredWaits().remove(this);
-                return;
-            }
+        client.runLocked(() -> {
+            boolean first = !getHasExpired;
             getHasExpired = true;
-            if (!ended) {
+            if (first && !ended) {
                 client.expiredWaits().add(this);
+            } else {
+                client.expiredWaits().remove(this);
             }
-        }
+        });
     }
 
     final boolean isDecided() {

@@ -52,12 +52,10 @@ public final class ConfigHandle implements ConfigStore {
     @Override
     public CompletableFuture<Optional<Entry>> getLocal(String key) {
         Refusal refusal = Checks.name("key", key);
-        synchronized (client) {
-            if (refusal != null || client.isClosed()) {
-                return ZabFuture.failed(refusal != null ? refusal.toException() : client.closedException());
-            }
-            return ZabFuture.completed(store.view().get(key));
+        if (refusal != null || client.isClosed()) {
+            return ZabFuture.failed(refusal != null ? refusal.toException() : client.closedException());
         }
+        return ZabFuture.completed(client.callLocked(store::view).get(key));
     }
 
     @Override

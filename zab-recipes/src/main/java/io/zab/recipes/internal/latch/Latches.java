@@ -85,9 +85,9 @@ public final class Latches implements Observer {
             ZabFuture<Boolean> future = client.operation(
                     ZabFuture.withdrawable(client.port().stageExecutor()), waiter::begin, Boolean.class::cast);
             future.onCompletion(() -> {
-                synchronized (client) {
+                client.runLocked(() -> {
                     waiter.finish(false, null); // Frees the waiter if the caller has cancelled it.
-                }
+                });
             });
             return future;
         }
@@ -120,18 +120,16 @@ public final class Latches implements Observer {
 
         void begin(Port.Completion begun) {
             long deadline = client.scheduler().now() + waitNanos;
-            synchronized (client) {
+            client.runLocked(() -> {
                 completion = begun;
                 waiters.computeIfAbsent(latch.name, name -> new LinkedHashSet<>())
                         .add(this);
                 if (client.isClosed()) {
                     finish(null, client.closedException());
-                    return;
-                }
-                if (waitNanos > 0) {
+                } else if (waitNanos > 0) {
                     giveUpAt(deadline + Math.max(0, Wait.FIRST_ANSWER_NANOS - waitNanos));
                 }
-            }
+            });
             Duration timeout = waitNanos > 0
                     ? Duration.ofNanos(waitNanos + Wait.FIRST_ANSWER_NANOS)
                     : client.settings().proposeTimeout();

@@ -158,9 +158,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                         message.attempts(),
                         t);
                 QueueCommand nack = new QueueCommand.Nack(id, message.token(), UNDECODABLE_DELAY.toNanos());
-                synchronized (client) {
-                    client.outbox().send(queues.encode(nack), Outbox.Waiter.NONE);
-                }
+                client.runLocked(() -> client.outbox().send(queues.encode(nack), Outbox.Waiter.NONE));
                 continueWaiting();
                 return;
             }
@@ -179,9 +177,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         }
 
         private void giveBack(ClaimId claim) {
-            synchronized (client) {
-                client.claims().withdraw(claim, Outbox.Waiter.NONE);
-            }
+            client.runLocked(() -> client.claims().withdraw(claim, Outbox.Waiter.NONE));
         }
 
         @Override
