@@ -66,8 +66,8 @@
     <!-- Options of the test JVMs. -->
     <test.jvm.args>-Xmx1g -XX:+HeapDumpOnOutOfMemoryError -XX:HeapDumpPath=${project.build.directory}</test.jvm.args>
 
-    <!-- Test tiers: the default build skips tests tagged "long"; the profile "long" runs only those. -->
-    <excludedGroups>long</excludedGroups>
+    <!-- Test tiers: the default build skips tests tagged "integration" or "long". Each tag has a profile. -->
+    <excludedGroups>integration,long</excludedGroups>
     <!-- The default tier ends before the optimizing JIT compiler pays off. -->
     <test.jit>-XX:TieredStopAtLevel=1</test.jit>
 
@@ -546,14 +546,6 @@
                     </compilerArgs>
                   </configuration>
                 </execution>
-                <execution>
-                  <id>default-testCompile</id>
-                  <configuration>
-                    <compilerArgs combine.children="append">
-                      <arg>-Xplugin:ErrorProne ${errorprone.common} -Xep:NullAway:OFF</arg>
-                    </compilerArgs>
-                  </configuration>
-                </execution>
               </executions>
             </plugin>
           </plugins>
@@ -578,6 +570,39 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- Runs Error Prone on the tests too: mvn -Plint clean verify. It needs the profile "checks". -->
+    <profile>
+      <id>lint</id>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <executions>
+                <execution>
+                  <id>default-testCompile</id>
+                  <configuration>
+                    <compilerArgs combine.children="append">
+                      <arg>-Xplugin:ErrorProne ${errorprone.common} -Xep:NullAway:OFF</arg>
+                    </compilerArgs>
+                  </configuration>
+                </execution>
+              </executions>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
+
+    <!-- Adds the integration tier to the default tier: mvn -Pintegration verify. -->
+    <profile>
+      <id>integration</id>
+      <properties>
+        <excludedGroups>long</excludedGroups>
+      </properties>
     </profile>
 
     <!-- The long tier: mvn -Plong test. With -Dzab.long.size=ci it runs fewer seeds and mutants. -->
