@@ -1,6 +1,5 @@
 package io.zab.recipes.internal.client;
 
-import java.util.concurrent.locks.ReentrantLock;
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.OverloadedException;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
