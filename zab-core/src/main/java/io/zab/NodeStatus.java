@@ -156,7 +156,7 @@ public record NodeStatus(
             return counts;
         }
 
-        /** Returns why the other node is unreachable, or was rejected and has not been accepted since; otherwise null. */
+        /** Returns why the other node is unreachable, or was rejected and not accepted since; otherwise null. */
         public @Nullable String error() {
             return trouble;
         }

@@ -21,9 +21,10 @@
  *
  * <ul>
  *   <li>{@code Peer}, {@code Effects}: the inputs and the outputs.
- *   <li>{@code PeerSettings}, {@code PeerStatus}: the settings and the observable state. {@code SettingsCheck} checks the
- *       settings against the log.
- *   <li>{@code WriteRequest}, {@code ReadRequest}, {@code TransferRequest}: an application's write, read and leadership transfer.
+ *   <li>{@code PeerSettings}, {@code PeerStatus}: the settings and the observable state. {@code SettingsCheck} checks
+ *       the settings against the log.
+ *   <li>{@code WriteRequest}, {@code ReadRequest}, {@code TransferRequest}: an application's write, read and
+ *       leadership transfer.
  *   <li>{@code ChangeRequest}, {@code ChangeOutcome}, {@code PeerMembers}: a voter change, its outcome and the members.
  *   <li>{@code Outcome}, {@code Dropped}, {@code Mark}: request outcomes, drop reasons and coverage marks.
  *   <li>{@code Applier}, {@code PendingReads}: decide which records take effect and when a read may run. The driver

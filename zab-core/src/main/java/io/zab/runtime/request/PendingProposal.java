@@ -11,8 +11,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the protocol's {@link WriteRequest} with the application's future. The node is done with it once its sequence is
- * consumed, by its own record or by a no-op record.
+ * Combines the protocol's {@link WriteRequest} with the application's future. The node is done with it once its
+ * sequence is consumed, by its own record or by a no-op record.
  */
 public final class PendingProposal extends PendingOperation<Applied> implements WriteRequest, Input {
     private static final ByteBuffer FREED = ByteBuffer.allocate(0);

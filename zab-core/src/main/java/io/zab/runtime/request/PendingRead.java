@@ -9,8 +9,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Combines the protocol's {@link ReadRequest} with the application's function and future. The node is done with it once the
- * apply thread dequeues it, or if it fails before being queued there.
+ * Combines the protocol's {@link ReadRequest} with the application's function and future. The node is done with it once
+ * the apply thread dequeues it, or if it fails before being queued there.
  */
 public final class PendingRead<T extends @Nullable Object> extends PendingOperation<T> implements ReadRequest, Input {
     private final @Nullable Zxid point;
