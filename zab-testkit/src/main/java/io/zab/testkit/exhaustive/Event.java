@@ -18,108 +18,108 @@ import java.util.List;
 
 /** An action of one peer during a step, to be reported to the model and the invariants. */
 sealed interface Event {
-    void report(Model model, ModelPeer peer);
+    void tell(Model model, ModelPeer peer);
 
     /** Whether the event changes the state of the model or an invariant, rather than only being checked. */
-    default boolean changesState() {
+    default boolean isRemembered() {
         return true;
     }
 
     record Sent(PeerId to, Message message) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.listeners().send(peer, to, message);
         }
 
         @Override
-        public boolean changesState() {
+        public boolean isRemembered() {
             return false;
         }
     }
 
-    record StatusReported(PeerStatus status) implements Event {
+    record Says(PeerStatus status) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.listeners().status(peer, status);
         }
 
         @Override
-        public boolean changesState() {
+        public boolean isRemembered() {
             return false;
         }
     }
 
-    record QueuedForApply(Batch batch) implements Event {
+    record HandedOver(Batch batch) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.queuedForApply(peer, batch);
         }
 
         @Override
-        public boolean changesState() {
+        public boolean isRemembered() {
             return false;
         }
     }
 
-    record StoreSubmitted(long number, StoreOp op) implements Event {
+    record Asked(long number, StoreOp op) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.asked(peer, number, op);
         }
     }
 
     record Durable(long number) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.durable(peer, number);
         }
     }
 
     record Applied(Batch batch, long digest) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.applied(peer, batch, digest);
         }
     }
 
     record Effect(Transaction transaction) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.listeners().effect(peer, transaction);
         }
     }
 
     record RoleChanged(Role from, Role to, Reason reason) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.role(peer, from, to, reason);
         }
     }
 
     record Established(long epoch) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.listeners().established(peer, epoch);
         }
     }
 
     record Submitted(long request) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.listeners().submitted(peer, request);
         }
     }
 
     record Completed(long request, Zxid zxid) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.listeners().completed(peer, request, zxid);
         }
     }
 
     record Settled(long request, Outcome outcome) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             if (outcome instanceof Outcome.NotApplied) {
                 model.listeners().notApplied(peer, request);
             } else if (outcome instanceof Outcome.Unknown) {
@@ -130,37 +130,37 @@ sealed interface Event {
         }
     }
 
-    record ReadSubmitted(ModelRead read) implements Event {
+    record ReadAsked(ModelRead read) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.listeners().readAsked(peer, read);
         }
     }
 
-    record ReadIndexed(ModelRead read, Zxid point) implements Event {
+    record ReadPointed(ModelRead read, Zxid point) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.listeners().readPointed(peer, read, point);
         }
     }
 
     record ReadDone(ModelRead read, Zxid seen) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.listeners().readDone(peer, read, seen);
         }
     }
 
     record Opened(Recovered found, List<Batch> content) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.recovered(peer, found, content);
         }
     }
 
     record Crashed(boolean wiped) implements Event {
         @Override
-        public void report(Model model, ModelPeer peer) {
+        public void tell(Model model, ModelPeer peer) {
             model.crashed(peer);
             if (wiped) {
                 model.wiped(peer);

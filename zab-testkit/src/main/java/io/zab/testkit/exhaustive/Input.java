@@ -38,5 +38,5 @@ sealed interface Input {
     record Transfer(PeerId target) implements Input {}
 
     /** The peer follows {@code leader}, or tries to lead if that is null, regardless of the votes. */
-    record ForceLeader(@Nullable PeerId leader) implements Input {}
+    record Coup(@Nullable PeerId leader) implements Input {}
 }

@@ -18,7 +18,7 @@ final class InvariantChecker {
     /** A step reported to the model. */
     private record Report(int peer, Step step) {
         void applyTo(Model model) {
-            step.events().forEach(event -> event.report(model, model.peer(peer)));
+            step.events().forEach(event -> event.tell(model, model.peer(peer)));
         }
     }
 

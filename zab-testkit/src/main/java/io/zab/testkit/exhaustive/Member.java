@@ -170,7 +170,7 @@ final class Member implements Effects, Applier.Sink {
             peer().endOfInput();
         }
         work();
-        events.add(new Event.StatusReported(peer().status()));
+        events.add(new Event.Says(peer().status()));
     }
 
     private void begin() {
@@ -220,11 +220,11 @@ final class Member implements Effects, Applier.Sink {
             peer().submit(request);
         } else if (input instanceof Input.Read) {
             OneRead read = new OneRead(new ModelRead(Predicates.request(id, incarnation, reads++), id, null));
-            events.add(new Event.ReadSubmitted(read.read));
+            events.add(new Event.ReadAsked(read.read));
             peer().barrier(read);
         } else if (input instanceof Input.Transfer transfer) {
             peer().transfer(new TransferTo(transfer.target()));
-        } else if (input instanceof Input.ForceLeader forceLeader) {
+        } else if (input instanceof Input.Coup forceLeader) {
             if (forceLeader.leader() == null) {
                 peer().declareCandidate();
             } else {
@@ -283,7 +283,7 @@ final class Member implements Effects, Applier.Sink {
 
     private boolean hasChanged() {
         return !broken.isEmpty()
-                || events.stream().anyMatch(Event::changesState)
+                || events.stream().anyMatch(Event::isRemembered)
                 || sent.stream().anyMatch(one -> !isRepeated(one.message));
     }
 
@@ -323,7 +323,7 @@ final class Member implements Effects, Applier.Sink {
 
     @Override
     public void store(long number, StoreOp op) {
-        events.add(new Event.StoreSubmitted(number, op));
+        events.add(new Event.Asked(number, op));
         log.offer(number, op);
     }
 
@@ -334,7 +334,7 @@ final class Member implements Effects, Applier.Sink {
 
     @Override
     public void apply(Batch batch) {
-        events.add(new Event.QueuedForApply(batch));
+        events.add(new Event.HandedOver(batch));
         toApply.add(batch);
     }
 
@@ -362,7 +362,7 @@ final class Member implements Effects, Applier.Sink {
     @Override
     public void barrierReached(ReadRequest barrier, Zxid point) {
         OneRead read = (OneRead) barrier;
-        events.add(new Event.ReadIndexed(read.read, point));
+        events.add(new Event.ReadPointed(read.read, point));
         indexedReads.add(new IndexedRead(read, point));
     }
 

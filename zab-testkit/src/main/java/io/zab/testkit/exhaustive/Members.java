@@ -95,7 +95,7 @@ final class Members {
                 steps.size(),
                 failure == null ? after(number, input, member) : number,
                 done.events(),
-                done.events().stream().anyMatch(Event::changesState),
+                done.events().stream().anyMatch(Event::isRemembered),
                 done.sent().stream().mapToInt(one -> one.to().value()).toArray(),
                 done.sent().stream()
                         .mapToInt(one -> messages.number(one.message()))

@@ -246,8 +246,8 @@ final class TransitionSystem {
             case TIMEOUT -> step(spend(state, Budget.TIMEOUT), a, choice, new Input.Timeout());
             case SUBMIT -> step(spend(state, Budget.SUBMIT), a, choice, new Input.Submit());
             case READ -> step(spend(state, Budget.READ), a, choice, new Input.Read());
-            case CANDIDATE -> step(spend(state, Budget.FORCE_LEADER), a, choice, new Input.ForceLeader(null));
-            case FOLLOW -> step(spend(state, Budget.FORCE_LEADER), a, choice, new Input.ForceLeader(other));
+            case CANDIDATE -> step(spend(state, Budget.FORCE_LEADER), a, choice, new Input.Coup(null));
+            case FOLLOW -> step(spend(state, Budget.FORCE_LEADER), a, choice, new Input.Coup(other));
             case TRANSFER -> step(spend(state, Budget.TRANSFER), a, choice, new Input.Transfer(other));
         }
         return state;
