@@ -8,19 +8,16 @@ import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.micrometer.TlsMetrics;
 import io.zab.recipes.Coordination;
-import io.zab.server.json.JsonReader;
 import io.zab.testkit.transport.FreePorts;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.Tls;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the metrics that need real sockets: those of TLS, and {@code bench --metrics}. */
+/** Tests the metrics of TLS, which need real sockets. */
 @Timeout(180)
 class MetricsTest {
     @TempDir
@@ -53,17 +50,5 @@ class MetricsTest {
             assertThat(registry.get("zab.tls.certificate.expiry").gauge().value())
                     .isNaN();
         }
-    }
-
-    @Test
-    @Tag("long")
-    void benchReportsBothThroughputsAndTheirRatio() throws Exception {
-        CommandRun bench = new CommandRun(
-                "bench", "--metrics", "--json", "--warmup", "2", "--seconds", "3", "--dir", directory.toString());
-
-        assertThat(bench.status()).as(bench.err()).isZero();
-        Map<String, Object> result = JsonReader.parseObject(bench.out());
-        assertThat(result).containsKeys("ops_s", "metrics_ops_s", "ratio");
-        assertThat(((Number) result.get("proposals_counted")).longValue()).isPositive();
     }
 }

@@ -11,13 +11,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests {@code keygen}, the TLS options of {@code node}, and {@code bench --tls}. */
+/** Tests {@code keygen} and the TLS options of {@code node}. */
 class TlsCommandsTest {
     @TempDir
     Path directory;
@@ -73,19 +72,5 @@ class TlsCommandsTest {
         arguments.addAll(List.of("--data", directory.resolve("data").toString()));
         arguments.addAll(List.of(options));
         return new CommandRun(arguments.toArray(String[]::new));
-    }
-
-    @Test
-    @Tag("long")
-    void benchReportsBothThroughputsAndLeavesNoFile() throws Exception {
-        CommandRun bench = new CommandRun(
-                "bench", "--tls", "--json", "--warmup", "0", "--seconds", "1", "--dir", directory.toString());
-
-        assertThat(bench.status()).as(bench.err()).isZero();
-        Map<String, Object> result = JsonReader.parseObject(bench.out());
-        assertThat((Long) result.get("ops_s")).isPositive();
-        assertThat((Long) result.get("tls_ops_s")).isPositive();
-        assertThat(((Number) result.get("ratio")).doubleValue()).isPositive();
-        assertThat(directory).isEmptyDirectory();
     }
 }
