@@ -28,7 +28,7 @@ final class BodyProgress {
         return reservation != null && reservation.covers(bytes);
     }
 
-    /** Starts waiting for the client. {@code newLimit} bounds the whole progress, unless it is null. */
+    /** Starts waiting for the client. {@code newLimit} bounds the whole transfer, unless it is null. */
     synchronized void start(@Nullable Duration newLimit) {
         running = true;
         limit = newLimit;

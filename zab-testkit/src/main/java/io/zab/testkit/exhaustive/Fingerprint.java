@@ -30,8 +30,8 @@ final class Fingerprint {
     /** The origin of all clocks, far above any zxid, session number or operation number. */
     static final long EPOCH = 1L << 61;
     /**
-     * Longer than any duration that the protocol derives from {@link TransitionSystem#TIMINGS}. The longest is twice the follower
-     * timeout.
+     * Longer than any duration that the protocol derives from {@link TransitionSystem#TIMINGS}. The longest is twice
+     * the follower timeout.
      */
     static final long HORIZON = 4_000_000_000L;
 

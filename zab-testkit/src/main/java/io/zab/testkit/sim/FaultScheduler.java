@@ -8,6 +8,9 @@ interface FaultScheduler {
     /** Suppresses new faults for the given time. */
     void suppressAll(long nanos);
 
-    /** Suppresses timed faults and faults at failover steps for the given time. The run's {@link FaultTrigger} stays active. */
+    /**
+     * Suppresses timed faults and faults at failover steps for the given time. The run's {@link FaultTrigger} stays
+     * active.
+     */
     void suppressUntargeted(long nanos);
 }

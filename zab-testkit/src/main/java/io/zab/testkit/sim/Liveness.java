@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks liveness after healing. Every {@link LivenessGoal} must be met within its time limit, and the cluster must then stay
- * stable ({@link StableLeaderCheck}) and quiet ({@link IdleTrafficCheck}).
+ * Checks liveness after healing. Every {@link LivenessGoal} must be met within its time limit, and the cluster must
+ * then stay stable ({@link StableLeaderCheck}) and quiet ({@link IdleTrafficCheck}).
  */
 final class Liveness {
     /** The time limits for electing a leader and for becoming idle, in follower timeouts. */

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
- * Injects faults at critical decisionCounts: at failover steps, at the run's {@link FaultTrigger}, and at the start of a multi-step
- * disk operation. The last two are each enabled in half of the runs. Each fault is a {@link Decision}, identified by
- * the process and the number of such decisionCounts it has had.
+ * Injects faults at critical moments: at failover steps, at the run's {@link FaultTrigger}, and at the start of a
+ * multi-step disk operation. The last two are each enabled in half of the runs. Each fault is a {@link Decision},
+ * identified by the process and the number of such moments it has had.
  */
 final class TargetedFaults {
     private final Simulation simulation;

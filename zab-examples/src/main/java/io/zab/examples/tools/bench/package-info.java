@@ -7,8 +7,8 @@
  *   InMemoryStart             time from the last start() to the first committed write, all in memory
  * </pre>
  *
- * <p>Start at {@link io.zab.examples.tools.bench.Bench}. Compare only figures taken on the same machine at about the same
- * time.
+ * <p>Start at {@link io.zab.examples.tools.bench.Bench}. Compare only figures taken on the same machine at about the
+ * same time.
  */
 @NullMarked
 package io.zab.examples.tools.bench;

@@ -6,8 +6,8 @@
  *      └─ periodic progress on stderr
  * </pre>
  *
- * <p>Start at {@link io.zab.examples.tools.simulate.LongRun}. Besides the campaign's threads, one thread reports progress and
- * one shrinks failures. All end with the run.
+ * <p>Start at {@link io.zab.examples.tools.simulate.LongRun}. Besides the campaign's threads, one thread reports
+ * progress and one shrinks failures. All end with the run.
  */
 @NullMarked
 package io.zab.examples.tools.simulate;
