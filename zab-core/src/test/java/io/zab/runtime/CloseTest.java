@@ -36,6 +36,7 @@ import org.slf4j.Marker;
 
 /** A node can be closed from any thread and leaves nothing running. */
 @Timeout(60)
+@Tag("integration")
 class CloseTest {
     private static Set<String> threads() {
         return Thread.getAllStackTraces().keySet().stream()

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node with a corrupt directory rejoins automatically and becomes a voting member again. */
 @Timeout(90)
+@Tag("integration")
 class DamagedDirectoryTest {
     private static final int SNAPSHOT_EVERY = 20;
 

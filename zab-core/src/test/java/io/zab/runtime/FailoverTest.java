@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Acknowledged transactions survive a leader failure and are applied exactly once on every node. */
 @Timeout(120)
+@Tag("integration")
 class FailoverTest {
     /** Proposes through every node with bounded concurrency, and records each outcome. */
     private static final class Load {

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests directories that are deleted or replaced while their node is stopped. */
 @Timeout(60)
+@Tag("integration")
 class ForgottenDirectoryTest {
     private static boolean isVotingMember(RuntimeCluster cluster, int id) {
         NodeStatus status = cluster.node(id).status();

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
+@Tag("integration")
 class InterruptedVoterChangeTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final VoterChange GROWTH = VoterChange.create().add(2).settingsUpdated();

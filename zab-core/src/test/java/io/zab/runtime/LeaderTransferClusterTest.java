@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A leadership transfer does not fail any client's write. */
 @Timeout(120)
+@Tag("integration")
 class LeaderTransferClusterTest {
     /** Writes continuously, one request at a time per writer, and moves to the next node when one rejects it. */
     private static final class Load {

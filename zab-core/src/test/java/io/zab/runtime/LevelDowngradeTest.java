@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A cluster whose voters were changed returns to feature level 1. */
 @Timeout(120)
+@Tag("integration")
 class LevelDowngradeTest {
     private static final Duration LONG = Duration.ofSeconds(40);
     private static final String OLD = "1=a:1,2=b:1,3=c:1";

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(120)
+@Tag("integration")
 class MemoryBudgetTest {
     private static final int MIB = 1 << 20;
 

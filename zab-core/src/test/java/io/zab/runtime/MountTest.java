@@ -43,6 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@org.junit.jupiter.api.Tag("integration")
 class MountTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final Codec<Command> CODEC = Codec.records(Command.class);

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A node becomes a voter only if it can apply what the cluster commits. */
 @Timeout(120)
+@Tag("integration")
 class NewVoterTest {
     private static final Duration LONG = Duration.ofSeconds(40);
     private static final Duration SHORT = Duration.ofMillis(700);

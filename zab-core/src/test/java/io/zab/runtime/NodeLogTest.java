@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,6 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests the log lines that operators read. */
 @Timeout(60)
+@Tag("integration")
 class NodeLogTest {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.zab.ZabNode");
     private final List<String> lines = new CopyOnWriteArrayList<>();

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Observers that choose their own ids, next to one voter. */
 @Timeout(120)
+@Tag("integration")
 class ObserverIdTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final int TAKEN = 40_000;

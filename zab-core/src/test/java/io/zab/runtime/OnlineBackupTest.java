@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.BackupNodes.LONG;
 import static io.zab.runtime.BackupNodes.ONE;
 import static io.zab.runtime.BackupNodes.THREE;
@@ -33,6 +34,7 @@ import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class OnlineBackupTest extends BackupFixture {
     /** Starts a single node whose state machine returns this view. */
     private Running startWith(Snapshot view) {

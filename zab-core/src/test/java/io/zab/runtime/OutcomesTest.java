@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.Journal.bytes;
 import static io.zab.runtime.Journal.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every future completes and reports what is known about its request. */
 @Timeout(60)
+@Tag("integration")
 public class OutcomesTest {
     /** Blocks in {@code apply} until released. */
     private static final class Held extends Journal {

@@ -31,6 +31,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class RestoreTest extends BackupFixture {
     private Zxid backUpSingleNode() {
         Running source = nodes.start("old", 1, ONE);

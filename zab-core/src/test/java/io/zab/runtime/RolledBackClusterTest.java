@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a cluster restored from copies of different ages, so that no running node can detect the rollback. */
 @Timeout(60)
+@Tag("integration")
 class RolledBackClusterTest {
     @TempDir
     Path root;

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.BackupNodes.NOW;
 import static io.zab.runtime.BackupNodes.ONE;
 import static io.zab.runtime.BackupNodes.THREE;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("integration")
 class SalvageTest extends BackupFixture {
     private Zxid salvage(String directory) {
         return Backups.salvage(root.resolve(directory), new Journal(), List.of(BackupNodes.sum()), file);

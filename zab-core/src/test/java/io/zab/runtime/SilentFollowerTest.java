@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Timeouts;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The unacknowledged data sent to a follower is bounded, and the other nodes do not wait for it. */
 @Timeout(60)
+@Tag("integration")
 class SilentFollowerTest {
     private static final int PAYLOAD_BYTES = 1 << 20;
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests a node whose disk hangs in an fsync while its network works. */
 @Timeout(60)
+@Tag("integration")
 class StalledDiskTest {
     /** An in-memory disk whose syncs can be blocked. */
     private static final class HeldDisk {

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Applied;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class StalledStateMachineTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
 

@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.Journal.bytes;
 import static io.zab.runtime.Journal.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests how a node handles a slow, large or faulty state machine. */
 @Timeout(60)
+@Tag("integration")
 class StateMachineTest {
     private static class Poisoned extends Journal {
         @Override

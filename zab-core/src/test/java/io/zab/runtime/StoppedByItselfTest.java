@@ -1,5 +1,6 @@
 package io.zab.runtime;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.Journal.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** When a node stops after a failure, every pending future fails with a documented exception. */
 @Timeout(60)
+@Tag("integration")
 class StoppedByItselfTest {
     /** Long enough that no deadline expires during a test. */
     private static final Duration LONG = Duration.ofMinutes(5);

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A store whose process runs out of file descriptors for a while. */
+@Tag("integration")
 class DescriptorShortageTest {
     private final InMemoryDisk memory = new InMemoryDisk();
     private boolean opensFail;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The directory lock under POSIX rules, where closing any descriptor of a file releases the process's locks on it. */
 @DisabledOnOs(OS.WINDOWS)
 @Timeout(120)
+@Tag("integration")
 class DirectoryLockTest {
     @TempDir
     private Path data;

@@ -1,5 +1,6 @@
 package io.zab.storage;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.storage.Histories.all;
 import static io.zab.storage.Histories.append;
 import static io.zab.storage.Histories.batch;
@@ -36,6 +37,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
+@Tag("integration")
 class FileDiskTest {
     @TempDir
     private Path temporary;

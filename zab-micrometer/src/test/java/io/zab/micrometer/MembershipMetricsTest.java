@@ -1,5 +1,6 @@
 package io.zab.micrometer;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(240)
+@Tag("integration")
 class MembershipMetricsTest {
     private static final Duration WAIT = Duration.ofSeconds(60);
 

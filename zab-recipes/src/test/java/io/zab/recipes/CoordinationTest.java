@@ -1,5 +1,6 @@
 package io.zab.recipes;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The life cycle of the recipes on real nodes: start, close, crash and elections. */
 @Timeout(120)
+@Tag("integration")
 class CoordinationTest {
     private static final CoordinationOptions LONG_LEASE =
             CoordinationOptions.defaults().lease(Duration.ofHours(1));

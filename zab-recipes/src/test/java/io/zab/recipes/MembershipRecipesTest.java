@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The recipes on observers and across voter changes, on real nodes. */
 @Timeout(120)
+@Tag("integration")
 class MembershipRecipesTest {
     private static final Duration LONG = Duration.ofHours(1);
     private static final CoordinationOptions NEVER_EXPIRES =

@@ -1,5 +1,6 @@
 package io.zab.recipes;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Backups;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every recipe in a cluster that is restored from a backup or a salvaged directory. */
 @Timeout(180)
+@Tag("integration")
 class RestoredRecipesTest {
     private static final Duration LONG = Duration.ofHours(1);
     /** Outlasts a two-second stall of the machine. The restored clusters wait for it to run out. */

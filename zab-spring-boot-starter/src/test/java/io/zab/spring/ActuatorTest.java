@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.spring.Contexts.await;
 import static io.zab.spring.Contexts.singleNode;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +19,7 @@ import org.springframework.boot.actuate.health.HealthIndicator;
 import org.springframework.boot.actuate.health.Status;
 import org.springframework.context.ApplicationContext;
 
+@Tag("integration")
 class ActuatorTest {
     @TempDir
     Path directory;

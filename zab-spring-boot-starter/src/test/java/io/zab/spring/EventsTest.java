@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.spring.Contexts.await;
 import static io.zab.spring.Contexts.singleNode;
 import static java.util.concurrent.TimeUnit.MINUTES;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.EventListener;
 
+@Tag("integration")
 class EventsTest {
     @TempDir
     Path directory;

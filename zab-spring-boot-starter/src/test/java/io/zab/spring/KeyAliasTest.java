@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.spring.PropertiesTest.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,6 +19,7 @@ import org.springframework.boot.ssl.pem.PemContent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** A node starts only if it presents its own certificate on both sides of a test handshake. */
+@Tag("integration")
 class KeyAliasTest {
     private static final String BUNDLE = "spring.ssl.bundle.jks.cluster.";
     private static final String PASSWORD = "store-password";

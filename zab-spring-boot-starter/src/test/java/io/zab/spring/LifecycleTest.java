@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.spring.Contexts.DEADLINE;
 import static io.zab.spring.Contexts.await;
 import static io.zab.spring.Contexts.node;
@@ -27,6 +28,7 @@ import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.context.annotation.DependsOn;
 
+@Tag("integration")
 class LifecycleTest {
     @TempDir
     Path directory;

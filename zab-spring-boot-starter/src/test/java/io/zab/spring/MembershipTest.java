@@ -35,6 +35,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 
 /** Observers, voter changes and backups, with one application context per node. */
+@Tag("integration")
 class MembershipTest {
     private static final String WAIT_FOR_START = "zab.startup-timeout=1m";
 

@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.ZabNode;
@@ -23,6 +24,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /** Runs Actuator with the probe groups of the Spring Boot page. */
+@Tag("integration")
 class ProbeGroupsTest {
     @Test
     void probesAreUpIfZabIsDisabled() {

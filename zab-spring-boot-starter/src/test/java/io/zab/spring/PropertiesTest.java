@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.spring.Contexts.singleNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +27,7 @@ import org.springframework.boot.context.properties.source.MapConfigurationProper
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.StandardEnvironment;
 
+@Tag("integration")
 class PropertiesTest {
     @TempDir
     Path directory;

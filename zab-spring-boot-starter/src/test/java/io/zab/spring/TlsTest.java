@@ -22,6 +22,7 @@ import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
+@Tag("integration")
 class TlsTest {
     private static final String BUNDLE = "spring.ssl.bundle.pem.cluster.";
 

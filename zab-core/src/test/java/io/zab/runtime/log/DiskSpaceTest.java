@@ -1,5 +1,6 @@
 package io.zab.runtime.log;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.Journal.bytes;
 import static io.zab.runtime.OutcomesTest.failure;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** A node detects low disk space before a write fails. */
 @Timeout(60)
+@Tag("integration")
 class DiskSpaceTest {
     private static final long RESERVE = 1_000;
 

@@ -1,5 +1,6 @@
 package io.zab.examples.counter;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.ZabNode;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the examples in docs/develop/build-a-service.md. */
 @Timeout(60)
+@Tag("integration")
 class CounterTest {
     @Test
     void threeNodesInOneJvmShareOneCounter() throws Exception {

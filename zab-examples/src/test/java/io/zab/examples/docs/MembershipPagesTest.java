@@ -1,5 +1,6 @@
 package io.zab.examples.docs;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Members;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The Java examples in docs/operate/scale-out.md and change-voters.md. */
 @Timeout(240)
+@Tag("integration")
 class MembershipPagesTest {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 

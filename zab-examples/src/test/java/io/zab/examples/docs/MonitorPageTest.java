@@ -1,5 +1,6 @@
 package io.zab.examples.docs;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.Meter;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs the examples of the monitoring page, and compares the documented meters and alerts with the real meters. */
 @Timeout(120)
+@Tag("integration")
 class MonitorPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `(zab\\.[\\w.]+)` \\| (\\w+) \\|([^|]*)\\|");
     private static final Pattern CODE = Pattern.compile("`(\\w+)`");

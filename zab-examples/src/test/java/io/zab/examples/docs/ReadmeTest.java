@@ -1,5 +1,6 @@
 package io.zab.examples.docs;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the examples in the README. */
 @Timeout(120)
+@Tag("integration")
 class ReadmeTest {
     private final FencedLedger ledger = new FencedLedger();
     private final List<String> sent = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.zab.recipes.callers;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Waiting for a recipe while the application's callbacks occupy every callback thread. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("integration")
 class BlockedCallbacksTest {
     /** More than the pool has threads. */
     private static final int MANY = 400;

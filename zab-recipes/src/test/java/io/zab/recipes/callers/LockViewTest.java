@@ -1,5 +1,6 @@
 package io.zab.recipes.callers;
 
+import org.junit.jupiter.api.Tag;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code asLock()} against the contract of {@link Lock}. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @SuppressWarnings("LockNotBeforeTry") // The tests call lock and unlock for their own sake.
+@Tag("integration")
 class LockViewTest {
     @Test
     void lockIsFreeOnEveryNodeOnceUnlockHasReturned() throws Exception {

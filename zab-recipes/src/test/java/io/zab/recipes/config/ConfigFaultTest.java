@@ -1,5 +1,6 @@
 package io.zab.recipes.config;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.recipes.config.Values.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The configuration store on real nodes that are cut off, killed or closed. */
 @Timeout(120)
+@Tag("integration")
 class ConfigFaultTest {
     private final CoordinationOptions options =
             CoordinationOptions.defaults().lease(Duration.ofSeconds(20)).releaseOnDisconnect(true);

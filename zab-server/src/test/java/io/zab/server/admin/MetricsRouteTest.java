@@ -1,5 +1,6 @@
 package io.zab.server.admin;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.server.http.HttpServer;
@@ -9,6 +10,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class MetricsRouteTest {
     @Test
     void publishesNodeRecipeAndServerMetricsInPrometheusFormat() throws Exception {

@@ -1,5 +1,6 @@
 package io.zab.server.admin;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.ZabNode;
@@ -14,6 +15,7 @@ import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 
 /** An overloaded server asks its routes which requests it must still answer. */
+@Tag("integration")
 class OverloadExemptionTest {
     @Test
     void onlyTheRoutesForMonitoringNeedNoQuorum() throws Exception {

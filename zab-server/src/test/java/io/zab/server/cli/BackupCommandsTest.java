@@ -1,5 +1,6 @@
 package io.zab.server.cli;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.server.cli.CommandRun.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands {@code backup}, {@code salvage} and {@code restore}, and the route {@code /backup}. */
 @Timeout(180)
+@Tag("integration")
 class BackupCommandsTest {
     private static final Duration LONG = Duration.ofSeconds(60);
 

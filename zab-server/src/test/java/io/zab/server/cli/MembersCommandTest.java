@@ -1,5 +1,6 @@
 package io.zab.server.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.server.http.HttpServer;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The {@code members} command and route, and the membership options of {@code node}. */
 @Timeout(240)
+@Tag("integration")
 class MembersCommandTest {
     private static final String ONE = " --cluster 1=127.0.0.1:7401";
     private static final String TWO = ONE + ",2=127.0.0.1:7402";

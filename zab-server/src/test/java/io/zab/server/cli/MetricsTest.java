@@ -1,5 +1,6 @@
 package io.zab.server.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.MeterRegistry;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the metrics of TLS, which need real sockets. */
 @Timeout(180)
+@Tag("integration")
 class MetricsTest {
     @TempDir
     Path directory;

@@ -1,5 +1,6 @@
 package io.zab.server.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Limits;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** Tests the output and exit status of {@code queue}, {@code config} and {@code work}. */
+@Tag("integration")
 class RecipeCommandsTest {
     private static ServedCluster cluster;
 

@@ -1,5 +1,6 @@
 package io.zab.server.cli;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.server.json.JsonReader;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code keygen} and the TLS options of {@code node}. */
+@Tag("integration")
 class TlsCommandsTest {
     @TempDir
     Path directory;

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests how the client uses its connections, against a socket that the test controls. */
 @Timeout(120)
+@Tag("integration")
 class NodeClientTest {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
     private static final byte[] NO_BODY = {};

@@ -1,5 +1,6 @@
 package io.zab.server.http;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.DeadlinePassedException;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests HEAD, conditions and unusual requests. The key {@code a} starts with the value "one" at zxid 3:17. */
+@Tag("integration")
 class HttpSemanticsTest {
     private final KvStore store = new KvStore();
     private final FakeNode node = new FakeNode(store);

@@ -1,5 +1,6 @@
 package io.zab.server.http;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** Tests each route of the HTTP server against a fake node. */
+@Tag("integration")
 class HttpServerTest {
     private final KvStore store = new KvStore();
     private final FakeNode node = new FakeNode(store);

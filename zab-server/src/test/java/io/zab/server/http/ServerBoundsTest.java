@@ -1,5 +1,6 @@
 package io.zab.server.http;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.server.http.RawClient.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the server's bounds with small budgets. After each test, nothing may remain reserved or open. */
+@Tag("integration")
 class ServerBoundsTest {
     private static final int MIB = 1 << 20;
     private static final String LARGE = "x".repeat(MIB);

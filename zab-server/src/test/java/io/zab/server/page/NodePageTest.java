@@ -1,5 +1,6 @@
 package io.zab.server.page;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class NodePageTest {
     private static final Duration LONG = Duration.ofMinutes(2);
 

@@ -1,5 +1,6 @@
 package io.zab.server.recipes;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.recipes.Limits;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the recipe routes against an in-memory cluster. Each test uses names of its own. */
 @Timeout(180)
+@Tag("integration")
 class RecipeRoutesTest {
     private static ServedCluster cluster;
     private static OwnershipLog ownership;

@@ -1,5 +1,6 @@
 package io.zab.testkit.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class ObserverClusterTest {
     private static boolean lacksBecause(ZabNode node, String reason) {
         return String.valueOf(node.status().notReadyReason()).contains(reason);

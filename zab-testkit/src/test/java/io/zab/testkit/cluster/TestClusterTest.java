@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.Logger;
 
+@Tag("integration")
 class TestClusterTest {
     /** Silent faults are detected sooner. No test depends on a leader staying in place with these timeouts. */
     private static Sum fast(ZabNodeBuilder builder) {

@@ -1,5 +1,6 @@
 package io.zab.testkit.cluster;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,6 +22,7 @@ import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.Test;
 
 @ZabCluster(dynamic = true)
+@Tag("integration")
 class VoterChangeClusterTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final VoterChange NONE = VoterChange.create();

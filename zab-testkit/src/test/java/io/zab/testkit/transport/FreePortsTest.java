@@ -1,5 +1,6 @@
 package io.zab.testkit.transport;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
@@ -9,6 +10,7 @@ import java.net.ServerSocket;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class FreePortsTest {
     @Test
     void doesNotRepeatAPortThatItsCallerHasNotBoundYet() {

@@ -1,9 +1,11 @@
 package io.zab.testkit.transport;
 
+import org.junit.jupiter.api.Tag;
 import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.Transport;
 
 /** Runs the conformance suite against the in-memory network. */
+@Tag("integration")
 class InMemoryNetworkConformanceTest extends TransportConformance {
     private final InMemoryNetwork network = new InMemoryNetwork();
 

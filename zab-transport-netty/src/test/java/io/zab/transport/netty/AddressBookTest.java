@@ -1,5 +1,6 @@
 package io.zab.transport.netty;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.transport.netty.DynamicPeers.OBSERVER;
 import static io.zab.transport.netty.DynamicPeers.at;
 import static io.zab.transport.netty.DynamicPeers.connectors;
@@ -31,6 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests how peers announce, learn and forget addresses. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(NoLeaks.class)
+@Tag("integration")
 class AddressBookTest {
     @RegisterExtension
     final TlsPeers peers = new TlsPeers();

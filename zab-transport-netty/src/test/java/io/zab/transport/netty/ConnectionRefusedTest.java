@@ -1,5 +1,6 @@
 package io.zab.transport.netty;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.transport.netty.HandshakeTest.hello;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which failures to connect are reported to {@link LinkListener#connectionRefused}. */
 @ExtendWith(NoLeaks.class)
+@Tag("integration")
 class ConnectionRefusedTest {
     private static final PeerId CLOSED = PeerId.of(2);
     private static final PeerId SILENT = PeerId.of(3);

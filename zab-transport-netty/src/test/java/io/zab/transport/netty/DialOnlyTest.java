@@ -1,5 +1,6 @@
 package io.zab.transport.netty;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.transport.netty.DynamicPeers.OBSERVER;
 import static io.zab.transport.netty.DynamicPeers.connectors;
 import static io.zab.transport.netty.DynamicPeers.listing;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests wire version 2, and what peers outside its list can cost peer 1. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(NoLeaks.class)
+@Tag("integration")
 class DialOnlyTest {
     @RegisterExtension
     final TlsPeers peers = new TlsPeers();

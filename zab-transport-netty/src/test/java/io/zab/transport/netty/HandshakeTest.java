@@ -32,6 +32,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Tests how peer 2 handles other versions, other protocols and floods of connections. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(NoLeaks.class)
+@Tag("integration")
 class HandshakeTest {
     private static final Duration HEARTBEAT = Duration.ofMillis(100);
     private static final String EXPECTS_TIMEOUT = "handshake-timeout";

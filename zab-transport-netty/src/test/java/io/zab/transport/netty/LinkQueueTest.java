@@ -1,5 +1,6 @@
 package io.zab.transport.netty;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.transport.netty.HandshakeTest.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -45,6 +46,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests a link's send queue over a local channel, so that the test controls when writes happen. */
 @Timeout(60)
+@Tag("integration")
 class LinkQueueTest {
     private static final PeerId ONE = PeerId.of(1);
     private static final int PAYLOAD_BYTES_MAX = 32 << 10;

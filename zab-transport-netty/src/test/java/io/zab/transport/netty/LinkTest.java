@@ -1,5 +1,6 @@
 package io.zab.transport.netty;
 
+import org.junit.jupiter.api.Tag;
 import static io.zab.transport.netty.HandshakeTest.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Tests an established link whose remote peer is slow, silent or dead, or sends malformed frames. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(NoLeaks.class)
+@Tag("integration")
 class LinkTest {
     private final SortedMap<PeerId, PeerAddress> addresses = FreePorts.addresses(3);
     private final NettyTransport transport = NettyTransport.builder()

@@ -1,5 +1,6 @@
 package io.zab.transport.netty;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerAddress;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the warning of a node whose peer list lacks a voter. */
 @Timeout(180)
+@Tag("integration")
 class PeerListAdviceTest {
     private static final Duration DEADLINE = Duration.ofSeconds(60);
 

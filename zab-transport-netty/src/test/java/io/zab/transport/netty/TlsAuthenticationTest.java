@@ -1,5 +1,6 @@
 package io.zab.transport.netty;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Tests whom peer 2 refuses, as acceptor and as dialler, and that its link to the real peer 1 survives. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(NoLeaks.class)
+@Tag("integration")
 class TlsAuthenticationTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
 

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the limits on what a client can cost peer 2 before it is authenticated. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(NoLeaks.class)
+@Tag("integration")
 class TlsLimitsTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
 

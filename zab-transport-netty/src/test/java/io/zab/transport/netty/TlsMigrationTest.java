@@ -1,5 +1,6 @@
 package io.zab.transport.netty;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerId;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests links between peers in different stages of a migration from plaintext to TLS. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(NoLeaks.class)
+@Tag("integration")
 class TlsMigrationTest {
     private static final TestKey KEY = TestAuthority.selfSigned();
 

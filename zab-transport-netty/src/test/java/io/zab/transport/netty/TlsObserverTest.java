@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests observers over TLS, and that their shared certificate cannot act as a listening peer. */
 @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @ExtendWith(NoLeaks.class)
+@Tag("integration")
 class TlsObserverTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("authority");
     private static final TestKey SHARED =

@@ -1,5 +1,6 @@
 package io.zab.examples.tools.demo;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Role;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Changes the voters of two mock nodes, which are polled only when the test says so. */
 @Timeout(120)
+@Tag("integration")
 class DemoMembersTest {
     private final NodeClient client = new NodeClient();
     private final List<HttpServer> servers = new ArrayList<>();

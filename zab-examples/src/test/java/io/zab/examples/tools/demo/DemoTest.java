@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a minimal demo with real processes, sockets and disks. */
 @Timeout(120)
+@Tag("integration")
 class DemoTest {
     @Test
     void killingTheLeaderLosesNoAcknowledgedWrite(@TempDir Path directory) throws Exception {

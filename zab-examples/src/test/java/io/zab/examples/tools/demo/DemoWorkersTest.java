@@ -1,5 +1,6 @@
 package io.zab.examples.tools.demo;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.server.recipes.ServedCluster;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
+@Tag("integration")
 class DemoWorkersTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})

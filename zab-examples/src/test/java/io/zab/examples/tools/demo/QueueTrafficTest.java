@@ -1,5 +1,6 @@
 package io.zab.examples.tools.demo;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.server.recipes.ServedCluster;
@@ -7,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@Tag("integration")
 class QueueTrafficTest {
     @Test
     void reportsAnAcceptedMessageThatHasVanishedFromTheQueue() throws Exception {

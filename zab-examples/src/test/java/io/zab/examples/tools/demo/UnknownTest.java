@@ -1,5 +1,6 @@
 package io.zab.examples.tools.demo;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests which unknown outcomes are attributed to a kill. A fake HTTP server stands in for the node. */
 @Timeout(30)
+@Tag("integration")
 class UnknownTest {
     private interface Answer {
         void to(HttpExchange exchange) throws Exception;

@@ -1,5 +1,6 @@
 package io.zab.examples.tools.demo;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the demo's server before any node has started. A request that reaches the controls then gets 409. */
+@Tag("integration")
 class WebDemoServerTest {
     private static final String KILL = "POST /nodes/1/kill";
 
