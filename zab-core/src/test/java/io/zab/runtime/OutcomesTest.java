@@ -1,6 +1,5 @@
 package io.zab.runtime;
 
-import org.junit.jupiter.api.Tag;
 import static io.zab.runtime.Journal.bytes;
 import static io.zab.runtime.Journal.text;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,6 +24,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,6 +1,5 @@
 package io.zab.storage;
 
-import org.junit.jupiter.api.Tag;
 import static io.zab.storage.Histories.all;
 import static io.zab.storage.Histories.append;
 import static io.zab.storage.Histories.batch;
@@ -31,6 +30,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;

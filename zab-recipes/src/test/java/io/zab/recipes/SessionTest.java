@@ -8,7 +8,7 @@ import io.zab.DeadlinePassedException;
 import io.zab.MountHost;
 import io.zab.OverloadedException;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.client.Port;
+import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.state.Timers;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.queue.QueueOptions;
@@ -167,7 +167,7 @@ class SessionTest {
                 .propose(
                         timers.encode(new Timers.Tick(1, 1_000_000, 0)),
                         MountHost.Lane.CONTROL,
-                        Port.NEVER,
+                        RecipeHost.NEVER,
                         (result, failure) -> {});
         cluster.run();
         assertThat(timers.time()).isZero();

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Codec;
 import io.zab.recipes.internal.ScriptedCluster;
-import io.zab.recipes.internal.client.Client;
-import io.zab.recipes.internal.client.Observer;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.queue.QueueState;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
@@ -130,9 +130,9 @@ class TimerTest {
 
     private List<Integer> countFiredPerRecord() {
         List<Integer> fired = new ArrayList<>();
-        Client client = cluster.zab(3).client();
+        RecipeClient client = cluster.zab(3).client();
         QueueState queues = cluster.zab(3).queueState();
-        client.observe(new Observer() {
+        client.observe(new StateListener() {
             private int before;
 
             @Override

@@ -1,6 +1,5 @@
 package io.zab.spring;
 
-import org.junit.jupiter.api.Tag;
 import static io.zab.spring.Contexts.await;
 import static io.zab.spring.Contexts.singleNode;
 import static java.util.concurrent.TimeUnit.MINUTES;
@@ -15,6 +14,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.context.ConfigurableApplicationContext;

@@ -1,6 +1,5 @@
 package io.zab.spring;
 
-import org.junit.jupiter.api.Tag;
 import static io.zab.spring.Contexts.DEADLINE;
 import static io.zab.spring.Contexts.await;
 import static io.zab.spring.Contexts.node;
@@ -22,6 +21,7 @@ import jakarta.annotation.PreDestroy;
 import java.io.DataInputStream;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;

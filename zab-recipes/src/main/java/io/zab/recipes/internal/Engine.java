@@ -8,8 +8,8 @@ import io.zab.recipes.counter.Counter;
 import io.zab.recipes.election.Election;
 import io.zab.recipes.internal.barrier.BarrierHandle;
 import io.zab.recipes.internal.barrier.BarrierState;
-import io.zab.recipes.internal.client.Client;
-import io.zab.recipes.internal.client.Port;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.config.ConfigHandle;
 import io.zab.recipes.internal.config.ConfigState;
 import io.zab.recipes.internal.counter.CounterHandle;
@@ -39,9 +39,9 @@ import io.zab.recipes.work.WorkOptions;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** All recipes of one process, on any {@link Port}. Only {@link Election#run} starts a thread. */
+/** All recipes of one process, on any {@link RecipeHost}. Only {@link Election#run} starts a thread. */
 public final class Engine {
-    private final Client client;
+    private final RecipeClient client;
     private final LockState locks;
     private final QueueState queues;
     private final WorkState work;
@@ -53,9 +53,9 @@ public final class Engine {
     private final WorkGroups groups;
     private final Latches latches;
 
-    public Engine(Port port) {
+    public Engine(RecipeHost host) {
         ReplicatedState state = new ReplicatedState();
-        client = new Client(state, port);
+        client = new RecipeClient(state, host);
         locks = state.add(new LockState(state));
         queues = state.add(new QueueState(state));
         config = new ConfigHandle(client, state.add(new ConfigState(state)));
@@ -67,7 +67,7 @@ public final class Engine {
         groups = new WorkGroups(client, work);
     }
 
-    public Client client() {
+    public RecipeClient client() {
         return client;
     }
 

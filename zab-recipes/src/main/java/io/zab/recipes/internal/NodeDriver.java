@@ -15,8 +15,8 @@ import io.zab.TypedStateMachine;
 import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
-import io.zab.recipes.internal.client.Client;
-import io.zab.recipes.internal.client.Port;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.transport.Waiting;
 import java.io.DataInput;
 import java.io.DataInputStream;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * to the timer thread, except for results that arrive on the apply thread, which takes the monitor for every record
  * anyway.
  */
-public final class NodeDriver implements Port, MountListener, TypedStateMachine<byte[], Object> {
+public final class NodeDriver implements RecipeHost, MountListener, TypedStateMachine<byte[], Object> {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final int MOUNT_ID = 256;
     private static final int DEFAULT_LEASE_TIMEOUTS = 3;
@@ -68,7 +68,7 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
     private final CoordinationOptions options;
     private final CallbackPool callbacks;
     private final Engine engine;
-    private final Client client;
+    private final RecipeClient client;
     /** Bounded by the node's permits and by the rate of its role changes. */
     private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
 
@@ -121,7 +121,7 @@ public final class NodeDriver implements Port, MountListener, TypedStateMachine<
         }
     }
 
-    // ---- Port
+    // ---- RecipeHost
 
     @Override
     public long nanoTime() {

@@ -1,19 +1,19 @@
 package io.zab.recipes.internal;
 
 import io.zab.concurrent.StageExecutor;
-import io.zab.recipes.internal.client.Port;
+import io.zab.recipes.internal.client.RecipeHost;
 
-/** Completes futures through a single-threaded test port's {@code dispatch}. */
+/** Completes futures through a single-threaded test host's {@code dispatch}. */
 public final class DispatchingStages extends StageExecutor {
-    private final Port port;
+    private final RecipeHost host;
 
-    public DispatchingStages(Port port) {
-        this.port = port;
+    public DispatchingStages(RecipeHost host) {
+        this.host = host;
     }
 
     @Override
     public void execute(Runnable completion) {
-        port.dispatch(completion);
+        host.dispatch(completion);
     }
 
     @Override

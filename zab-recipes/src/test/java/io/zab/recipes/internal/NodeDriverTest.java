@@ -11,7 +11,7 @@ import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.Hold;
-import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.testkit.cluster.TestCluster;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -139,7 +139,7 @@ class NodeDriverTest {
             return own.engine();
         })) {
             Hold hold = cluster.get(2).lock("a").acquireBlocking();
-            Client client = cluster.get(2).client();
+            RecipeClient client = cluster.get(2).client();
             synchronized (client) {
                 client.scheduler().after(0, () -> {
                     throw new OutOfMemoryError("expected by the test");

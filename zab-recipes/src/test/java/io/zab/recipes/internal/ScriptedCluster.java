@@ -11,7 +11,7 @@ import io.zab.Timeouts;
 import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.concurrent.StageExecutor;
-import io.zab.recipes.internal.client.Port;
+import io.zab.recipes.internal.client.RecipeHost;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -36,7 +36,7 @@ public final class ScriptedCluster {
     public static final Duration LEASE = Duration.ofSeconds(3);
     private static final long STEP_NANOS = 10_000_000;
 
-    private record Request(byte[] record, long deadline, Port.Completion completion) {}
+    private record Request(byte[] record, long deadline, RecipeHost.Completion completion) {}
 
     private record Committed(Transaction transaction, Node proposer, Request request) {}
 
@@ -51,7 +51,7 @@ public final class ScriptedCluster {
     private int leader;
     private long processes;
 
-    public final class Node implements Port {
+    public final class Node implements RecipeHost {
         public final Engine zab = new Engine(this);
         /** False: it neither sends nor receives. */
         public boolean connected = true;

@@ -7,7 +7,7 @@ import io.zab.Transaction;
 import io.zab.ZabException;
 import io.zab.protocol.PeerSettings;
 import io.zab.recipes.NameConflictException;
-import io.zab.recipes.internal.client.Port;
+import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.testkit.model.Violation;
 import io.zab.testkit.sim.Application;
 import io.zab.testkit.sim.Randoms;
@@ -213,9 +213,9 @@ final class RecipeRun implements Workload {
 
     // ---- For the workloads
 
-    Port.Settings settings(PeerId peer) {
+    RecipeHost.Settings settings(PeerId peer) {
         PeerSettings.Timings timings = control.timings();
-        return new Port.Settings(
+        return new RecipeHost.Settings(
                 peer,
                 random.nextLong(),
                 Duration.ofNanos(leaseNanos),

@@ -5,14 +5,14 @@ import io.zab.Transaction;
 import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.internal.DispatchingStages;
 import io.zab.recipes.internal.Engine;
-import io.zab.recipes.internal.client.Port;
+import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
 /** An engine that applies every record once, in log order. It has no session and never restores a snapshot. */
-final class Reference implements Port {
+final class Reference implements RecipeHost {
     final Engine engine = new Engine(this);
     private final Map<Long, Object> results = new HashMap<>();
 

@@ -2,9 +2,9 @@ package io.zab.recipes.sim;
 
 import io.zab.Codec;
 import io.zab.Zxid;
-import io.zab.recipes.internal.client.Client;
 import io.zab.recipes.internal.client.Lease;
-import io.zab.recipes.internal.client.Observer;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.state.Timers;
 import java.util.HashMap;
@@ -31,8 +31,8 @@ final class SessionChecks {
     }
 
     void watch(SimNode node) {
-        Client client = node.zab().client();
-        client.observe(new Observer() {
+        RecipeClient client = node.zab().client();
+        client.observe(new StateListener() {
             private boolean hadSession;
 
             @Override

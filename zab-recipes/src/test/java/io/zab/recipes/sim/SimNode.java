@@ -13,8 +13,8 @@ import io.zab.concurrent.StageExecutor;
 import io.zab.protocol.Outcome;
 import io.zab.recipes.internal.DispatchingStages;
 import io.zab.recipes.internal.Engine;
-import io.zab.recipes.internal.client.Client;
-import io.zab.recipes.internal.client.Port;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.testkit.sim.ProcessClient;
 import io.zab.testkit.sim.ProcessHost;
 import java.io.ByteArrayOutputStream;
@@ -29,7 +29,7 @@ import java.util.Deque;
 import java.util.zip.CRC32;
 
 /** The recipes of one simulated process. It does for an {@link Engine} what {@code NodeDriver} does on a real node. */
-final class SimNode implements ProcessClient, Port {
+final class SimNode implements ProcessClient, RecipeHost {
     /** Hashing the snapshot costs more than all the rest of a run, so only every so many zxids get a full digest. */
     private static final int DIGEST_EVERY = 16;
 
@@ -41,7 +41,7 @@ final class SimNode implements ProcessClient, Port {
     private final Deque<Runnable> inbox = new ArrayDeque<>();
     private ProcessHost host;
     private Engine engine;
-    private Client client;
+    private RecipeClient client;
     private Object lastResult;
     private long polls;
     private boolean closing;
@@ -178,7 +178,7 @@ final class SimNode implements ProcessClient, Port {
         }
     }
 
-    // ---- Port
+    // ---- RecipeHost
 
     @Override
     public long nanoTime() {

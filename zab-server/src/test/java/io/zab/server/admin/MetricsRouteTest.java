@@ -1,6 +1,5 @@
 package io.zab.server.admin;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.server.http.HttpServer;
@@ -8,6 +7,7 @@ import io.zab.server.http.RawClient;
 import io.zab.server.recipes.ServedCluster;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("integration")

@@ -1,6 +1,5 @@
 package io.zab.server.admin;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.ZabNode;
@@ -12,6 +11,7 @@ import io.zab.server.page.NodePage;
 import io.zab.server.recipes.ServedCluster;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An overloaded server asks its routes which requests it must still answer. */

@@ -1,6 +1,5 @@
 package io.zab.server.http;
 
-import org.junit.jupiter.api.Tag;
 import static io.zab.server.http.RawClient.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -23,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the server's bounds with small budgets. After each test, nothing may remain reserved or open. */

@@ -1,8 +1,8 @@
 package io.zab.testkit.transport;
 
-import org.junit.jupiter.api.Tag;
 import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.Transport;
+import org.junit.jupiter.api.Tag;
 
 /** Runs the conformance suite against the in-memory network. */
 @Tag("integration")

@@ -1,6 +1,5 @@
 package io.zab.transport.netty;
 
-import org.junit.jupiter.api.Tag;
 import static io.zab.transport.netty.DynamicPeers.OBSERVER;
 import static io.zab.transport.netty.DynamicPeers.connectors;
 import static io.zab.transport.netty.DynamicPeers.listing;
@@ -24,6 +23,7 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;

@@ -1,6 +1,5 @@
 package io.zab.transport.netty;
 
-import org.junit.jupiter.api.Tag;
 import static io.zab.transport.netty.HandshakeTest.hello;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -15,6 +14,7 @@ import io.zab.transport.LinkLoss;
 import io.zab.transport.netty.wire.Wire;
 import java.util.SortedMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;

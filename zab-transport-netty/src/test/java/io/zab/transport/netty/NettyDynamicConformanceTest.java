@@ -1,8 +1,8 @@
 package io.zab.transport.netty;
 
-import org.junit.jupiter.api.Tag;
 import io.zab.testkit.transport.DynamicTransportConformance;
 import io.zab.transport.Transport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs the level 2 conformance suite. Peer 2 uses NIO; the others use epoll on Linux. */

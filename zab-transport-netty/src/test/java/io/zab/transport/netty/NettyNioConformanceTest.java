@@ -1,8 +1,8 @@
 package io.zab.transport.netty;
 
-import org.junit.jupiter.api.Tag;
 import io.zab.testkit.transport.TransportConformance;
 import io.zab.transport.Transport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs the conformance suite with NIO and one transport shared by all peers. */

@@ -1,6 +1,5 @@
 package io.zab.transport.netty;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.PeerAddress;
@@ -14,6 +13,7 @@ import io.zab.ZabNode;
 import java.io.DataInputStream;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -2,8 +2,8 @@ package io.zab.recipes.internal.barrier;
 
 import io.zab.recipes.Limits;
 import io.zab.recipes.barrier.Barrier;
-import io.zab.recipes.internal.client.Client;
 import io.zab.recipes.internal.client.Outbox;
+import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Wait;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
@@ -13,12 +13,12 @@ import java.util.concurrent.CompletableFuture;
 
 /** One barrier. Any thread. */
 public final class BarrierHandle implements Barrier {
-    private final Client client;
+    private final RecipeClient client;
     private final BarrierState barriers;
     private final String name;
     private final int parties;
 
-    public BarrierHandle(Client client, BarrierState barriers, String name, int parties) {
+    public BarrierHandle(RecipeClient client, BarrierState barriers, String name, int parties) {
         Checks.require(Checks.first(
                 Checks.name("name", name), Checks.range("the number of parties", parties, 1, Limits.PARTIES)));
         this.client = client;

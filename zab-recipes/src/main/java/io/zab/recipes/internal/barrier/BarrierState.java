@@ -6,7 +6,7 @@ import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Kind;
-import io.zab.recipes.internal.state.Part;
+import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated barriers. An arrival keeps its generation until its client has seen it and withdraws the claim, so the
  * result survives snapshot catch-up.
  */
-public final class BarrierState extends Part<BarrierState.Command> {
+public final class BarrierState extends RecipeState<BarrierState.Command> {
     public sealed interface Command {
         @Tag(1)
         record Arrive(ClaimId claim, String name, int parties) implements Command {}

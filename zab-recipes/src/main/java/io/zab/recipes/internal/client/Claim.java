@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * its command's result, so snapshot catch-up cannot hide a grant. All methods run under the client's monitor.
  */
 public abstract class Claim {
-    protected final Client client;
+    protected final RecipeClient client;
 
     // Maintained by Claims.
     ClaimId id = ClaimId.NONE;
@@ -23,7 +23,7 @@ public abstract class Claim {
     /** The number of the last release or other outbox command that this node issued before the claim. */
     long follows;
 
-    protected Claim(Client client) {
+    protected Claim(RecipeClient client) {
         this.client = client;
     }
 

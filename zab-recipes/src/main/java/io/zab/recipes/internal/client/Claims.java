@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Claims {
     private static final long ROOM_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private final Client client;
+    private final RecipeClient client;
     private final Set<Claim> unsent = new LinkedHashSet<>();
     private final Map<ClaimId, Claim> sent = new LinkedHashMap<>();
     private long requests;
@@ -38,7 +38,7 @@ public final class Claims {
     private boolean retryScheduled;
     private long lastSentAt;
 
-    Claims(Client client) {
+    Claims(RecipeClient client) {
         this.client = client;
     }
 
@@ -114,8 +114,8 @@ public final class Claims {
             return task.runIn(lease.session());
         }
         ClaimId id = new ClaimId(lease.session(), requests + 1);
-        if (!client.port()
-                .tryPropose(claim.command(id), Port.NEVER, (result, failure) -> onResult(id, result, failure))) {
+        if (!client.host()
+                .tryPropose(claim.command(id), RecipeHost.NEVER, (result, failure) -> onResult(id, result, failure))) {
             return false;
         }
         requests++;

@@ -23,10 +23,10 @@ final class ExpiredWaits {
         boolean retried;
     }
 
-    private final Client client;
+    private final RecipeClient client;
     private final Map<String, Group> groups = new HashMap<>();
 
-    ExpiredWaits(Client client) {
+    ExpiredWaits(RecipeClient client) {
         this.client = client;
     }
 

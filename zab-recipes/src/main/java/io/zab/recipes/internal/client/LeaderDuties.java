@@ -55,7 +55,7 @@ final class LeaderDuties {
         }
     }
 
-    private final Client client;
+    private final RecipeClient client;
     private final Map<Integer, Gone> gone = new TreeMap<>();
     private @Nullable Term term;
     private long lastTick;
@@ -66,7 +66,7 @@ final class LeaderDuties {
     /** The offset that this node ticks with. It is fixed for {@link #ledEpoch}: rebasing could fire a timer early. */
     private long offset;
 
-    LeaderDuties(Client client) {
+    LeaderDuties(RecipeClient client) {
         this.client = client;
     }
 
@@ -82,7 +82,7 @@ final class LeaderDuties {
         Term begun = new Term(epoch, client.scheduler().now());
         term = begun;
         // This leader does not know which failures its predecessor saw, so it suspects every session.
-        if (client.port().isActive()) {
+        if (client.host().isActive()) {
             begun.toSuspect.add(Sessions.ALL_PEERS);
         }
         patrol(begun);
@@ -210,11 +210,11 @@ final class LeaderDuties {
         int self = client.settings().self().value();
         for (Sessions.Session session :
                 client.state().sessions().matching(each -> !each.isSuspected() && each.peer() != self)) {
-            if (!current.suspecting.contains(session.peer()) && !client.port().isReachable(session.peer())) {
+            if (!current.suspecting.contains(session.peer()) && !client.host().isReachable(session.peer())) {
                 current.toSuspect.add(session.peer());
             }
         }
-        if (client.port().isActive()) {
+        if (client.host().isActive()) {
             List.copyOf(current.toSuspect).forEach(peer -> proposeSuspicion(current, peer));
         }
         client.scheduler().after(client.settings().timeouts().heartbeat().toNanos(), () -> patrol(current));
@@ -244,7 +244,7 @@ final class LeaderDuties {
         });
     }
 
-    private void propose(byte[] record, Port.Completion completion) {
-        client.port().propose(record, MountHost.Lane.CONTROL, client.settings().proposeTimeout(), completion);
+    private void propose(byte[] record, RecipeHost.Completion completion) {
+        client.host().propose(record, MountHost.Lane.CONTROL, client.settings().proposeTimeout(), completion);
     }
 }

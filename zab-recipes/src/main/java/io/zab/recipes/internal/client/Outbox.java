@@ -40,13 +40,13 @@ public final class Outbox {
         }
     }
 
-    private final Client client;
+    private final RecipeClient client;
     private final ArrayDeque<Item> queued = new ArrayDeque<>();
     private final Set<Item> awaited = new LinkedHashSet<>();
     private int inFlight;
     private long issued;
 
-    Outbox(Client client) {
+    Outbox(RecipeClient client) {
         this.client = client;
     }
 
@@ -79,7 +79,7 @@ public final class Outbox {
     }
 
     private void propose(Item item) {
-        client.port().propose(item.record, MountHost.Lane.CONTROL, Port.NEVER, (result, failure) -> {
+        client.host().propose(item.record, MountHost.Lane.CONTROL, RecipeHost.NEVER, (result, failure) -> {
             if (failure == null || failure instanceof ResultLostException) {
                 inFlight--;
                 if (awaited.remove(item)) {

@@ -34,19 +34,19 @@ public final class Scheduler {
 
     private final TreeSet<Alarm> alarms =
             new TreeSet<>(Comparator.<Alarm>comparingLong(Alarm::at).thenComparingLong(alarm -> alarm.number));
-    private final Port port;
+    private final RecipeHost host;
     private final long origin;
     private long scheduled;
     private long nextPoll = Long.MAX_VALUE;
 
-    Scheduler(Port port) {
-        this.port = port;
-        this.origin = port.nanoTime();
+    Scheduler(RecipeHost host) {
+        this.host = host;
+        this.origin = host.nanoTime();
     }
 
     /** Returns the nanoseconds since the client was created, which unlike the clock itself do not wrap. Any thread. */
     public long now() {
-        return port.nanoTime() - origin;
+        return host.nanoTime() - origin;
     }
 
     public Alarm at(long time, Runnable action) {
@@ -54,7 +54,7 @@ public final class Scheduler {
         alarms.add(alarm);
         if (time < nextPoll) {
             nextPoll = time;
-            port.wakeUp();
+            host.wakeUp();
         }
         return alarm;
     }

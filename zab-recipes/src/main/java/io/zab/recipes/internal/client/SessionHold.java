@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@link Hold} that is valid as long as its session's lease, unless it ends earlier. */
 public final class SessionHold implements Hold {
-    private final Client client;
+    private final RecipeClient client;
     private final Lease lease;
     private final ClaimId claim;
     private final long item;
@@ -26,7 +26,7 @@ public final class SessionHold implements Hold {
      * @param releaser frees the resource; called once, under the client's monitor
      */
     public SessionHold(
-            Client client, Lease lease, ClaimId claim, long item, long token, Consumer<Outbox.Waiter> releaser) {
+            RecipeClient client, Lease lease, ClaimId claim, long item, long token, Consumer<Outbox.Waiter> releaser) {
         this.client = client;
         this.lease = lease;
         this.claim = claim;
@@ -110,7 +110,7 @@ public final class SessionHold implements Hold {
 
     // ---- Any thread
 
-    public boolean belongsTo(Client other) {
+    public boolean belongsTo(RecipeClient other) {
         return client.equals(other);
     }
 

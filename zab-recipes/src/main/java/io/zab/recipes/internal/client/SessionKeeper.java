@@ -37,13 +37,13 @@ public final class SessionKeeper {
         }
     }
 
-    private final Client client;
+    private final RecipeClient client;
     private @Nullable Attempt current;
     private long attempts;
     private long stoppedSession;
     private @Nullable Throwable lastFailure;
 
-    SessionKeeper(Client client) {
+    SessionKeeper(RecipeClient client) {
         this.client = client;
     }
 
@@ -87,11 +87,11 @@ public final class SessionKeeper {
     }
 
     private void proposeOpen(Attempt attempt) {
-        Port.Settings settings = client.settings();
+        RecipeHost.Settings settings = client.settings();
         byte[] open = client.state()
                 .sessions()
                 .encode(new Sessions.Command.Open(attempt.nonce, leaseNanos(), settings.fastRelease()));
-        client.port().propose(open, MountHost.Lane.CONTROL, settings.proposeTimeout(), (result, failure) -> {
+        client.host().propose(open, MountHost.Lane.CONTROL, settings.proposeTimeout(), (result, failure) -> {
             if (isCurrent(attempt) && attempt.id == 0) {
                 lastFailure = failure;
                 client.scheduler().after(Outbox.RETRY_NANOS, () -> {
@@ -149,7 +149,7 @@ public final class SessionKeeper {
 
     private void refute(Attempt attempt, long suspicion) {
         byte[] refute = client.state().sessions().encode(new Sessions.Command.Refute(attempt.id, suspicion));
-        client.port().propose(refute, MountHost.Lane.CONTROL, client.settings().lease(), (result, failure) -> {
+        client.host().propose(refute, MountHost.Lane.CONTROL, client.settings().lease(), (result, failure) -> {
             if (failure != null && attempt.refuted == suspicion) {
                 attempt.refuted = -1; // The next refresh tries again.
             }
@@ -168,7 +168,7 @@ public final class SessionKeeper {
 
     private void renew(Attempt attempt) {
         long began = client.scheduler().now();
-        client.port().readBarrier(MountHost.Lane.CONTROL, client.settings().lease(), (reached, failure) -> {
+        client.host().readBarrier(MountHost.Lane.CONTROL, client.settings().lease(), (reached, failure) -> {
             if (!isCurrent(attempt)) {
                 return;
             }
@@ -222,7 +222,7 @@ public final class SessionKeeper {
     void suspectOwn() {
         int self = client.settings().self().value();
         byte[] suspect = client.state().sessions().encode(new Sessions.Command.Suspect(self));
-        client.port().propose(suspect, MountHost.Lane.CONTROL, Port.NEVER, (result, failure) -> {});
+        client.host().propose(suspect, MountHost.Lane.CONTROL, RecipeHost.NEVER, (result, failure) -> {});
     }
 
     void stop() {
@@ -239,7 +239,7 @@ public final class SessionKeeper {
         if (stoppedSession != 0) {
             byte[] close = client.state().sessions().encode(new Sessions.Command.Close(stoppedSession));
             // If this proposal fails, the session expires later by itself.
-            client.port()
+            client.host()
                     .propose(close, MountHost.Lane.CONTROL, client.settings().lease(), (result, failure) -> {});
             stoppedSession = 0;
         }

@@ -9,7 +9,7 @@ public final class SessionTask extends Claim {
     private final LongPredicate task;
     private final Consumer<Throwable> onFailure;
 
-    private SessionTask(Client client, LongPredicate task, Consumer<Throwable> onFailure) {
+    private SessionTask(RecipeClient client, LongPredicate task, Consumer<Throwable> onFailure) {
         super(client);
         this.task = task;
         this.onFailure = onFailure;
@@ -20,7 +20,7 @@ public final class SessionTask extends Claim {
      *
      * @param task returns false if the node has no room, and is then called again later
      */
-    public static void run(Client client, LongPredicate task, Consumer<Throwable> onFailure) {
+    public static void run(RecipeClient client, LongPredicate task, Consumer<Throwable> onFailure) {
         client.claims().add(new SessionTask(client, task, onFailure));
     }
 

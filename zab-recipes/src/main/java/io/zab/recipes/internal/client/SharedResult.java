@@ -43,20 +43,20 @@ public final class SharedResult<T extends @Nullable Object> {
         }
     }
 
-    private final Client client;
+    private final RecipeClient client;
     private final List<Subscriber> subscribers = new ArrayList<>(0);
     private int pruneAt = STRONG_MAX;
     private boolean decided;
     private @Nullable T value;
     private @Nullable Throwable failure;
 
-    public SharedResult(Client client) {
+    public SharedResult(RecipeClient client) {
         this.client = client;
     }
 
     /** Returns a new future of the result. The caller need not hold the monitor. */
     public CompletableFuture<T> subscribe() {
-        ZabFuture<T> future = new ZabFuture<>(client.port().stageExecutor());
+        ZabFuture<T> future = new ZabFuture<>(client.host().stageExecutor());
         client.runLocked(() -> {
             if (decided) {
                 deliverTo(future);

@@ -35,14 +35,14 @@ public abstract class Wait<T> extends Claim {
     private volatile boolean ended;
 
     /** @param waitNanos zero or less for a single attempt, or {@link #FOREVER} */
-    protected Wait(Client client, String name, long waitNanos) {
+    protected Wait(RecipeClient client, String name, long waitNanos) {
         this(client, name, waitNanos, false);
     }
 
     /** @param prompt whether a single attempt gives up after {@link #FIRST_ANSWER_NANOS} too */
-    protected Wait(Client client, String name, long waitNanos, boolean prompt) {
+    protected Wait(RecipeClient client, String name, long waitNanos, boolean prompt) {
         super(client);
-        this.future = ZabFuture.withdrawable(client.port().stageExecutor());
+        this.future = ZabFuture.withdrawable(client.host().stageExecutor());
         this.waitNanos = waitNanos;
         this.prompt = prompt;
         this.name = name;

@@ -10,9 +10,9 @@ import io.zab.recipes.config.Txn;
 import io.zab.recipes.config.TxnResult;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
-import io.zab.recipes.internal.client.Client;
 import io.zab.recipes.internal.client.Lease;
-import io.zab.recipes.internal.client.Port;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.client.SessionTask;
 import io.zab.recipes.internal.config.ConfigCommand.Operation;
@@ -30,14 +30,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The configuration store of one node. Any thread. */
 public final class ConfigHandle implements ConfigStore {
-    private final Client client;
+    private final RecipeClient client;
     private final ConfigState store;
     private final Watches watches;
     private final Registrations registrations;
     /** Later ephemeral writes must not overtake these. Guarded by the client's monitor. */
     private int commitsAwaitingSession;
 
-    public ConfigHandle(Client client, ConfigState store) {
+    public ConfigHandle(RecipeClient client, ConfigState store) {
         this.client = client;
         this.store = store;
         this.watches = new Watches(client, store);
@@ -111,7 +111,7 @@ public final class ConfigHandle implements ConfigStore {
         return client.operation(completion -> commitInSession(operations, completion), mapping);
     }
 
-    private void commitInSession(List<Operation> operations, Port.Completion completion) {
+    private void commitInSession(List<Operation> operations, RecipeHost.Completion completion) {
         LongFunction<byte[]> record = session -> store.encode(new ConfigCommand.Commit(session, operations));
         Lease lease;
         synchronized (client) {

@@ -7,8 +7,8 @@ import io.zab.recipes.internal.config.ConfigView.KeyChange;
 import io.zab.recipes.internal.config.ConfigView.KeyHistory;
 import io.zab.recipes.internal.config.ConfigView.Revision;
 import io.zab.recipes.internal.state.Checks;
-import io.zab.recipes.internal.state.Part;
 import io.zab.recipes.internal.state.PersistentMap;
+import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The change log and the history of deleted keys have their own memory budget, so a deletion frees memory at once.
  */
-public final class ConfigState extends Part<ConfigCommand> {
+public final class ConfigState extends RecipeState<ConfigCommand> {
     private static final long ONLY_ROW = 0;
 
     private final Table<String, KeyHistory> keys = new Table<>(

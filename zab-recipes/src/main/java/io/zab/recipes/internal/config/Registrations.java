@@ -5,11 +5,11 @@ import io.zab.PayloadTooLargeException;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.config.Registration;
-import io.zab.recipes.internal.client.Client;
-import io.zab.recipes.internal.client.Observer;
 import io.zab.recipes.internal.client.Outbox;
+import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.SessionTask;
 import io.zab.recipes.internal.client.SharedResult;
+import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Refusal;
 import java.util.LinkedHashSet;
@@ -23,16 +23,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The ephemeral keys that one node writes again in each new session. */
-final class Registrations implements Observer {
+final class Registrations implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final Client client;
+    private final RecipeClient client;
     private final ConfigState store;
     private final Set<Key> keys = new LinkedHashSet<>();
     private long count;
 
-    Registrations(Client client, ConfigState store) {
+    Registrations(RecipeClient client, ConfigState store) {
         this.client = client;
         this.store = store;
         client.observe(this);

@@ -7,8 +7,8 @@ import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Watch;
 import io.zab.recipes.config.Watcher;
-import io.zab.recipes.internal.client.Client;
-import io.zab.recipes.internal.client.Observer;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.PersistentMap;
 import java.util.LinkedHashSet;
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A record visits only the cursors whose prefix it changes. An idle cursor reads its revision from {@link #checked}.
  */
-final class Watches implements Observer {
+final class Watches implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     /** The most revisions that a watcher receives before other callbacks have a turn. */
@@ -34,13 +34,13 @@ final class Watches implements Observer {
 
     private static final long UNCHANGED = -1;
 
-    private final Client client;
+    private final RecipeClient client;
     private final ConfigState store;
     private final PrefixIndex<Cursor> cursors = new PrefixIndex<>();
     /** Every cursor has been notified of the changes under its prefix up to this zxid. */
     private volatile long checked;
 
-    Watches(Client client, ConfigState store) {
+    Watches(RecipeClient client, ConfigState store) {
         this.client = client;
         this.store = store;
         client.observe(this);
@@ -135,7 +135,7 @@ final class Watches implements Observer {
             if (isClosed()) {
                 return;
             }
-            client.port().readBarrier(MountHost.Lane.DIRECT, client.settings().proposeTimeout(), (reached, failure) -> {
+            client.host().readBarrier(MountHost.Lane.DIRECT, client.settings().proposeTimeout(), (reached, failure) -> {
                 if (failure == null) {
                     begin();
                 } else {
@@ -175,7 +175,7 @@ final class Watches implements Observer {
         private void dispatchTurn() {
             ConfigView view = store.view();
             changedAfter = UNCHANGED;
-            client.port().dispatch(() -> {
+            client.host().dispatch(() -> {
                 boolean caughtUp = false;
                 try {
                     caughtUp = deliver(view);

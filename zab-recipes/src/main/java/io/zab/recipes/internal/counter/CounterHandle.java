@@ -1,18 +1,18 @@
 package io.zab.recipes.internal.counter;
 
 import io.zab.recipes.counter.Counter;
-import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Kind;
 import java.util.concurrent.CompletableFuture;
 
 /** One counter. Any thread. */
 public final class CounterHandle implements Counter {
-    private final Client client;
+    private final RecipeClient client;
     private final CounterState counters;
     private final String name;
 
-    public CounterHandle(Client client, CounterState counters, String name) {
+    public CounterHandle(RecipeClient client, CounterState counters, String name) {
         Checks.require(Checks.name("name", name));
         this.client = client;
         this.counters = counters;

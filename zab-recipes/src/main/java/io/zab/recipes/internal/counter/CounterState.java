@@ -4,7 +4,7 @@ import io.zab.Codec;
 import io.zab.Tag;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Kind;
-import io.zab.recipes.internal.state.Part;
+import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated counters. A counter at 0 has no row. */
-public final class CounterState extends Part<CounterState.Command> {
+public final class CounterState extends RecipeState<CounterState.Command> {
     public sealed interface Command {
         String name();
 

@@ -5,8 +5,8 @@ import io.zab.Tag;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Kind;
-import io.zab.recipes.internal.state.Part;
 import io.zab.recipes.internal.state.PersistentMap;
+import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The replicated latches. A latch exists from its first participant on, and forgets its participants when it opens. */
-public final class LatchState extends Part<LatchState.Command> {
+public final class LatchState extends RecipeState<LatchState.Command> {
     public sealed interface Command {
         @Tag(1)
         record CountDown(String name, int count, String participant) implements Command {}

@@ -4,10 +4,10 @@ import io.zab.MountHost;
 import io.zab.NodeClosedException;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Limits;
-import io.zab.recipes.internal.client.Client;
-import io.zab.recipes.internal.client.Observer;
-import io.zab.recipes.internal.client.Port;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.RecipeHost;
 import io.zab.recipes.internal.client.Scheduler;
+import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.client.Wait;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Refusal;
@@ -22,13 +22,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** The latch handles of one node, and its callers that wait for a latch. Waiting is local and writes nothing. */
-public final class Latches implements Observer {
-    private final Client client;
+public final class Latches implements StateListener {
+    private final RecipeClient client;
     private final LatchState latches;
     /** By latch name; no set is empty. */
     private final Map<String, Set<Waiter>> waiters = new LinkedHashMap<>();
 
-    public Latches(Client client, LatchState latches) {
+    public Latches(RecipeClient client, LatchState latches) {
         this.client = client;
         this.latches = latches;
         client.observe(this);
@@ -76,14 +76,14 @@ public final class Latches implements Observer {
                     Checks.name("participant", participant),
                     latches,
                     new LatchState.Command.CountDown(name, count, participant),
-                    Client::noResult);
+                    RecipeClient::noResult);
         }
 
         @Override
         public CompletableFuture<Boolean> await(Duration wait) {
             Waiter waiter = new Waiter(this, Checks.nanos(wait));
             ZabFuture<Boolean> future = client.operation(
-                    ZabFuture.withdrawable(client.port().stageExecutor()), waiter::begin, Boolean.class::cast);
+                    ZabFuture.withdrawable(client.host().stageExecutor()), waiter::begin, Boolean.class::cast);
             future.onCompletion(() -> {
                 client.runLocked(() -> {
                     waiter.finish(false, null); // Frees the waiter if the caller has cancelled it.
@@ -107,7 +107,7 @@ public final class Latches implements Observer {
         private final Handle latch;
         private final long waitNanos;
         /** Null unless it is waiting. */
-        private Port.@Nullable Completion completion;
+        private RecipeHost.@Nullable Completion completion;
 
         private Scheduler.@Nullable Alarm alarm;
         /** Until the read barrier is passed, this node may still see an open latch that has since been deleted. */
@@ -118,7 +118,7 @@ public final class Latches implements Observer {
             this.waitNanos = waitNanos;
         }
 
-        void begin(Port.Completion begun) {
+        void begin(RecipeHost.Completion begun) {
             long deadline = client.scheduler().now() + waitNanos;
             client.runLocked(() -> {
                 completion = begun;
@@ -133,7 +133,7 @@ public final class Latches implements Observer {
             Duration timeout = waitNanos > 0
                     ? Duration.ofNanos(waitNanos + Wait.FIRST_ANSWER_NANOS)
                     : client.settings().proposeTimeout();
-            client.port().readBarrier(MountHost.Lane.DIRECT_WAITING, timeout, (reached, failure) -> {
+            client.host().readBarrier(MountHost.Lane.DIRECT_WAITING, timeout, (reached, failure) -> {
                 if (failure != null) {
                     finish(null, failure);
                 } else if (completion != null) {
@@ -159,7 +159,7 @@ public final class Latches implements Observer {
         }
 
         void finish(@Nullable Object result, @Nullable Throwable failure) {
-            Port.Completion pending = completion;
+            RecipeHost.Completion pending = completion;
             if (pending == null) {
                 return;
             }

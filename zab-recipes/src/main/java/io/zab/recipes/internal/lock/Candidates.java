@@ -8,9 +8,9 @@ import io.zab.recipes.SessionLostException;
 import io.zab.recipes.election.Candidacy;
 import io.zab.recipes.election.Election;
 import io.zab.recipes.election.LeaderTask;
-import io.zab.recipes.internal.client.Client;
-import io.zab.recipes.internal.client.Observer;
+import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.SessionHold;
+import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Kind;
 import java.util.List;
 import java.util.Set;
@@ -22,14 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The threads of {@link Election#run}, one per candidacy. */
-public final class Candidates implements Observer {
+public final class Candidates implements StateListener {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_SECONDS = 1;
 
-    private final Client client;
+    private final RecipeClient client;
     private final Set<Candidate> running = ConcurrentHashMap.newKeySet();
 
-    public Candidates(Client client) {
+    public Candidates(RecipeClient client) {
         this.client = client;
         client.observe(this);
     }

@@ -1,7 +1,7 @@
 package io.zab.recipes.internal.lock;
 
 import io.zab.recipes.Hold;
-import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.lock.FencedReadWriteLock;
@@ -24,7 +24,7 @@ public final class LockHandle implements FencedLock {
 
     /** A writer asks for the whole capacity, which no number of readers can use up. */
     public static FencedReadWriteLock readWrite(
-            Client client, LockState locks, String name, ThreadOwnedLock.Owners owners) {
+            RecipeClient client, LockState locks, String name, ThreadOwnedLock.Owners owners) {
         LockRequests requests = new LockRequests(client, locks, Kind.READ_WRITE_LOCK, name, Integer.MAX_VALUE);
         return new ReadWrite(new LockHandle(requests, 1, owners), new LockHandle(requests, Integer.MAX_VALUE, owners));
     }

@@ -3,7 +3,7 @@ package io.zab.recipes.internal.lock;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Hold;
 import io.zab.recipes.internal.client.BlockingCalls;
-import io.zab.recipes.internal.client.Client;
+import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.client.Wait;
 import io.zab.recipes.internal.state.Checks;
@@ -20,13 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates the requests for one lock, semaphore or election. Any thread. */
 public final class LockRequests implements FencedSemaphore {
-    final Client client;
+    final RecipeClient client;
     final LockState locks;
     final Kind kind;
     final String name;
     private final int capacity;
 
-    public LockRequests(Client client, LockState locks, Kind kind, String name, int capacity) {
+    public LockRequests(RecipeClient client, LockState locks, Kind kind, String name, int capacity) {
         Checks.require(Checks.first(
                 Checks.name("name", name), Checks.range("the number of permits", capacity, 1, Integer.MAX_VALUE)));
         this.client = client;

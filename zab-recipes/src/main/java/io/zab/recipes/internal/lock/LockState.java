@@ -5,8 +5,8 @@ import io.zab.recipes.election.Leader;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Kind;
-import io.zab.recipes.internal.state.Part;
 import io.zab.recipes.internal.state.PersistentMap;
+import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated state of locks, read-write locks, semaphores and elections. Each is a capacity and a queue of weighted
  * requests, and exists only while it has a request.
  */
-public final class LockState extends Part<LockState.Acquire> {
+public final class LockState extends RecipeState<LockState.Acquire> {
     /** @param queues false for a single attempt */
     public record Acquire(ClaimId claim, Kind kind, String name, int capacity, int weight, boolean queues) {}
 

@@ -5,9 +5,9 @@ import io.zab.NotAppliedException;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
-import io.zab.recipes.internal.client.Client;
 import io.zab.recipes.internal.client.Lease;
 import io.zab.recipes.internal.client.Outbox;
+import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Wait;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
@@ -38,13 +38,13 @@ public final class QueueHandle<T> implements WorkQueue<T> {
      */
     private static final Duration UNDECODABLE_DELAY = Duration.ofSeconds(1);
 
-    private final Client client;
+    private final RecipeClient client;
     private final QueueState queues;
     private final String name;
     private final Codec<T> codec;
     private final QueueCommand.Bounds bounds;
 
-    public QueueHandle(Client client, QueueState queues, String name, Codec<T> codec, QueueOptions options) {
+    public QueueHandle(RecipeClient client, QueueState queues, String name, Codec<T> codec, QueueOptions options) {
         Checks.require(Checks.name("name", name));
         this.client = client;
         this.queues = queues;

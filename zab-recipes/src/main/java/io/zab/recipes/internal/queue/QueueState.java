@@ -6,8 +6,8 @@ import io.zab.recipes.internal.queue.QueueCommand.Bounds;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Kind;
-import io.zab.recipes.internal.state.Part;
 import io.zab.recipes.internal.state.PersistentMap;
+import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated state of the queues. A queue exists only while it has a message or a waiting take. A message has a
  * timer while it is delayed or leased.
  */
-public final class QueueState extends Part<QueueCommand> {
+public final class QueueState extends RecipeState<QueueCommand> {
     /**
      * @param order the zxid of the take
      * @param message the id of the message that it holds; 0 while it waits

@@ -13,17 +13,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The recipes' state machine. It routes a record to a {@link Part} by its first byte, and keeps what the parts share:
- * the namespace, the memory budget and the index of claims. Not thread-safe.
+ * The recipes' state machine. It routes a record to a {@link RecipeState} by its first byte, and keeps what the parts
+ * share: the namespace, the memory budget and the index of claims. Not thread-safe.
  */
 public final class ReplicatedState {
     static final Refusal MALFORMED = Refusal.invalid("the command is malformed");
     private static final int SNAPSHOT_VERSION = 1;
 
-    private final List<Part<?>> parts = new ArrayList<>();
+    private final List<RecipeState<?>> parts = new ArrayList<>();
     private final Timers timers = new Timers(this);
     private final Sessions sessions = new Sessions(this);
-    private final Map<Long, TreeMap<ClaimId, Part<?>>> claimsBySession = new HashMap<>();
+    private final Map<Long, TreeMap<ClaimId, RecipeState<?>>> claimsBySession = new HashMap<>();
     private final List<ClaimId> changedClaims = new ArrayList<>();
     private long zxid;
     private int proposer;
@@ -35,7 +35,7 @@ public final class ReplicatedState {
     }
 
     /** Adds a part. Parts must be added in the order of their codes, from 0. */
-    public <P extends Part<?>> P add(P part) {
+    public <P extends RecipeState<?>> P add(P part) {
         if (part.code() != parts.size()) {
             throw new IllegalArgumentException("Part " + part.code() + " was added at position " + parts.size());
         }
@@ -51,7 +51,7 @@ public final class ReplicatedState {
         return sessions;
     }
 
-    List<Part<?>> parts() {
+    List<RecipeState<?>> parts() {
         return parts;
     }
 
@@ -66,7 +66,7 @@ public final class ReplicatedState {
             return MALFORMED;
         }
         Object result = parts.get(record[0]).decodeAndApply(record);
-        parts.forEach(Part::finishRecord);
+        parts.forEach(RecipeState::finishRecord);
         return result;
     }
 
@@ -92,7 +92,7 @@ public final class ReplicatedState {
         if (invalid != null) {
             return invalid;
         }
-        for (Part<?> part : parts) {
+        for (RecipeState<?> part : parts) {
             Kind used = part.kindOf(name);
             if (used != null && used != kind) {
                 return Refusal.conflict(kind.named(name) + " has the name of " + used.named(name)
@@ -104,7 +104,7 @@ public final class ReplicatedState {
 
     public long usedBytes() {
         long bytes = 0;
-        for (Part<?> part : parts) {
+        for (RecipeState<?> part : parts) {
             bytes += part.bytes();
         }
         return bytes;
@@ -131,7 +131,7 @@ public final class ReplicatedState {
         if (!sessions.belongsToProposer(claim.session())) {
             return Refusal.SESSION_ENDED;
         }
-        Map<ClaimId, Part<?>> claims = claimsOf(claim.session());
+        Map<ClaimId, RecipeState<?>> claims = claimsOf(claim.session());
         if (claims.containsKey(claim)) {
             return Refusal.invalid("request " + claim.request() + " of this session exists already");
         }
@@ -146,7 +146,7 @@ public final class ReplicatedState {
                 + " holds, waits and deliveries, which is the limit. Release or acknowledge some first");
     }
 
-    public void registerClaim(ClaimId claim, Part<?> part) {
+    public void registerClaim(ClaimId claim, RecipeState<?> part) {
         claimsBySession.computeIfAbsent(claim.session(), any -> new TreeMap<>()).put(claim, part);
     }
 
@@ -159,8 +159,8 @@ public final class ReplicatedState {
     }
 
     /** Returns the claims of a session in request order, each with its part. */
-    Map<ClaimId, Part<?>> claimsOf(long session) {
-        Map<ClaimId, Part<?>> claims = claimsBySession.get(session);
+    Map<ClaimId, RecipeState<?>> claimsOf(long session) {
+        Map<ClaimId, RecipeState<?>> claims = claimsBySession.get(session);
         return claims == null ? Map.of() : claims;
     }
 
@@ -168,9 +168,9 @@ public final class ReplicatedState {
         return claimsOf(claim.session()).containsKey(claim);
     }
 
-    /** See {@link Part#isHeld}. */
+    /** See {@link RecipeState#isHeld}. */
     public boolean isHeld(ClaimId claim, long item, long token) {
-        Part<?> part = claimsOf(claim.session()).get(claim);
+        RecipeState<?> part = claimsOf(claim.session()).get(claim);
         return part != null && part.isHeld(claim, item, token);
     }
 
@@ -216,7 +216,7 @@ public final class ReplicatedState {
             installs.forEach(Runnable::run);
             claimsBySession.clear();
             changedClaims.clear();
-            parts.forEach(Part::reindex);
+            parts.forEach(RecipeState::reindex);
         };
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Every successful renewal began before the suspicion was applied anywhere, so the lease runs out before the timer
  * fires, as long as clock rates differ by at most a factor of 1.25.
  */
-public final class Sessions extends Part<Sessions.Command> {
+public final class Sessions extends RecipeState<Sessions.Command> {
     /** In {@link Command.Suspect}: the sessions of all peers. */
     public static final int ALL_PEERS = 0;
 
@@ -97,7 +97,7 @@ public final class Sessions extends Part<Sessions.Command> {
     @Override
     protected Object apply(Command command) {
         if (command instanceof Command.Withdraw withdraw) {
-            Part<?> part = state.claimsOf(withdraw.claim().session()).get(withdraw.claim());
+            RecipeState<?> part = state.claimsOf(withdraw.claim().session()).get(withdraw.claim());
             if (part != null && belongsToProposer(withdraw.claim().session())) {
                 part.endClaim(withdraw.claim(), false);
             }

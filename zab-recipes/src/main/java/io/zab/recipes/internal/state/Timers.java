@@ -13,7 +13,7 @@ import java.util.TreeSet;
  * and the first tick at or past the deadline fires it. Cluster time never outruns the fastest node clock, so no timer
  * fires early.
  */
-public final class Timers extends Part<Timers.Tick> {
+public final class Timers extends RecipeState<Timers.Tick> {
     private static final long UNSET = -1;
     /** Keeps {@code time + delay} from overflowing. */
     private static final long TIME_MAX = Long.MAX_VALUE / 2;
@@ -61,12 +61,12 @@ public final class Timers extends Part<Timers.Tick> {
     }
 
     /** Starts a timer, or replaces the one with this id. */
-    public void start(Part<?> part, long id, long delayNanos) {
+    public void start(RecipeState<?> part, long id, long delayNanos) {
         cancel(part, id);
         put(new Key(part.code(), id), new Timer(state.zxid(), delayNanos, UNSET));
     }
 
-    public void cancel(Part<?> part, long id) {
+    public void cancel(RecipeState<?> part, long id) {
         remove(new Key(part.code(), id));
     }
 

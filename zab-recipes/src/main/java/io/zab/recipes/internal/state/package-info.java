@@ -1,6 +1,6 @@
 /**
  * Internal: the deterministic state machine that all recipes share. It holds tables, timers and sessions, and routes
- * each record to the {@link io.zab.recipes.internal.state.Part} of one recipe.
+ * each record to the {@link io.zab.recipes.internal.state.RecipeState} of one recipe.
  */
 @NullMarked
 package io.zab.recipes.internal.state;

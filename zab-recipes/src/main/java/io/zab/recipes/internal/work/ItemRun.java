@@ -1,9 +1,9 @@
 package io.zab.recipes.internal.work;
 
 import io.zab.recipes.Coordination;
-import io.zab.recipes.internal.client.Client;
 import io.zab.recipes.internal.client.Lease;
 import io.zab.recipes.internal.client.Outbox;
+import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Scheduler;
 import io.zab.recipes.internal.client.SessionHold;
 import io.zab.recipes.internal.state.Checks;
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 final class ItemRun {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
 
-    private final Client client;
+    private final RecipeClient client;
     private final WorkerClient worker;
     private final String item;
     private final SessionHold hold;
@@ -35,7 +35,7 @@ final class ItemRun {
     private boolean released;
     private long declinedToken;
 
-    ItemRun(Client client, WorkerClient worker, Lease lease, long id, Item granted) {
+    ItemRun(RecipeClient client, WorkerClient worker, Lease lease, long id, Item granted) {
         this.client = client;
         this.worker = worker;
         this.item = granted.name();
@@ -65,7 +65,7 @@ final class ItemRun {
     void start() {
         calling = true;
         needsStop = true;
-        client.port().dispatch(() -> {
+        client.host().dispatch(() -> {
             boolean valid = hold.isValid();
             boolean started = valid && callStart();
             synchronized (client) {
@@ -131,7 +131,7 @@ final class ItemRun {
     private void dispatchStop() {
         calling = true;
         needsStop = false;
-        client.port().dispatch(() -> {
+        client.host().dispatch(() -> {
             try {
                 var unused = Objects.requireNonNull(
                                 worker.handler.stop(item), "stop returned null. Return a CompletionStage")

@@ -1,8 +1,8 @@
 package io.zab.recipes.internal.work;
 
 import io.zab.MountHost;
-import io.zab.recipes.internal.client.Client;
-import io.zab.recipes.internal.client.Observer;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Sessions;
 import java.util.ArrayList;
@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Runs the {@link Planner} on the cluster's leader whenever a group changes, with one plan per group in flight. */
-final class LeaderPlanning implements Observer {
+final class LeaderPlanning implements StateListener {
     /** Keeps one record, and the time for which the client's monitor is held, short. */
     private static final int MOVES_PER_PLAN = 512;
 
@@ -22,7 +22,7 @@ final class LeaderPlanning implements Observer {
     /** Leaves most of the control lane to releases and session commands. */
     private static final int PLANS_IN_FLIGHT_MAX = 64;
 
-    private final Client client;
+    private final RecipeClient client;
     private final WorkState work;
     private final Set<String> dirty = new LinkedHashSet<>();
     private final Set<String> inFlight = new HashSet<>();
@@ -33,7 +33,7 @@ final class LeaderPlanning implements Observer {
 
     private boolean scheduled;
 
-    LeaderPlanning(Client client, WorkState work) {
+    LeaderPlanning(RecipeClient client, WorkState work) {
         this.client = client;
         this.work = work;
     }
@@ -107,7 +107,7 @@ final class LeaderPlanning implements Observer {
             return;
         }
         inFlight.add(group);
-        client.port()
+        client.host()
                 .propose(
                         work.encode(new WorkCommand.Plan(moves)),
                         MountHost.Lane.CONTROL,
@@ -148,7 +148,7 @@ final class LeaderPlanning implements Observer {
         boolean replaced = !sessions.matching(session -> session.peer() == peer && session.id() > claim.session())
                 .isEmpty();
         return !replaced
-                && (peer == client.settings().self().value() || client.port().isReachable(peer));
+                && (peer == client.settings().self().value() || client.host().isReachable(peer));
     }
 
     private List<Planner.Candidate> candidates(GroupIndex index) {

@@ -1,8 +1,8 @@
 package io.zab.recipes.internal.work;
 
 import io.zab.NodeClosedException;
-import io.zab.recipes.internal.client.Client;
-import io.zab.recipes.internal.client.Observer;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
@@ -18,13 +18,13 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** The work group handles and the workers of one node. */
-public final class WorkGroups implements Observer {
-    private final Client client;
+public final class WorkGroups implements StateListener {
+    private final RecipeClient client;
     private final WorkState work;
     private final Map<Long, WorkerClient> workers = new LinkedHashMap<>();
     private long created;
 
-    public WorkGroups(Client client, WorkState work) {
+    public WorkGroups(RecipeClient client, WorkState work) {
         this.client = client;
         this.work = work;
         client.observe(this);
@@ -70,12 +70,13 @@ public final class WorkGroups implements Observer {
             Refusal refusal = Checks.first(
                     Checks.name("item", item), Checks.range("the weight", weight, 1, WorkState.WEIGHT_MAX));
             return client.submit(
-                    refusal, work, new WorkCommand.Put(name, settings(options), item, weight), Client::noResult);
+                    refusal, work, new WorkCommand.Put(name, settings(options), item, weight), RecipeClient::noResult);
         }
 
         @Override
         public CompletableFuture<Void> remove(String item) {
-            return client.submit(Checks.name("item", item), work, new WorkCommand.Remove(name, item), Client::noResult);
+            return client.submit(
+                    Checks.name("item", item), work, new WorkCommand.Remove(name, item), RecipeClient::noResult);
         }
 
         @Override

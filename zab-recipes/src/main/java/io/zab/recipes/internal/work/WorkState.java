@@ -5,8 +5,8 @@ import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Kind;
-import io.zab.recipes.internal.state.Part;
 import io.zab.recipes.internal.state.PersistentMap;
+import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * The replicated work groups. A group exists only while it has an item or a worker. An owned item passes to another
  * worker only when its owner releases it, or when the owner's session ends.
  */
-public final class WorkState extends Part<WorkCommand> {
+public final class WorkState extends RecipeState<WorkCommand> {
     static final int WEIGHT_MAX = 1_000_000;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 

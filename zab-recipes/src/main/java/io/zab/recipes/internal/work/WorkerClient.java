@@ -8,8 +8,8 @@ import io.zab.recipes.LimitExceededException;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.SessionLostException;
 import io.zab.recipes.internal.client.Claim;
-import io.zab.recipes.internal.client.Client;
 import io.zab.recipes.internal.client.Outbox;
+import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.SharedResult;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
@@ -76,7 +76,7 @@ final class WorkerClient extends Claim implements Worker {
     private boolean reportBlocked;
 
     WorkerClient(
-            Client client,
+            RecipeClient client,
             WorkState work,
             String group,
             WorkOptions options,

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class SchedulerTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
-    private final Client client = cluster.zab(2).client();
+    private final RecipeClient client = cluster.zab(2).client();
 
     @Test
     void pollReleasesTheMonitorBetweenSlicesOfDueActions() {

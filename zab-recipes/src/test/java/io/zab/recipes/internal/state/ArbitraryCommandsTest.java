@@ -109,7 +109,7 @@ class ArbitraryCommandsTest {
 
     @SuppressWarnings("unchecked")
     private byte[] record(int code, Object command) {
-        byte[] record = ((Part<Object>) live.parts().get(code)).encode(command);
+        byte[] record = ((RecipeState<Object>) live.parts().get(code)).encode(command);
         return switch (random.nextInt(30)) {
             case 0 -> Arrays.copyOf(record, random.nextInt(record.length + 2));
             case 1 -> {

@@ -8,7 +8,7 @@ import io.zab.Transaction;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Kind;
-import io.zab.recipes.internal.state.Part;
+import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.io.DataInput;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * hold it briefly. The application's code never runs under it. Unless a method says otherwise, its caller holds the
  * monitor.
  */
-public final class Client {
+public final class RecipeClient {
     /**
      * The maximum number of operations whose futures have not completed, so that a slow executor cannot pile up
      * results.
@@ -41,29 +41,29 @@ public final class Client {
     private static final int BACKLOG_MAX = 8 * OPERATIONS_MAX;
 
     private final ReplicatedState state;
-    private final Port port;
+    private final RecipeHost host;
     private final Scheduler scheduler;
     private final SessionKeeper session = new SessionKeeper(this);
     private final Claims claims = new Claims(this);
     private final Outbox outbox = new Outbox(this);
     private final ExpiredWaits expiredWaits = new ExpiredWaits(this);
     private final LeaderDuties leader = new LeaderDuties(this);
-    private final List<Observer> observers = new ArrayList<>();
+    private final List<StateListener> observers = new ArrayList<>();
     private final ReentrantLock callers = new ReentrantLock();
     private final AtomicInteger operations = new AtomicInteger();
-    private volatile Port.@Nullable Settings settings;
+    private volatile RecipeHost.@Nullable Settings settings;
     private volatile @Nullable String closedBecause;
     private int managedTasks;
 
-    public Client(ReplicatedState state, Port port) {
+    public RecipeClient(ReplicatedState state, RecipeHost host) {
         this.state = state;
-        this.port = port;
-        this.scheduler = new Scheduler(port);
+        this.host = host;
+        this.scheduler = new Scheduler(host);
     }
 
     // ---- Called by the driver, which need not hold the monitor
 
-    public synchronized void start(Port.Settings started) {
+    public synchronized void start(RecipeHost.Settings started) {
         settings = started;
     }
 
@@ -72,7 +72,7 @@ public final class Client {
         leader.afterChange(false);
         session.refresh();
         claims.refreshChanged();
-        observers.forEach(Observer::afterRecord);
+        observers.forEach(StateListener::afterRecord);
         return result;
     }
 
@@ -87,7 +87,7 @@ public final class Client {
             leader.afterChange(true);
             session.refresh();
             claims.refreshAll();
-            observers.forEach(Observer::afterRestore);
+            observers.forEach(StateListener::afterRestore);
         }
     }
 
@@ -101,7 +101,7 @@ public final class Client {
     /** The node leads this epoch and has applied all earlier ones. */
     public synchronized void onLeading(long epoch) {
         leader.begin(epoch);
-        observers.forEach(Observer::onLeading);
+        observers.forEach(StateListener::onLeading);
     }
 
     public synchronized void onNotLeading() {
@@ -180,7 +180,7 @@ public final class Client {
 
     /** Proposes a command, unless the caller's own checks refused it. Completes with the mapped result. */
     public <C, T> CompletableFuture<T> submit(
-            @Nullable Refusal refusal, Part<C> part, C command, Function<Object, T> mapping) {
+            @Nullable Refusal refusal, RecipeState<C> part, C command, Function<Object, T> mapping) {
         if (refusal != null) {
             return ZabFuture.failed(refusal.toException());
         }
@@ -191,7 +191,7 @@ public final class Client {
     /** Reads linearizably. The reader runs under the monitor, and returns the result or a {@link Refusal}. */
     public <T> CompletableFuture<T> read(Supplier<Object> reader, Function<Object, T> mapping) {
         return operation(
-                completion -> port.readBarrier(
+                completion -> host.readBarrier(
                         MountHost.Lane.DIRECT_WAITING,
                         settings().proposeTimeout(),
                         (reached, failure) -> completion.complete(failure == null ? reader.get() : null, failure)),
@@ -210,13 +210,13 @@ public final class Client {
     }
 
     /** Starts an operation. {@code begin} runs without the monitor, and so does the mapping, when the future completes. */
-    public <T> ZabFuture<T> operation(Consumer<Port.Completion> begin, Function<Object, T> mapping) {
-        return operation(new ZabFuture<>(port.stageExecutor()), begin, mapping);
+    public <T> ZabFuture<T> operation(Consumer<RecipeHost.Completion> begin, Function<Object, T> mapping) {
+        return operation(new ZabFuture<>(host.stageExecutor()), begin, mapping);
     }
 
     /** Like {@link #operation(Consumer, Function)}, with the future to complete. */
     public <T> ZabFuture<T> operation(
-            ZabFuture<T> future, Consumer<Port.Completion> begin, Function<Object, T> mapping) {
+            ZabFuture<T> future, Consumer<RecipeHost.Completion> begin, Function<Object, T> mapping) {
         RuntimeException rejection = isClosed() ? closedException() : countOperation();
         if (rejection != null) {
             return ZabFuture.failed(rejection);
@@ -235,15 +235,15 @@ public final class Client {
     }
 
     /** Proposes a write of the application. At the node's request limit, it waits or fails as the node is configured. */
-    public void proposeOrWait(byte[] record, Port.Completion completion) {
-        port.propose(record, MountHost.Lane.DIRECT_WAITING, settings().proposeTimeout(), completion);
+    public void proposeOrWait(byte[] record, RecipeHost.Completion completion) {
+        host.propose(record, MountHost.Lane.DIRECT_WAITING, settings().proposeTimeout(), completion);
     }
 
     /** Counts an operation whose future has not completed; returns the failure instead if there are too many. */
     @Nullable
     OverloadedException countOperation() {
         // A waiting thread may complete a future whose callback then stays queued.
-        if (operations.incrementAndGet() <= OPERATIONS_MAX && port.callbackBacklog() <= BACKLOG_MAX) {
+        if (operations.incrementAndGet() <= OPERATIONS_MAX && host.callbackBacklog() <= BACKLOG_MAX) {
             return null;
         }
         uncountOperation();
@@ -264,12 +264,12 @@ public final class Client {
 
     // ---- For the recipes' clients
 
-    /** Proposes a record like any write of the application; see {@link Port#tryPropose}. */
-    public boolean tryPropose(byte[] record, Port.Completion completion) {
-        return port.tryPropose(record, settings().proposeTimeout(), completion);
+    /** Proposes a record like any write of the application; see {@link RecipeHost#tryPropose}. */
+    public boolean tryPropose(byte[] record, RecipeHost.Completion completion) {
+        return host.tryPropose(record, settings().proposeTimeout(), completion);
     }
 
-    public void observe(Observer observer) {
+    public void observe(StateListener observer) {
         observers.add(observer);
     }
 
@@ -290,8 +290,8 @@ public final class Client {
                 + ", so its holds are lost and its waits have ended." + " Use the Coordination of a running node");
     }
 
-    public Port.Settings settings() {
-        Port.Settings started = settings;
+    public RecipeHost.Settings settings() {
+        RecipeHost.Settings started = settings;
         if (started == null) {
             throw new IllegalStateException("No node has been started with this Coordination."
                     + " Pass its mount() to ZabNodeBuilder.mount, then call start()");
@@ -313,8 +313,8 @@ public final class Client {
         return state;
     }
 
-    public Port port() {
-        return port;
+    public RecipeHost host() {
+        return host;
     }
 
     public Scheduler scheduler() {
@@ -343,6 +343,6 @@ public final class Client {
 
     void onSession() {
         claims.flush();
-        observers.forEach(Observer::onSession);
+        observers.forEach(StateListener::onSession);
     }
 }

@@ -3,7 +3,7 @@ package io.zab.recipes.internal.client;
 import io.zab.NodeClosedException;
 
 /** Lets a recipe's client follow the state and the node. Called while the client's monitor is held. */
-public interface Observer {
+public interface StateListener {
     default void afterRecord() {}
 
     /** A snapshot has replaced the state, so anything may have changed. */

@@ -17,13 +17,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param <C> the sealed interface of its commands
  */
-public abstract class Part<C> {
+public abstract class RecipeState<C> {
     protected final ReplicatedState state;
     private final int code;
     private final Codec<C> commands;
 
     /** @param code the first byte of this part's records; never to be changed or reused */
-    protected Part(ReplicatedState state, int code, Codec<C> commands) {
+    protected RecipeState(ReplicatedState state, int code, Codec<C> commands) {
         this.state = state;
         this.code = code;
         this.commands = commands;

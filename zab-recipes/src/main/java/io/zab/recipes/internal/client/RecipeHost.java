@@ -8,12 +8,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the {@link Client} needs from its node. A real node and the simulator implement it.
+ * What the {@link RecipeClient} needs from its node. A real node and the simulator implement it.
  *
  * <p>No method may call back. Only a request on the waiting lane may block, and its caller must not hold the client's
  * monitor. A completion runs later, while the caller holds that monitor.
  */
-public interface Port {
+public interface RecipeHost {
     /** The deadline of a request that is never given up. */
     Duration NEVER = Duration.ofDays(36_500);
 
@@ -70,7 +70,7 @@ public interface Port {
         return 0;
     }
 
-    /** Asks for an earlier {@link Client#poll()}, because a nearer deadline was scheduled. */
+    /** Asks for an earlier {@link RecipeClient#poll()}, because a nearer deadline was scheduled. */
     void wakeUp();
 
     /** Returns whether the mount is active. */
