@@ -11,7 +11,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the second future that a derived future depends on, so that a waiting thread can find every request behind it.
+ * Records the second future that a derived future depends on, so that a waiting thread can find every request behind
+ * it.
  *
  * @param <T> the result type
  */

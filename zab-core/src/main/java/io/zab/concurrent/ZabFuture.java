@@ -24,7 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ZabFuture<T extends @Nullable Object> extends LinkingFuture<T> {
     private final Request request;
-    /** Null unless it was derived from another derived future. While that is incomplete, its own source keeps it alive. */
+    /**
+     * Null unless it was derived from another derived future. While that is incomplete, its own source keeps it alive.
+     */
     private final @Nullable WeakReference<ZabFuture<?>> parent;
 
     private volatile @Nullable Queue<Thread> waiters;

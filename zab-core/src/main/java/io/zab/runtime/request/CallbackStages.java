@@ -43,8 +43,8 @@ public final class CallbackStages extends StageExecutor {
     }
 
     /**
-     * Watches a future whose request was made by the callback that is still running. That callback may wait for it in
-     * a way that zab cannot see, such as {@code allOf} or a latch. One spare thread then completes such futures in order.
+     * Watches a future whose request was made by the callback that is still running. That callback may wait for it in a
+     * way that zab cannot see, such as {@code allOf} or a latch. One spare thread then completes such futures in order.
      */
     void watch(ZabFuture<?> future) {
         watched.add(future);

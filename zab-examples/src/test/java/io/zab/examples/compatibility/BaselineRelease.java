@@ -33,8 +33,8 @@ public final class BaselineRelease {
     }
 
     /**
-     * Like {@link #exampleJar()}, for release 0.1.0, which has no TLS, recipes or dynamic membership. Its system property
-     * is {@code zab.first.jar}.
+     * Like {@link #exampleJar()}, for release 0.1.0, which has no TLS, recipes or dynamic membership. Its system
+     * property is {@code zab.first.jar}.
      */
     public static Path firstExampleJar() throws IOException, InterruptedException {
         return jar("zab.first.jar", "--first");

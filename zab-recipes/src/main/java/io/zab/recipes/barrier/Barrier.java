@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 /** Lets callers pass in groups of a fixed size. It can be used again at once, and occupies no memory between uses. */
 public interface Barrier {
     /**
-     * Arrives, and waits for the other parties. A timeout, a cancellation, an interrupt in {@code get} or the end of the
-     * session withdraws the arrival, unless the barrier trips first. After a timeout, the future completes once the
+     * Arrives, and waits for the other parties. A timeout, a cancellation, an interrupt in {@code get} or the end of
+     * the session withdraws the arrival, unless the barrier trips first. After a timeout, the future completes once the
      * withdrawal is committed.
      *
      * @return completes with the generation, or empty after a timeout. The generation is the same for all parties of

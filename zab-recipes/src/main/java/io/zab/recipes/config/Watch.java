@@ -6,8 +6,8 @@ public interface Watch extends AutoCloseable {
      * Returns the revision up to which the watcher has been informed, including a call in progress. It also advances
      * while only other keys change. Before the first call it is the revision that the watch was started after, or 0.
      *
-     * <p>Once the watch or its node is closed, the revision is final. A watch that {@linkplain ConfigStore#watch(String,
-     * long, Watcher) resumes} after it misses no change and repeats none.
+     * <p>Once the watch or its node is closed, the revision is final. A watch that
+     * {@linkplain ConfigStore#watch(String, long, Watcher) resumes} after it misses no change and repeats none.
      */
     long revision();
 

@@ -55,9 +55,9 @@ public interface FencedLock {
      * Returns a reentrant view in which a thread owns the lock. All views of one name on one node share that ownership,
      * and are equal.
      *
-     * <p>Without a quorum the lock is not available: {@code lock()} keeps waiting, a timed {@code tryLock} returns false
-     * after its time, and {@code tryLock()} returns false after a second. Waits end with {@link NodeClosedException} if
-     * the node closes.
+     * <p>Without a quorum the lock is not available: {@code lock()} keeps waiting, a timed {@code tryLock} returns
+     * false after its time, and {@code tryLock()} returns false after a second. Waits end with
+     * {@link NodeClosedException} if the node closes.
      *
      * <p>{@code unlock()} returns when the release is committed, or after the node's propose timeout. If the hold was
      * lost, it gives up ownership and then throws {@link SessionLostException}. The view has no conditions and exposes

@@ -36,9 +36,9 @@ public interface WorkQueue<T> {
     CompletableFuture<Long> offer(T value, int priority, Duration delay);
 
     /**
-     * Takes the next message. Cancelling the future, or an interrupt in its {@code get}, withdraws the request and costs
-     * the message no attempt. A message that the codec cannot decode is logged and returned to the queue with a delay
-     * of a second, and the wait continues.
+     * Takes the next message. Cancelling the future, or an interrupt in its {@code get}, withdraws the request and
+     * costs the message no attempt. A message that the codec cannot decode is logged and returned to the queue with a
+     * delay of a second, and the wait continues.
      *
      * @param lease how long the consumer has to acknowledge the message; positive
      * @param wait how long to wait for a message, as in {@link FencedLock#tryAcquire}

@@ -16,7 +16,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-/** A request stays pending after {@code get(timeout)} has expired, but a grant that no caller collects is given back. */
+/**
+ * A request stays pending after {@code get(timeout)} has expired, but a grant that no caller collects is given back.
+ */
 class ExpiredGetTest {
     private final ScriptedCluster cluster = new ScriptedCluster();
 

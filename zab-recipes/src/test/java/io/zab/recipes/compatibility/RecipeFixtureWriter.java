@@ -25,7 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Writes one fixture with state of every recipe. {@code compatibility/update-baseline.sh} runs it on a released version.
+ * Writes one fixture with state of every recipe. {@code compatibility/update-baseline.sh} runs it on a released
+ * version.
  *
  * <p>Node 1 has the holds, node 2 the waiting requests, and node 3 the sessions that expire. The nodes are killed at
  * the end, because closing them would end their sessions.

@@ -15,10 +15,11 @@ import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
 
 /**
- * The connection pool that all {@link NodeClient}s of a process share. It starts at the first request, on daemon threads.
+ * The connection pool that all {@link NodeClient}s of a process share. It starts at the first request, on daemon
+ * threads.
  *
- * <p>The JDK's client is unsuitable for writes. When it reuses a connection, its pool can mistake the response for stray
- * data and close the connection (JDK-8338569, JDK-8357639). The outcome of the write is then unknown.
+ * <p>The JDK's client is unsuitable for writes. When it reuses a connection, its pool can mistake the response for
+ * stray data and close the connection (JDK-8338569, JDK-8357639). The outcome of the write is then unknown.
  */
 final class ClientConnections {
     private static final long CONNECT_MILLIS = 2_000;

@@ -144,8 +144,8 @@ final class Exchange {
 
     /**
      * Reserves memory for a response. A response that waited would already occupy the memory, so the server drops it,
-     * waits, and then repeats the request. A write cannot be repeated, so its route must use {@link Response#deferredJson}
-     * for a large response.
+     * waits, and then repeats the request. A write cannot be repeated, so its route must use
+     * {@link Response#deferredJson} for a large response.
      */
     private CompletableFuture<Response> admit(Response reply) {
         routed = reply.body();

@@ -12,8 +12,8 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves {@code /kv/{key}}, {@code /dump} and {@code /entries}. A write is a proposal, and a read is linearizable unless
- * {@code local=true}. Thread-safe.
+ * Serves {@code /kv/{key}}, {@code /dump} and {@code /entries}. A write is a proposal, and a read is linearizable
+ * unless {@code local=true}. Thread-safe.
  */
 public final class KvRoutes implements Routes {
     private static final String KV = "/kv/";

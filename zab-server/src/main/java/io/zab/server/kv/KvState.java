@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * An immutable view of the whole store at one zxid. Any thread may keep and read it. An update copies only the path to the
- * changed key, so keeping an old view is cheap at any size.
+ * An immutable view of the whole store at one zxid. Any thread may keep and read it. An update copies only the path to
+ * the changed key, so keeping an old view is cheap at any size.
  */
 public final class KvState {
     static final KvState EMPTY = new KvState(Zxid.NONE, TreePMap.empty());

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades three processes from a released version to the current code, one at a time, while clients write through every
- * node. Each version leads followers of the other version and synchronizes one of them after a restart.
+ * Upgrades three processes from a released version to the current code, one at a time, while clients write through
+ * every node. Each version leads followers of the other version and synchronizes one of them after a restart.
  */
 @Tag("long")
 @Timeout(600)

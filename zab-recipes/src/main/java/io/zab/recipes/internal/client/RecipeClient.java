@@ -209,7 +209,9 @@ public final class RecipeClient {
                 value -> (T) value);
     }
 
-    /** Starts an operation. {@code begin} runs without the monitor, and so does the mapping, when the future completes. */
+    /**
+     * Starts an operation. {@code begin} runs without the monitor, and so does the mapping, when the future completes.
+     */
     public <T> ZabFuture<T> operation(Consumer<RecipeHost.Completion> begin, Function<Object, T> mapping) {
         return operation(new ZabFuture<>(host.stageExecutor()), begin, mapping);
     }
@@ -234,7 +236,9 @@ public final class RecipeClient {
         return future;
     }
 
-    /** Proposes a write of the application. At the node's request limit, it waits or fails as the node is configured. */
+    /**
+     * Proposes a write of the application. At the node's request limit, it waits or fails as the node is configured.
+     */
     public void proposeOrWait(byte[] record, RecipeHost.Completion completion) {
         host.propose(record, MountHost.Lane.DIRECT_WAITING, settings().proposeTimeout(), completion);
     }

@@ -98,7 +98,10 @@ public final class ThreadOwnedLock implements Lock {
         return acquire(waitNanos, left -> BlockingCalls.call(() -> requests.requestPromptly(weight, left)));
     }
 
-    /** To a caller of {@link Lock}, an outage or overload only means that the lock is not available, so the wait continues. */
+    /**
+     * To a caller of {@link Lock}, an outage or overload only means that the lock is not available, so the wait
+     * continues.
+     */
     private <E extends Exception> boolean acquire(long waitNanos, Attempt<E> attempt) throws E {
         Ownership ownership = owners.all.get(owner());
         if (ownership != null) {
