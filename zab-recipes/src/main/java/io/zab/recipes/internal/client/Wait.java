@@ -213,7 +213,7 @@ public abstract class Wait<T> extends Claim {
     private static CancellationException abandoned() {
         return new CancellationException(
                 "The request was withdrawn, because get(timeout) had expired and the future was not used again in"
- + " time. Make a new request");
+                        + " time. Make a new request");
     }
 
     /** Returns the exception for a grant whose session was lost before the caller received the grant. */
