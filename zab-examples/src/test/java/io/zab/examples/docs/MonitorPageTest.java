@@ -28,13 +28,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs the examples of the monitoring page, and compares the documented meters and alerts with the real meters. */
 @Timeout(120)
-@Tag("integration")
+@org.junit.jupiter.api.Tag("integration")
 class MonitorPageTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `(zab\\.[\\w.]+)` \\| (\\w+) \\|([^|]*)\\|");
     private static final Pattern CODE = Pattern.compile("`(\\w+)`");
