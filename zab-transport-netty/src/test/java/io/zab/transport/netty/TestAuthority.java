@@ -48,6 +48,16 @@ public final class TestAuthority {
         return new TestAuthority(request("CN=" + name).authority().issue());
     }
 
+    /** Issues another certificate for the name and key of an authority: a renewal or a cross-signature. */
+    X509Certificate certify(TestAuthority other, Duration start, Duration end) {
+        return request(other.certificate().getSubjectX500Principal().getName())
+                .authority()
+                .keys(new KeyPair(other.certificate().getPublicKey(), other.own.key()))
+                .valid(start, end)
+                .issue()
+                .certificate();
+    }
+
     /** Issues a correct certificate for a peer. */
     TestKey peer(int id) {
         return requestFor(id).issue();

@@ -42,6 +42,15 @@ public final class Certificates {
         return certificate.getNotAfter().toInstant();
     }
 
+    static boolean isCurrent(X509Certificate certificate, Instant now) {
+        return !now.isBefore(notBefore(certificate)) && !now.isAfter(notAfter(certificate));
+    }
+
+    /** Compares only the names, not the signature. */
+    static boolean namesAsIssuer(X509Certificate certificate, X509Certificate issuer) {
+        return certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal());
+    }
+
     /** Returns why the certificate's key is too weak, or null. */
     static @Nullable String whyWeak(X509Certificate certificate) {
         if (certificate.getPublicKey() instanceof RSAKey rsa && rsa.getModulus().bitLength() < RSA_BITS_MIN) {
@@ -54,10 +63,10 @@ public final class Certificates {
 
     /** Returns why the certificate is not valid at {@code now}, or null. */
     static @Nullable String whyNotCurrent(X509Certificate certificate, Instant now) {
-        boolean expired = now.isAfter(notAfter(certificate));
-        if (!expired && !now.isBefore(notBefore(certificate))) {
+        if (isCurrent(certificate, now)) {
             return null;
         }
+        boolean expired = now.isAfter(notAfter(certificate));
         return "the certificate " + subject(certificate) + (expired ? " has expired" : " is not yet valid")
                 + ": it is valid from " + notBefore(certificate) + " to " + notAfter(certificate)
                 + ", and the local time is " + now.truncatedTo(ChronoUnit.SECONDS) + ". "

@@ -4,11 +4,15 @@ import io.zab.transport.netty.codec.ValueCodec;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/** Creates the {@link KeySource} behind each factory method of {@code Tls}. */
+/**
+ * Creates the {@link KeySource} behind each factory method of {@code Tls}. The version of PEM files includes the chosen
+ * chain, so a certificate that becomes valid or expires causes a reload although no file has changed.
+ */
 public final class KeySources {
     private KeySources() {}
 
@@ -17,12 +21,15 @@ public final class KeySources {
             KeyFile chain = KeyFile.read("certificate file", chainPath);
             KeyFile key = KeyFile.read("key file", keyPath);
             KeyFile trusted = KeyFile.read("trust file", trustedPath);
+            PrivateKey privateKey = PemFiles.privateKey(key);
+            List<X509Certificate> certificates = PemFiles.certificates(chain);
+            List<X509Certificate> authorities = PemFiles.certificates(trusted);
+            ChainChoice choice = new ChainChoice(certificates, authorities, Instant.now());
+            OwnCertificate own = OwnCertificate.match(privateKey, key, certificates, chain, choice::forAuthorities);
             return new KeySource.Contents(
-                    List.of(chain.digest(), key.digest(), trusted.digest()),
+                    List.of(chain.digest(), key.digest(), trusted.digest(), own.chain()),
                     key.permissionWarnings(),
-                    () -> TlsKeys.of(
-                            OwnCertificate.match(PemFiles.privateKey(key), key, PemFiles.certificates(chain), chain),
-                            PeerTrust.authorities(PemFiles.certificates(trusted), trusted)));
+                    () -> TlsKeys.of(own, PeerTrust.authorities(authorities, trusted)));
         });
     }
 
@@ -42,12 +49,14 @@ public final class KeySources {
     public static KeySource sharedKey(Path path) {
         return new KeySource(KeyFile.name("shared key file", path), () -> {
             KeyFile file = KeyFile.read("shared key file", path);
-            return new KeySource.Contents(file.digest(), file.permissionWarnings(), () -> {
-                PrivateKey key = PemFiles.privateKey(file);
-                List<X509Certificate> certificates = PemFiles.certificates(file);
-                OwnCertificate own = OwnCertificate.match(key, file, certificates, file);
-                return TlsKeys.of(own, PeerTrust.pinned(certificates, own.certificate(), file));
-            });
+            PrivateKey key = PemFiles.privateKey(file);
+            List<X509Certificate> certificates = PemFiles.certificates(file);
+            ChainChoice choice = new ChainChoice(certificates, certificates, Instant.now());
+            OwnCertificate own = OwnCertificate.match(key, file, certificates, file, choice::forSharedKey);
+            return new KeySource.Contents(
+                    List.of(file.digest(), own.chain()),
+                    file.permissionWarnings(),
+                    () -> TlsKeys.of(own, PeerTrust.pinned(certificates, own.certificate(), file)));
         });
     }
 

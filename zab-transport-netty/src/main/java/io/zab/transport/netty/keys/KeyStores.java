@@ -8,6 +8,7 @@ import java.security.PrivateKey;
 import java.security.UnrecoverableKeyException;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -46,7 +47,9 @@ final class KeyStores {
                 throw file.error("holds a private key without a certificate. Export the two together");
             }
             PrivateKey key = (PrivateKey) store.getKey(aliases.get(0), password);
-            return OwnCertificate.match(key, file, Certificates.x509(Arrays.asList(chain)), file);
+            List<X509Certificate> certificates = Certificates.x509(Arrays.asList(chain));
+            ChainChoice choice = new ChainChoice(certificates, List.of(), Instant.now());
+            return OwnCertificate.match(key, file, certificates, file, choice::forAuthorities);
         } catch (UnrecoverableKeyException e) {
             throw file.error("protects its private key with another password. Use one password for store and key");
         } catch (GeneralSecurityException e) {

@@ -4,8 +4,8 @@ import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -25,9 +25,17 @@ final class OwnCertificate extends X509ExtendedKeyManager {
         this.chain = chain;
     }
 
-    /** Finds the certificate for {@code key} and its issuers among {@code certificates}, which may be in any order. */
+    /**
+     * Finds the certificates for {@code key} among {@code certificates}, which may be in any order.
+     *
+     * @param choice returns the chain to present, given those certificates
+     */
     static OwnCertificate match(
-            PrivateKey key, KeyFile keyFile, List<X509Certificate> certificates, KeyFile certificateFile)
+            PrivateKey key,
+            KeyFile keyFile,
+            List<X509Certificate> certificates,
+            KeyFile certificateFile,
+            UnaryOperator<List<X509Certificate>> choice)
             throws KeyException {
         for (X509Certificate certificate : certificates) {
             if (PrivateKeys.matches(key, certificate.getPublicKey())) {
@@ -35,7 +43,10 @@ final class OwnCertificate extends X509ExtendedKeyManager {
                 if (weakness != null) {
                     throw keyFile.error("cannot be used: " + weakness);
                 }
-                return new OwnCertificate(key, chainOf(certificate, certificates));
+                List<X509Certificate> leaves = certificates.stream()
+                        .filter(other -> other.getPublicKey().equals(certificate.getPublicKey()))
+                        .toList();
+                return new OwnCertificate(key, choice.apply(leaves));
             }
         }
         if (!PrivateKeys.canSign(key)) {
@@ -46,18 +57,8 @@ final class OwnCertificate extends X509ExtendedKeyManager {
                 + Certificates.subject(certificates.get(0)) + ". Use the key and certificate that belong together");
     }
 
-    /** Returns {@code leaf}, then each certificate that has the name of an issuer in the chain so far. */
-    private static List<X509Certificate> chainOf(X509Certificate leaf, List<X509Certificate> certificates) {
-        List<X509Certificate> chain = new ArrayList<>(List.of(leaf));
-        for (int i = 0; i < chain.size() && !Certificates.isSelfIssued(leaf); i++) {
-            for (X509Certificate candidate : certificates) {
-                if (candidate.getSubjectX500Principal().equals(chain.get(i).getIssuerX500Principal())
-                        && !chain.contains(candidate)) {
-                    chain.add(candidate);
-                }
-            }
-        }
-        return List.copyOf(chain);
+    List<X509Certificate> chain() {
+        return chain;
     }
 
     X509Certificate certificate() {

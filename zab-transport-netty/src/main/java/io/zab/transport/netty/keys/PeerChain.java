@@ -2,7 +2,9 @@ package io.zab.transport.netty.keys;
 
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import javax.net.ssl.SSLEngine;
@@ -25,12 +27,24 @@ public record PeerChain(List<X509Certificate> certificates, Instant verified) {
         return certificates.get(0);
     }
 
-    /** Returns the certificate that expires first. Roots do not count, because validation ignores their dates. */
+    /**
+     * Returns the certificate that expires first, on the path from the holder through the first valid issuer of each
+     * certificate. The handshake cannot have used an invalid one. Roots do not count, because validation ignores their
+     * dates.
+     */
     public X509Certificate firstToExpire() {
-        return certificates.stream()
-                .filter(certificate -> certificate.equals(leaf()) || !Certificates.isSelfIssued(certificate))
-                .min(Comparator.comparing(Certificates::notAfter))
-                .orElseThrow();
+        List<X509Certificate> path = new ArrayList<>(List.of(leaf()));
+        for (int i = 0; i < path.size(); i++) {
+            X509Certificate issued = path.get(i);
+            certificates.stream()
+                    .filter(issuer -> Certificates.namesAsIssuer(issued, issuer)
+                            && Certificates.isCurrent(issuer, verified)
+                            && !Certificates.isSelfIssued(issuer)
+                            && !path.contains(issuer))
+                    .findFirst()
+                    .ifPresent(path::add);
+        }
+        return Collections.min(path, Comparator.comparing(Certificates::notAfter));
     }
 
     /**

@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
@@ -132,7 +133,7 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         }
         for (X509Certificate certificate : chain) {
             String invalid = Certificates.whyNotCurrent(certificate, Instant.now());
-            if (invalid != null) {
+            if (invalid != null && (certificate.equals(chain[0]) || !isRenewedIn(chain, certificate))) {
                 return invalid;
             }
         }
@@ -143,6 +144,13 @@ public final class PeerTrust extends X509ExtendedTrustManager {
         return untrusted + "it fails validation against the issuer " + Certificates.issuer(last) + " in " + file + " ("
                 + Certificates.text(String.valueOf(failure.getMessage()))
                 + "). Check whether two authorities have that name, or issue the certificate again";
+    }
+
+    private static boolean isRenewedIn(X509Certificate[] chain, X509Certificate certificate) {
+        return Stream.of(chain)
+                .anyMatch(other -> other.getSubjectX500Principal().equals(certificate.getSubjectX500Principal())
+                        && other.getPublicKey().equals(certificate.getPublicKey())
+                        && Certificates.isCurrent(other, Instant.now()));
     }
 
     @Override
