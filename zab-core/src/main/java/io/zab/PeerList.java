@@ -10,12 +10,15 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Validates a peer list, given as addresses or as text such as {@code 1=host:port,2=[::1]:7400}. It reports the first
  * error of every entry and resolves no names.
  */
 final class PeerList {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerList.class);
     private static final String FORM = "Write each peer as id=host:port, such as 1=10.0.0.1:7400,2=10.0.0.2:7400";
 
     private static final Pattern ENTRY = Pattern.compile("([^=@]*)[=@](.*)");
@@ -33,7 +36,10 @@ final class PeerList {
         this.problems = problems;
     }
 
-    /** Returns the valid entries, and adds a sentence to {@code problems} for each invalid one. */
+    /**
+     * Returns the valid entries, and adds a sentence to {@code problems} for each invalid one. Logs a warning if an
+     * entry looks commented out.
+     */
     static SortedMap<PeerId, PeerAddress> parse(String text, List<String> problems) {
         PeerList list = new PeerList(problems);
         List<String> entries = PeerListText.entries(text);
@@ -49,8 +55,20 @@ final class PeerList {
                     list.report(entry.isEmpty() ? text : entry, e.problem);
                 }
             }
+            warnOfComments(text);
         }
         return list.addresses;
+    }
+
+    private static void warnOfComments(String text) {
+        List<String> ids = PeerListText.commentedIds(text);
+        if (!ids.isEmpty()) {
+            LOG.warn(
+                    "peers(...): the entry with id {} starts with \";\", which separates peers and does not start a"
+                            + " comment, so it is read as a peer. Delete the entry to leave the peer out, or remove"
+                            + " the \";\" to keep it",
+                    String.join(" and the one with id ", ids));
+        }
     }
 
     /** Like {@link #parse}, for addresses that the application has built. */

@@ -15,7 +15,16 @@ final class PeerListText {
     /** A space separates entries only before an id, so that a stray space is reported as part of its entry. */
     private static final Pattern SEPARATOR = Pattern.compile(" ?[,;] ?| (?=[^ ,;=@]+[=@])");
 
+    /** A semicolon before an id: at the start of a line, or attached to the id where the lines have been joined. */
+    private static final Pattern COMMENTED_ID = Pattern.compile("(?:(?:^|\\v)\\h*+;[;\\h]*+|\\h;)\\+?(\\d++)\\h*+[=@]");
+
     private PeerListText() {}
+
+    /** Returns the ids of the entries that look commented out with a semicolon, as in an INI file. */
+    static List<String> commentedIds(String text) {
+        String list = QUOTE.matcher(INVISIBLE.matcher(text).replaceAll("")).replaceAll("");
+        return COMMENTED_ID.matcher(list).results().map(id -> id.group(1)).toList();
+    }
 
     /** Returns the entries. A separator at the end is ignored; any other extra one yields an empty entry. */
     static List<String> entries(String text) {

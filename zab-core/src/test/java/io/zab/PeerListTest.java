@@ -2,6 +2,9 @@ package io.zab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -9,6 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 class PeerListTest {
     private final List<String> problems = new ArrayList<>();
@@ -132,6 +136,40 @@ class PeerListTest {
     void listInBracketsIsNotReadAsOnePeer() {
         assertThat(PeerList.parse("1=[a:1;2=b:2;3=c]:3", problems)).doesNotContainKey(PeerId.of(1));
         assertThat(problems).isNotEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "1=a:1\n;2=b:2\n3=c:3",
+                "1=a:1\r\n  ; 2 = b:2\r\n3=c:3",
+                "1=a:1 ;2=b:2 3=c:3",
+                "1=a:1,3=c:3\n;'2@b:2'"
+            })
+    void readsAnEntryAfterASemicolonCommentAndWarnsOnce(String text) {
+        assertThat(warningsFor(text)).singleElement().asString().contains("WARN", "id 2 starts with", "read as a peer");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"1=a:1;2=b:2;3=c:3", "1=a:1 ; 2=b:2; 3=c:3", "1=a:1;\n2=b:2;\n3=c:3;\n", "'1=a:1';'2=b:2';3=c:3"
+            })
+    void doesNotWarnOfSemicolonsBetweenEntries(String text) {
+        assertThat(warningsFor(text)).isEmpty();
+    }
+
+    private List<ILoggingEvent> warningsFor(String threePeers) {
+        Logger logger = (Logger) LoggerFactory.getLogger(PeerList.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            assertThat(PeerList.parse(threePeers, problems)).hasSize(3);
+        } finally {
+            logger.detachAppender(lines);
+        }
+        assertThat(problems).isEmpty();
+        return lines.list;
     }
 
     private static PeerAddress peer(int id, String host, int port) {
