@@ -22,7 +22,7 @@ public final class Backups {
      * Reads a backup and verifies all its checksums.
      *
      * @return the zxid up to which the backup holds the state
-     * @throws ZabException if the file is missing, corrupt or truncated, or has a newer format
+     * @throws ZabException if the file is missing, corrupt, truncated or another kind of file, or has a newer format
      */
     public static Zxid verify(Path file) {
         return BackupRestore.verify(Objects.requireNonNull(file, "file"));
@@ -46,12 +46,51 @@ public final class Backups {
      * @param mounts a new instance of each of the node's mounts; no node can be started with them afterwards
      * @param file the file to create, outside the directory; it must not exist
      * @return the zxid up to which the backup holds the state
-     * @throws DataDirectoryException if the directory is in use or corrupt, or holds no cluster's history
+     * @throws DataDirectoryException if the directory is in use, holds no cluster's history, or is corrupt; the message
+     *     then states what {@link #salvage(Path, StateMachine, List, Path, Zxid)} would lose
      * @throws ZabException if the file exists, or a state machine is missing or throws
      * @throws IllegalArgumentException if a mount has been used, or two have the same id
      */
     public static Zxid salvage(
             Path dataDir, @Nullable StateMachine empty, List<? extends Mount<?, ?, ?>> mounts, Path file) {
+        return runSalvage(dataDir, empty, mounts, file, null);
+    }
+
+    /**
+     * Reads the data directory of a stopped node and returns what a salvage would keep and lose. It changes nothing.
+     *
+     * @throws DataDirectoryException if the directory is in use, or holds no readable history of a cluster
+     */
+    public static SalvagePlan planSalvage(Path dataDir) {
+        return Salvage.plan(Objects.requireNonNull(dataDir, "dataDir"));
+    }
+
+    /**
+     * Like {@link #salvage(Path, StateMachine, List, Path)}, but also salvages a corrupt directory, up to the corruption.
+     * <b>Everything after {@code acceptLossAfter} is lost, including acknowledged writes.</b>
+     *
+     * <p>The backup holds the newest intact snapshot and the log records that follow it without a gap. It also records
+     * the highest epoch that the directory shows, so that {@link #restore} does not repeat the fencing tokens of the
+     * lost records.
+     *
+     * @param acceptLossAfter the zxid of {@link #planSalvage}, as a confirmation of {@link SalvagePlan#describeLoss()}
+     * @throws DataDirectoryException also if the salvage would not end at {@code acceptLossAfter}
+     */
+    public static Zxid salvage(
+            Path dataDir,
+            @Nullable StateMachine empty,
+            List<? extends Mount<?, ?, ?>> mounts,
+            Path file,
+            Zxid acceptLossAfter) {
+        return runSalvage(dataDir, empty, mounts, file, Objects.requireNonNull(acceptLossAfter, "acceptLossAfter"));
+    }
+
+    private static Zxid runSalvage(
+            Path dataDir,
+            @Nullable StateMachine empty,
+            List<? extends Mount<?, ?, ?>> mounts,
+            Path file,
+            @Nullable Zxid acceptLossAfter) {
         Objects.requireNonNull(dataDir, "dataDir");
         Objects.requireNonNull(file, "file");
         List<MountSpec> specs = new ArrayList<>();
@@ -69,8 +108,7 @@ public final class Backups {
                     mount.listener(),
                     mount::attach));
         }
-        mounts.forEach(Mount::markSalvaged);
-        return Salvage.run(dataDir, empty, specs, file);
+        return Salvage.run(dataDir, empty, specs, file, acceptLossAfter, () -> mounts.forEach(Mount::markSalvaged));
     }
 
     /** Returns the statement of what a restore of the backup at {@code zxid} loses, to show before it is confirmed. */
@@ -82,9 +120,10 @@ public final class Backups {
      * Creates the first data directory of a new cluster from a backup. <b>Everything after the backup is lost, including
      * acknowledged writes.</b> Stop every node of the old cluster first.
      *
-     * <p>The restored node is the only voter. Start it with {@link ZabNodeBuilder#dynamicMembership()} and the old
-     * cluster's state machines and {@code payloadBytesMax}. Start the other nodes with empty directories, and
-     * {@linkplain ClusterAdmin#change add them}. Nodes that have a directory of the old cluster are refused.
+     * <p>Restore on one node only, which is then the only voter. Start it with
+     * {@link ZabNodeBuilder#dynamicMembership()} and the old cluster's state machines and {@code payloadBytesMax}. Start
+     * the other nodes with empty directories, and {@linkplain ClusterAdmin#change add them}. Nodes that have a directory
+     * of the old cluster are refused.
      *
      * <p>All epochs of the new cluster exceed the returned epoch. That is the higher of {@code epochAbove} and the number
      * of 10-second intervals since 2025-01-01 UTC. If the clock decides, this method waits up to 10 seconds for the next
@@ -94,7 +133,7 @@ public final class Backups {
      *
      * <p>The clock must exceed the backup's epoch by 1,000 intervals. It does not if it is far behind, or for about three
      * hours after the backup's cluster was itself restored. {@code epochAbove} is then required, and must be at least the
-     * backup's epoch.
+     * backup's epoch. For a backup of a corrupt directory, that is {@link SalvagePlan#highestEpoch()}.
      *
      * <p>The new zxids exceed 2<sup>53</sup>, so a system that stores them as floating-point numbers rounds them.
      *

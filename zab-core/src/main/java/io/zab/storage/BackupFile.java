@@ -39,17 +39,17 @@ public final class BackupFile implements AutoCloseable {
     /**
      * Opens a backup and verifies all its checksums.
      *
-     * @throws ZabException if it is missing, corrupt or truncated, or has a newer format
+     * @throws ZabException if it is missing, corrupt, truncated or another kind of file, or has a newer format
      */
     public static BackupFile open(Path path) throws IOException {
         if (!Files.isRegularFile(path)) {
-            throw new ZabException("The backup " + path + (Files.exists(path) ? " is not a file" : " does not exist"));
+            throw new ZabException("The backup " + path + " " + whyNoFile(path));
         }
         Path real = path.toRealPath();
         try (FileDisk disk = FileDisk.readOnly(real.resolveSibling(""))) {
             DiskFile file = disk.open(String.valueOf(real.getFileName()), false);
             try {
-                return new BackupFile(file, path.toString());
+                return open(file, path.toString());
             } catch (IOException | RuntimeException e) {
                 DiskFile.closeAfter(file, e);
                 throw e;
@@ -60,6 +60,59 @@ public final class BackupFile implements AutoCloseable {
         } catch (NewerFormat e) {
             throw new ZabException(path + " was written by a newer version of zab. Use that version", e);
         }
+    }
+
+    private static String whyNoFile(Path path) {
+        if (!Files.exists(path)) {
+            return "does not exist";
+        }
+        if (!Files.isDirectory(path)) {
+            return "is not a file but a pipe or device. Save the backup in a file first";
+        }
+        return Files.exists(path.resolve(Identity.NAME)) || Files.exists(path.resolve(MetaFile.NAME))
+                ? "is not a file but a data directory. Salvage it to get a backup"
+                : "is not a file but a directory. Give the path of the backup in it";
+    }
+
+    private static BackupFile open(DiskFile file, String name) throws IOException {
+        String foreign = ForeignFile.describe(file);
+        if (foreign != null) {
+            throw new ZabException(name + " " + foreign);
+        }
+        try {
+            return new BackupFile(file, name);
+        } catch (Corruption e) {
+            // A corrupt length also leads to the end of the file, but leaves the end marker in place.
+            if (e.offset() == file.size() && !hasEndMarker(file)) {
+                throw new ZabException(
+                        name + " is not a complete backup: it is truncated after " + file.size()
+                                + " bytes. Download or copy it again, and check the exit status and the free space",
+                        e);
+            }
+            throw e;
+        }
+    }
+
+    private static boolean hasEndMarker(DiskFile file) throws IOException {
+        ByteBuffer end = ByteBuffer.allocate(SnapshotFormat.END_BYTES);
+        file.read(Math.max(0, file.size() - end.capacity()), end);
+        long chunks = (end.getLong(SnapshotFormat.CHUNK_HEAD_BYTES) + SnapshotFormat.CHUNK_BYTES - 1)
+                / SnapshotFormat.CHUNK_BYTES;
+        return end.getInt(Integer.BYTES)
+                == SnapshotFormat.chunkChecksum(
+                        claimedZxid(file), chunks, 0, end.array(), SnapshotFormat.CHUNK_HEAD_BYTES);
+    }
+
+    /** Whether the file has the name of a snapshot in a data directory. */
+    public static boolean isNamedLikeSnapshot(Path path) {
+        return Snapshots.parse(String.valueOf(path.getFileName())) != null;
+    }
+
+    /** Returns the highest epoch that the backup's cluster is known to have used. It may exceed that of the zxid. */
+    public long highestEpoch() throws IOException {
+        ByteBuffer head = ByteBuffer.allocate(new SnapshotInput(file, name, header.zxid(), () -> {}).headBytes());
+        file.read(0, head);
+        return SnapshotFormat.highestEpoch(name, head);
     }
 
     public SnapshotHeader header() {
@@ -90,9 +143,22 @@ public final class BackupFile implements AutoCloseable {
             ViewOutput.Check cancelCheck,
             ViewOutput.Check spaceCheck)
             throws IOException {
+        write(target, header, format, 0, view, cancelCheck, spaceCheck);
+    }
+
+    /** Writes a backup that also records {@link #highestEpoch}. */
+    public static void write(
+            NewFile target,
+            SnapshotHeader header,
+            int format,
+            long highestEpoch,
+            Snapshot view,
+            ViewOutput.Check cancelCheck,
+            ViewOutput.Check spaceCheck)
+            throws IOException {
         try (FileDisk disk = new FileDisk(target.directory())) {
-            SnapshotOutput file =
-                    new SnapshotOutput(disk, String.valueOf(target.temporary().getFileName()), header, format);
+            SnapshotOutput file = new SnapshotOutput(
+                    disk, String.valueOf(target.temporary().getFileName()), header, format, highestEpoch);
             try {
                 ViewOutput.writeView(view, file, cancelCheck, spaceCheck);
             } finally {

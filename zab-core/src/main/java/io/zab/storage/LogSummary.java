@@ -60,6 +60,11 @@ final class LogSummary {
         }
     }
 
+    /** Whether a configuration is sealed, which completes the bootstrap of a cluster. */
+    boolean isSealed() {
+        return configurations.stream().anyMatch(ConfigurationEntry::sealed);
+    }
+
     EpochEnds ends() {
         return new EpochEnds(ends);
     }

@@ -57,7 +57,8 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
         return snapshotReplacedLog || !older.start().isBefore(meta.start());
     }
 
-    private static void checkSlotOf(Disk disk, SegmentName name, Meta meta) throws IOException {
+    /** Applies {@link #checkSlot} to the first group of a segment. */
+    static void checkSlotOf(Disk disk, SegmentName name, Meta meta) throws IOException {
         try (DiskFile file = disk.open(name.path(), false)) {
             GroupHeader header = Groups.headerAt(new FileWindow(file, GroupHeader.BYTES), 0);
             if (header != null) {

@@ -34,6 +34,9 @@ import java.util.zip.CRC32C;
  * <p>The checksum of a chunk or end marker covers the snapshot's zxid, the chunk number (from 0), the length, and then
  * the data or total. The zxid and chunk number are longs that are not stored in the chunk. This detects a chunk at the
  * wrong offset or from another snapshot, and keeps a chunk from being mistaken for the end marker.
+ *
+ * <p>In a backup that was salvaged from a corrupt directory, the head ends with one more long: the highest epoch that
+ * the directory had seen. Readers that do not know it ignore it.
  */
 final class SnapshotFormat {
     static final int CHUNK_BYTES = 64 * 1024;
@@ -48,6 +51,11 @@ final class SnapshotFormat {
     private SnapshotFormat() {}
 
     static ByteBuffer encodeHead(SnapshotHeader header, int format) throws IOException {
+        return encodeHead(header, format, 0);
+    }
+
+    /** Also records {@code highestEpoch}, if it exceeds the epoch of the header. */
+    static ByteBuffer encodeHead(SnapshotHeader header, int format, long highestEpoch) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.write(new byte[HEAD_PREFIX_BYTES]);
@@ -72,6 +80,9 @@ final class SnapshotFormat {
             out.writeLong(entry.boot().value().getMostSignificantBits());
             out.writeLong(entry.boot().value().getLeastSignificantBits());
             out.writeLong(entry.lastSequence());
+        }
+        if (highestEpoch > header.zxid().epoch()) {
+            out.writeLong(highestEpoch);
         }
         ByteBuffer head = ByteBuffer.wrap(bytes.toByteArray());
         head.putInt(0, FAMILY | format).putInt(8, head.limit());
@@ -126,8 +137,18 @@ final class SnapshotFormat {
                             head.getInt(4),
                             headChecksum(head)));
         }
+        return decodeHeader(file, head.duplicate().position(HEAD_PREFIX_BYTES));
+    }
+
+    /** Returns the highest epoch that a verified head records. */
+    static long highestEpoch(String file, ByteBuffer head) throws Corruption {
+        ByteBuffer in = head.duplicate().position(HEAD_PREFIX_BYTES);
+        long epoch = decodeHeader(file, in).zxid().epoch();
+        return in.remaining() < Long.BYTES ? epoch : Math.max(epoch, Math.min(in.getLong(), Zxid.MAX_EPOCH));
+    }
+
+    private static SnapshotHeader decodeHeader(String file, ByteBuffer in) throws Corruption {
         try {
-            ByteBuffer in = head.duplicate().position(HEAD_PREFIX_BYTES);
             Zxid zxid = new Zxid(in.getLong());
             List<Place> ends = new ArrayList<>();
             for (int i = in.getInt(); i > 0; i--) {

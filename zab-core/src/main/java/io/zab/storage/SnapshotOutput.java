@@ -39,13 +39,17 @@ final class SnapshotOutput extends OutputStream {
     }
 
     SnapshotOutput(Disk disk, String name, SnapshotHeader header, int format) throws IOException {
+        this(disk, name, header, format, 0);
+    }
+
+    SnapshotOutput(Disk disk, String name, SnapshotHeader header, int format, long highestEpoch) throws IOException {
         this.disk = disk;
         this.name = name;
         this.zxid = header.zxid();
         this.file = disk.open(name, true);
         try {
             file.setSize(0);
-            ByteBuffer head = SnapshotFormat.encodeHead(header, format);
+            ByteBuffer head = SnapshotFormat.encodeHead(header, format, highestEpoch);
             position = head.remaining();
             file.write(0, head);
         } catch (IOException | RuntimeException e) {

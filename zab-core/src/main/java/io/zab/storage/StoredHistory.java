@@ -1,55 +1,111 @@
 package io.zab.storage;
 
 import io.zab.DataDirectoryException;
-import io.zab.PeerId;
+import io.zab.SalvagePlan;
 import io.zab.Zxid;
 import io.zab.message.Batch;
 import io.zab.message.SnapshotHeader;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the history that a start would recover from a directory: the base snapshot and the log. It writes nothing. */
+/**
+ * Reads the history that a start would recover from a directory: the base snapshot and the log. Of a corrupt directory,
+ * it reads the {@link IntactPrefix}. It writes nothing.
+ */
 public final class StoredHistory implements AutoCloseable {
     private static final int WINDOW_BYTES = 1024 * 1024;
 
-    private final Disk disk;
-    private final PeerId peer;
-    private final Zxid base;
-    private final @Nullable SnapshotHeader snapshot;
-    private final LogScan scan;
+    private interface Log {
+        void read(Consumer<Batch> reader) throws IOException;
+    }
 
-    private StoredHistory(Disk disk) throws IOException {
+    private final Disk disk;
+    private final @Nullable SnapshotHeader snapshot;
+    private final SalvagePlan plan;
+    private final Log log;
+    private final Closeable files;
+
+    private StoredHistory(Disk disk, @Nullable SnapshotHeader snapshot, SalvagePlan plan, Log log, Closeable files) {
         this.disk = disk;
-        this.peer = Identity.read(disk).peer();
-        Meta meta;
-        try (DiskFile file = openExisting(disk, MetaFile.NAME)) {
-            meta = MetaFile.read(file).meta();
-        }
-        this.base = meta.base();
-        this.snapshot = base.equals(Zxid.NONE) ? null : verifySnapshot(disk, base);
-        this.scan = LogScan.read(disk, meta, new LogSummary(snapshot));
+        this.snapshot = snapshot;
+        this.plan = plan;
+        this.log = log;
+        this.files = files;
     }
 
     /**
      * Validates a directory, which the caller has locked. A torn tail is left out, as at a start.
      *
-     * @throws DataDirectoryException if it is corrupt, has a newer format or is not a data directory
+     * @throws DataDirectoryException if it has no readable history, has a newer format or is not a data directory
      */
     public static StoredHistory open(Disk disk) throws IOException {
-        if (!disk.exists(Identity.NAME)) {
-            throw new DataDirectoryException(
-                    disk.describe() + " is not a complete data directory: it has no file " + Identity.NAME);
-        }
         try {
-            return new StoredHistory(disk);
-        } catch (Corruption e) {
-            throw new DataDirectoryException(
-                    "In " + disk.describe() + ", " + e.getMessage() + ". Use another node's directory, or a backup", e);
+            try {
+                return openIntact(disk);
+            } catch (Corruption e) {
+                return openCorrupt(disk, e);
+            }
         } catch (NewerFormat e) {
             throw new DataDirectoryException("In " + disk.describe() + ", " + e.getMessage(), e);
         }
+    }
+
+    private static StoredHistory openIntact(Disk disk) throws IOException {
+        openExisting(disk, Identity.NAME).close();
+        Identity.read(disk);
+        Meta meta;
+        try (DiskFile file = openExisting(disk, MetaFile.NAME)) {
+            meta = MetaFile.read(file).meta();
+        }
+        SnapshotHeader snapshot = meta.base().equals(Zxid.NONE) ? null : verifySnapshot(disk, meta.base());
+        LogScan scan = LogScan.read(disk, meta, new LogSummary(snapshot));
+        if (!scan.summary().isSealed()) {
+            scan.close();
+            throw nothingToSalvage(disk, "its node never joined a cluster");
+        }
+        SalvagePlan plan =
+                new SalvagePlan(scan.last(), scan.last(), meta.promise().epoch(), List.of());
+        return new StoredHistory(disk, snapshot, plan, reader -> readLog(scan, meta.base(), reader), scan::close);
+    }
+
+    private static StoredHistory openCorrupt(Disk disk, Corruption first) throws IOException {
+        IntactPrefix prefix = new IntactPrefix(disk);
+        boolean marked = disk.exists(Identity.NAME) || disk.exists(MetaFile.NAME);
+        if (!prefix.isFormed()) {
+            throw nothingToSalvage(
+                    disk,
+                    marked
+                            ? "neither a snapshot nor the start of the log is intact: " + first.getMessage()
+                            : "it is not a complete data directory: it has no file " + Identity.NAME);
+        }
+        List<Inspection.Found> found = new ArrayList<>();
+        found.add(new Inspection.Found(first.file(), first.offset(), first.reason()));
+        if (marked) {
+            // A negative offset is the rollback marker, which is not corruption.
+            Inspection.of(disk).damages().stream()
+                    .filter(other -> other.offset() >= 0 && !other.equals(found.get(0)))
+                    .forEach(found::add);
+        }
+        SalvagePlan plan = new SalvagePlan(
+                prefix.last(),
+                prefix.lastKnown(),
+                prefix.highestEpoch(),
+                found.stream().map(Inspection.Found::toString).toList());
+        return new StoredHistory(disk, prefix.snapshot(), plan, prefix::read, () -> {});
+    }
+
+    private static DataDirectoryException nothingToSalvage(Disk disk, String reason) throws IOException {
+        int quarantine = Quarantine.newest(disk);
+        return new DataDirectoryException(disk.describe() + " has nothing to salvage, because " + reason + ". "
+                + (quarantine == 0
+                        ? "Use another node's directory, or a backup"
+                        : "Its earlier files are in its folder " + Quarantine.path(quarantine)
+                                + ": salvage that folder"));
     }
 
     private static DiskFile openExisting(Disk disk, String name) throws IOException {
@@ -65,8 +121,9 @@ public final class StoredHistory implements AutoCloseable {
         }
     }
 
-    public PeerId peer() {
-        return peer;
+    /** Returns where the history ends, and what corruption has cost. */
+    public SalvagePlan plan() {
+        return plan;
     }
 
     /** Returns why the directory is marked as rolled back, or null if it is not. */
@@ -93,6 +150,7 @@ public final class StoredHistory implements AutoCloseable {
     /** Passes the base snapshot to {@code reader}, if there is one. */
     public void readSnapshot(SnapshotReader reader) throws IOException {
         if (snapshot != null) {
+            Zxid base = snapshot.zxid();
             String path = Snapshots.path(base);
             try (DiskFile file = disk.open(path, false)) {
                 reader.read(SnapshotFormat.formatOf(file), () -> new SnapshotInput(file, path, base, () -> {}));
@@ -102,6 +160,10 @@ public final class StoredHistory implements AutoCloseable {
 
     /** Passes every batch after the base snapshot to {@code reader}, whether or not it was committed. */
     public void readLog(Consumer<Batch> reader) throws IOException {
+        log.read(reader);
+    }
+
+    private static void readLog(LogScan scan, Zxid base, Consumer<Batch> reader) throws IOException {
         Zxid at = base;
         for (Segment segment : scan.segments()) {
             if (segment.last().isAfter(at)) {
@@ -116,6 +178,6 @@ public final class StoredHistory implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        scan.close();
+        files.close();
     }
 }

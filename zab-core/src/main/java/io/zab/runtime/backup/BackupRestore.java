@@ -23,9 +23,20 @@ public final class BackupRestore {
 
     public static Zxid verify(Path file) {
         try (BackupFile backup = BackupFile.open(file)) {
+            warnIfSnapshot(file);
             return backup.header().zxid();
         } catch (IOException e) {
             throw new ZabException("Cannot read the backup " + file + ": " + e + ". Check the disk and permissions", e);
+        }
+    }
+
+    /** A node's snapshot has the format of a backup, and can be restored. */
+    private static void warnIfSnapshot(Path file) {
+        if (BackupFile.isNamedLikeSnapshot(file)) {
+            LOG.warn(
+                    "{} is a snapshot from a data directory. It can be restored, but lacks the later writes in that"
+                            + " directory's log. Salvage the directory to keep them",
+                    file);
         }
     }
 
@@ -55,7 +66,8 @@ public final class BackupRestore {
                         + file + " ends at " + zxid + ". " + describeLoss(zxid) + " To accept this, confirm with "
                         + zxid);
             }
-            RestoreEpoch epoch = RestoreEpoch.choose(zxid, now, epochAbove);
+            warnIfSnapshot(file);
+            RestoreEpoch epoch = RestoreEpoch.choose(Zxid.of(backup.highestEpoch(), 1), now, epochAbove);
             RestoredDirectory.requireUnused(directory);
             TimeUnit.NANOSECONDS.sleep(epoch.delay().toNanos());
             new RestoredDirectory(

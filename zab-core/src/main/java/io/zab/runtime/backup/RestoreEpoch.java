@@ -35,7 +35,8 @@ public record RestoreEpoch(long value, Duration delay, boolean aheadOfClock) {
         requireInRange(fromClock, "the clock shows " + now, "Correct the clock");
         requireInRange(backup.epoch(), "the backup has epoch " + backup.epoch(), "Use an earlier backup");
         if (fromClock < backup.epoch() + MARGIN && epochAbove < backup.epoch()) {
-            throw new ZabException("Not restored: fencing tokens could repeat. The backup has epoch " + backup.epoch()
+            throw new ZabException("Not restored: fencing tokens could repeat. The backup records epoch "
+                    + backup.epoch()
                     + ", which the clock does not cover until " + startOf(backup.epoch() + MARGIN) + ", and it shows "
                     + now + ". Either the clock is wrong or the backup's cluster was itself restored. Pass epochAbove"
                     + " (--epoch-above): the highest epoch that this cluster or any restore of it has used, at least "

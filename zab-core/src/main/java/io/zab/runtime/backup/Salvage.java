@@ -1,6 +1,8 @@
 package io.zab.runtime.backup;
 
 import io.zab.DataDirectoryException;
+import io.zab.PeerId;
+import io.zab.SalvagePlan;
 import io.zab.Snapshot;
 import io.zab.StateMachine;
 import io.zab.Transaction;
@@ -29,10 +31,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Replays a stopped node's snapshot and whole log into empty state machines, and writes the result as a backup. */
+/** Replays a stopped node's snapshot and log into empty state machines, and writes the result as a backup. */
 public final class Salvage {
     private static final Logger LOG = LoggerFactory.getLogger("io.zab.Backups");
     private static final byte[] NO_RESULT = {};
+
+    /** The id only selects the results that an applier reports, and a salvage ignores them. */
+    private static final PeerId ANY_PEER = PeerId.of(1);
 
     private final Path directory;
     private final MountTable machines;
@@ -42,16 +47,39 @@ public final class Salvage {
         this.machines = machines;
     }
 
-    /** Implements {@link io.zab.Backups#salvage}. */
-    public static Zxid run(Path directory, @Nullable StateMachine application, List<MountSpec> mounts, Path file) {
-        if (!Files.isDirectory(directory)) {
-            throw new DataDirectoryException(directory + " is not a directory");
+    /** Implements {@link io.zab.Backups#planSalvage}. */
+    public static SalvagePlan plan(Path directory) {
+        requireDirectory(directory);
+        try (FileDisk disk = FileDisk.readOnly(directory)) {
+            lock(disk);
+            try (StoredHistory history = StoredHistory.open(disk)) {
+                return history.plan();
+            }
+        } catch (IOException e) {
+            throw new ZabException("Cannot read " + directory + ": " + e + ". Check the disk and permissions", e);
         }
+    }
+
+    /**
+     * Implements {@link io.zab.Backups#salvage}.
+     *
+     * @param beforeReplay runs before the state machines are first used
+     */
+    public static Zxid run(
+            Path directory,
+            @Nullable StateMachine application,
+            List<MountSpec> mounts,
+            Path file,
+            @Nullable Zxid acceptLossAfter,
+            Runnable beforeReplay) {
+        requireDirectory(directory);
         try (FileDisk disk = FileDisk.readOnly(directory)) {
             requireOutside(directory, file);
             lock(disk);
             try (NewFile target = NewFile.create(file);
                     StoredHistory history = StoredHistory.open(disk)) {
+                requireConfirmed(directory, history.plan(), acceptLossAfter);
+                beforeReplay.run();
                 return new Salvage(directory, new MountTable(application, mounts, active -> {})).write(history, target);
             }
         } catch (IOException e) {
@@ -60,6 +88,21 @@ public final class Salvage {
                             + ". Check the disks, permissions and free space. The directory is unchanged",
                     e);
         }
+    }
+
+    private static void requireDirectory(Path directory) {
+        if (!Files.isDirectory(directory)) {
+            throw new DataDirectoryException(directory + " is not a directory");
+        }
+    }
+
+    private static void requireConfirmed(Path directory, SalvagePlan plan, @Nullable Zxid acceptLossAfter) {
+        if (acceptLossAfter == null ? !plan.needsConfirmation() : acceptLossAfter.equals(plan.zxid())) {
+            return;
+        }
+        throw new DataDirectoryException(directory + " was not salvaged"
+                + (acceptLossAfter == null ? ": " : ", because the confirmation is " + acceptLossAfter + ": ")
+                + plan.describeLoss() + " To accept this, pass " + plan.zxid() + " as acceptLossAfter");
     }
 
     private static void requireOutside(Path directory, Path file) throws IOException {
@@ -83,22 +126,24 @@ public final class Salvage {
         if (rollback != null) {
             LOG.warn("{}: {}. Prefer another node's directory if one has survived", directory, rollback);
         }
-        Applier applier = new Applier(history.peer(), new BootId(UUID.randomUUID()), history.snapshot());
+        Applier applier = new Applier(ANY_PEER, new BootId(UUID.randomUUID()), history.snapshot());
         history.readSnapshot(this::restore);
         Applier.Sink sink = new Replay();
         history.readLog(batch -> applier.apply(batch, sink));
-        SnapshotHeader header = applier.snapshotHeader();
-        if (header == null) {
-            throw new DataDirectoryException(directory + " has nothing to salvage, because its node never joined a"
-                    + " cluster. Use another node's directory, or a backup");
-        }
+        SnapshotHeader header = Objects.requireNonNull(applier.snapshotHeader(), "the history has no seal");
+        SalvagePlan plan = history.plan();
+        // The lost records may have issued fencing tokens in later epochs, which a restore must exceed.
+        long highestEpoch = plan.needsConfirmation() ? plan.highestEpoch() : 0;
         try {
             Snapshot view = Objects.requireNonNull(machines.snapshot(), "snapshot returned null");
-            BackupFile.write(target, header, machines.snapshotFormat(), view, () -> {}, () -> {});
+            BackupFile.write(target, header, machines.snapshotFormat(), highestEpoch, view, () -> {}, () -> {});
         } catch (RuntimeException e) {
             throw failed("write their snapshot", e);
         }
         target.publish();
+        if (plan.needsConfirmation()) {
+            LOG.warn("salvaged {} up to its corruption: {}", directory, plan.describeLoss());
+        }
         return header.zxid();
     }
 

@@ -3,15 +3,18 @@ package io.zab.examples.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Backups;
+import io.zab.SalvagePlan;
 import io.zab.Storage;
 import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.recipes.Coordination;
 import io.zab.server.kv.KvStore;
 import io.zab.testkit.cluster.TestCluster;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -30,6 +33,14 @@ class RecoverPageTest {
         Zxid zxid = Backups.salvage(
                 survivor, new KvStore(), List.of(Coordination.create().mount()), file);
         return zxid;
+    }
+
+    private static void salvageCorrupt(Path survivor, Path file, Predicate<String> operatorAccepts) {
+        SalvagePlan plan = Backups.planSalvage(survivor);
+        if (operatorAccepts.test(plan.describeLoss())) {
+            var mounts = List.of(Coordination.create().mount());
+            Backups.salvage(survivor, new KvStore(), mounts, file, plan.zxid());
+        }
     }
 
     private static long restore(Path file, Path dataDir) {
@@ -59,6 +70,9 @@ class RecoverPageTest {
         }
 
         assertThat(salvage(root.resolve("old"), root.resolve("salvaged"))).isGreaterThan(backedUp);
+        Files.delete(root.resolve("old/meta"));
+        salvageCorrupt(root.resolve("old"), root.resolve("confirmed"), loss -> loss.contains("meta is corrupt"));
+        assertThat(Backups.verify(root.resolve("confirmed"))).isEqualTo(Backups.verify(root.resolve("salvaged")));
         long epoch = restore(root.resolve("salvaged"), root.resolve("new"));
 
         try (TestCluster<Coordination> restored = start("orders-2", root.resolve("new"))) {

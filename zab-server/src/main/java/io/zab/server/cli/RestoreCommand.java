@@ -16,8 +16,9 @@ import picocli.CommandLine;
 /** The {@code restore} command. */
 @CommandLine.Command(
         name = "restore",
-        description = "Create the first data directory of a new cluster from a backup. Everything after the backup is"
-                + " lost. Without --accept-loss-after, it only verifies the backup and says what would be lost.")
+        description = "Create the first data directory of a new cluster from a backup, on one node only."
+                + " Everything after the backup is lost."
+                + " Without --accept-loss-after, it only verifies the backup and says what would be lost.")
 final class RestoreCommand extends Command {
     @CommandLine.Option(names = "--from", required = true, paramLabel = "FILE", description = "The backup.")
     @SuppressWarnings("NullAway.Init") // picocli sets it
@@ -105,7 +106,8 @@ final class RestoreCommand extends Command {
                         "restored " + data + " as node " + id + " of cluster " + name + "; its epochs exceed " + epoch);
         terminal.out().println(loss);
         terminal.out()
-                .println("It is the only voter. Start it with: node --dynamic --id " + id + " --name " + name
+                .println("Restore no other node. This one is the only voter. Start it with: node --dynamic --id " + id
+                        + " --name " + name
                         + ", and all planned voters in --cluster. Start the others likewise with empty directories, then run:"
                         + " members --add "
                         + IntStream.rangeClosed(1, 3)

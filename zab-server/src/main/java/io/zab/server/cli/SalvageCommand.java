@@ -1,20 +1,25 @@
 package io.zab.server.cli;
 
 import io.zab.Backups;
+import io.zab.SalvagePlan;
 import io.zab.Zxid;
 import io.zab.recipes.Coordination;
 import io.zab.server.kv.KvStore;
 import io.zab.server.program.Command;
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
 /** The {@code salvage} command. */
 @CommandLine.Command(
         name = "salvage",
         description = "Write a backup from a stopped node's data directory, without changing the directory."
-                + " After the loss of a majority, use the survivor for which verify shows the highest last zxid.")
+                + " After the loss of a majority, use the survivor for which verify shows the highest last zxid."
+                + " If the directory is corrupt, it says what would be lost and asks for --accept-loss-after.")
 final class SalvageCommand extends Command {
     @CommandLine.Option(
             names = "--data",
@@ -32,17 +37,42 @@ final class SalvageCommand extends Command {
     @SuppressWarnings("NullAway.Init") // picocli sets it
     private Path out;
 
+    @CommandLine.Option(
+            names = "--accept-loss-after",
+            paramLabel = "ZXID",
+            description = "Salvage a corrupt directory up to this zxid, which a run without the option prints."
+                    + " Confirms that all later writes are lost.")
+    private @Nullable String acceptLossAfter;
+
     SalvageCommand(Terminal terminal) {
         super(terminal);
     }
 
     @Override
     protected int run() throws Exception {
+        nonEmpty("--data", data);
+        nonEmpty("--out", out);
+        Zxid confirmed = confirmation();
+        SalvagePlan plan = Backups.planSalvage(data);
+        if (confirmed == null ? plan.needsConfirmation() : !confirmed.equals(plan.zxid())) {
+            throw new CommandFailed(
+                    ExitStatus.DATA_UNUSABLE,
+                    data + " was not salvaged"
+                            + (confirmed == null ? ": " : ", because --accept-loss-after is " + confirmed + ": ")
+                            + plan.describeLoss() + System.lineSeparator()
+                            + "Nothing was written. Unless another directory or a backup holds more, repeat the"
+                            + " command with --accept-loss-after " + plan.zxid());
+        }
         Zxid zxid = Backups.salvage(
-                nonEmpty("--data", data),
-                new KvStore(),
-                List.of(Coordination.create().mount()),
-                nonEmpty("--out", out));
+                data, new KvStore(), List.of(Coordination.create().mount()), out, plan.zxid());
         return BackupCommand.printWritten(terminal, json, out, zxid);
+    }
+
+    private @Nullable Zxid confirmation() {
+        try {
+            return acceptLossAfter == null ? null : Zxid.parse(acceptLossAfter);
+        } catch (IllegalArgumentException e) {
+            throw misused("--accept-loss-after: " + e.getMessage());
+        }
     }
 }
