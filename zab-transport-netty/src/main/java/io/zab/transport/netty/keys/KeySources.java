@@ -14,6 +14,12 @@ import javax.net.ssl.SSLContext;
  * chain, so a certificate that becomes valid or expires causes a reload although no file has changed.
  */
 public final class KeySources {
+    private record Chosen(OwnCertificate own, KeySource.Parser parser) {}
+
+    private interface Chooser {
+        Chosen choose() throws KeyException;
+    }
+
     private KeySources() {}
 
     public static KeySource pem(Path chainPath, Path keyPath, Path trustedPath) {
@@ -21,15 +27,14 @@ public final class KeySources {
             KeyFile chain = KeyFile.read("certificate file", chainPath);
             KeyFile key = KeyFile.read("key file", keyPath);
             KeyFile trusted = KeyFile.read("trust file", trustedPath);
-            PrivateKey privateKey = PemFiles.privateKey(key);
-            List<X509Certificate> certificates = PemFiles.certificates(chain);
-            List<X509Certificate> authorities = PemFiles.certificates(trusted);
-            ChainChoice choice = new ChainChoice(certificates, authorities, Instant.now());
-            OwnCertificate own = OwnCertificate.match(privateKey, key, certificates, chain, choice::forAuthorities);
-            return new KeySource.Contents(
-                    List.of(chain.digest(), key.digest(), trusted.digest(), own.chain()),
-                    key.permissionWarnings(),
-                    () -> TlsKeys.of(own, PeerTrust.authorities(authorities, trusted)));
+            return contents(List.of(chain.digest(), key.digest(), trusted.digest()), key.permissionWarnings(), () -> {
+                PrivateKey privateKey = PemFiles.privateKey(key);
+                List<X509Certificate> certificates = PemFiles.certificates(chain);
+                List<X509Certificate> authorities = PemFiles.certificates(trusted);
+                ChainChoice choice = new ChainChoice(certificates, authorities, Instant.now());
+                OwnCertificate own = OwnCertificate.match(privateKey, key, certificates, chain, choice::forAuthorities);
+                return new Chosen(own, () -> TlsKeys.of(own, PeerTrust.authorities(authorities, trusted)));
+            });
         });
     }
 
@@ -49,15 +54,26 @@ public final class KeySources {
     public static KeySource sharedKey(Path path) {
         return new KeySource(KeyFile.name("shared key file", path), () -> {
             KeyFile file = KeyFile.read("shared key file", path);
-            PrivateKey key = PemFiles.privateKey(file);
-            List<X509Certificate> certificates = PemFiles.certificates(file);
-            ChainChoice choice = new ChainChoice(certificates, certificates, Instant.now());
-            OwnCertificate own = OwnCertificate.match(key, file, certificates, file, choice::forSharedKey);
-            return new KeySource.Contents(
-                    List.of(file.digest(), own.chain()),
-                    file.permissionWarnings(),
-                    () -> TlsKeys.of(own, PeerTrust.pinned(certificates, own.certificate(), file)));
+            return contents(file.digest(), file.permissionWarnings(), () -> {
+                PrivateKey key = PemFiles.privateKey(file);
+                List<X509Certificate> certificates = PemFiles.certificates(file);
+                ChainChoice choice = new ChainChoice(certificates, certificates, Instant.now());
+                OwnCertificate own = OwnCertificate.match(key, file, certificates, file, choice::forSharedKey);
+                return new Chosen(own, () -> TlsKeys.of(own, PeerTrust.pinned(certificates, own.certificate(), file)));
+            });
         });
+    }
+
+    /** Defers an error to the parser, which runs only once files that are being written have stopped changing. */
+    private static KeySource.Contents contents(Object digests, List<String> warnings, Chooser chooser) {
+        try {
+            Chosen chosen = chooser.choose();
+            return new KeySource.Contents(List.of(digests, chosen.own.chain()), warnings, chosen.parser);
+        } catch (KeyException e) {
+            return new KeySource.Contents(digests, warnings, () -> {
+                throw e;
+            });
+        }
     }
 
     public static KeySource context(Supplier<SSLContext> supplier) {
