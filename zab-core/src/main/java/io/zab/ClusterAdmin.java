@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The operations that administer a cluster through one of its nodes. Get it from {@link ZabNode#admin()}.
@@ -16,6 +17,16 @@ public interface ClusterAdmin {
      * on a node that is not ready.
      */
     Members members();
+
+    /**
+     * Returns the cluster id, or null until this node has joined a cluster. The id is a random UUID that a bootstrap or
+     * a restore chooses. It never changes, and tells apart clusters that have the same name.
+     *
+     * @see ZabNodeBuilder#clusterId
+     */
+    default @Nullable String clusterId() {
+        return null;
+    }
 
     /**
      * Returns, on the leader, the progress of each connected observer, ordered by id. Other nodes do not know it and

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeOptions {
     static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
+    private static final Pattern CLUSTER_ID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
     // A payload is sent as one frame and must not block a link for longer than a timeout.
     private static final int PAYLOAD_BYTES_LIMIT = 16 << 20;
     private static final int MOUNT_PAYLOAD_BYTES_MIN = 128;
@@ -40,6 +42,13 @@ final class NodeOptions {
 
     boolean dynamicMembership;
     boolean observer;
+    boolean joinOnly;
+
+    @Nullable
+    String clusterId;
+
+    @Nullable
+    Duration bootstrapWait;
 
     @Nullable
     Path directory;
@@ -88,6 +97,7 @@ final class NodeOptions {
         List<String> problems = new ArrayList<>();
         SortedMap<PeerId, PeerAddress> addresses = checkPeers(problems);
         checkParts(problems);
+        checkIdentity(problems);
         int before = problems.size();
         checkNumbers(problems);
         MemoryBudget.Outstanding explicit =
@@ -147,7 +157,22 @@ final class NodeOptions {
                 listener,
                 specs,
                 level,
-                id == null);
+                id == null,
+                new NodeConfig.Identity(
+                        joinOnly,
+                        clusterId == null ? null : UUID.fromString(clusterId.strip()),
+                        bootstrapWait == null ? network.reconnectTime() : bootstrapWait));
+    }
+
+    private void checkIdentity(List<String> problems) {
+        if (clusterId != null && !CLUSTER_ID.matcher(clusterId.strip()).matches()) {
+            problems.add(
+                    "clusterId(\"" + clusterId + "\") is not a cluster id, which is a UUID of 36 characters. Copy it"
+                            + " from a running node's status or log. The cluster's name belongs in cluster(...)");
+        }
+        if (bootstrapWait != null && (bootstrapWait.isNegative() || bootstrapWait.compareTo(Duration.ofHours(1)) > 0)) {
+            problems.add("bootstrapWait(" + bootstrapWait + ") must be between zero and one hour");
+        }
     }
 
     private SortedMap<PeerId, PeerAddress> checkPeers(List<String> problems) {

@@ -89,5 +89,10 @@ public enum Reason {
     /** Another process with this node's id has joined the cluster, or has the id that this observer chose. */
     SUPERSEDED,
     /** The application closed the node. */
-    CLOSED
+    CLOSED,
+    /**
+     * This node is its cluster's only voter, and has given way to another cluster with the same name. It does not serve
+     * until it is restarted. The detail says what to do.
+     */
+    SECOND_CLUSTER
 }

@@ -106,6 +106,48 @@ public final class ZabNodeBuilder {
     }
 
     /**
+     * Keeps this node from ever creating a cluster. With an empty data directory, it waits for the leader of an existing
+     * one. The setting has no effect on a node that has data.
+     *
+     * <p>Set it on every voter after the cluster's first start. Voters that have all lost their disks then wait for an
+     * operator, instead of serving an empty state.
+     *
+     * @return this builder
+     */
+    public ZabNodeBuilder joinOnly() {
+        options.joinOnly = true;
+        return this;
+    }
+
+    /**
+     * Pins this node to one cluster. It joins no other, whatever it finds at the listed addresses, and refuses to start
+     * with the data directory of another. This implies {@link #joinOnly()}.
+     *
+     * @param id the result of {@link ClusterAdmin#clusterId()}, which every node also logs
+     * @return this builder
+     */
+    public ZabNodeBuilder clusterId(String id) {
+        options.clusterId = Objects.requireNonNull(id, "id");
+        return this;
+    }
+
+    /**
+     * Sets how long an empty node with {@link #dynamicMembership()} waits for the members of an existing cluster to
+     * connect, before it takes part in creating a new one. A cluster's only voter waits as long for the other listed
+     * peers. Joining an existing cluster never waits.
+     *
+     * <p>The default is the transport's {@linkplain Transport#reconnectTime() reconnect time}: 2.5 seconds over TCP and
+     * zero in memory. Raise it above the DNS cache time if a node's address changes when it restarts.
+     *
+     * @param wait from zero to one hour
+     * @return this builder
+     */
+    public ZabNodeBuilder bootstrapWait(Duration wait) {
+        options.bootstrapWait = Objects.requireNonNull(wait, "wait");
+        return this;
+    }
+
+    /**
      * Sets the data directory. Required unless {@link #storage} is set.
      *
      * @param directory a directory on a local disk that only this node uses; created if it does not exist

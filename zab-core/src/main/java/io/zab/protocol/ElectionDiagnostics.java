@@ -3,6 +3,7 @@ package io.zab.protocol;
 import io.zab.PeerId;
 import io.zab.Zxid;
 import io.zab.message.Message;
+import io.zab.message.PeerState;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -21,21 +22,54 @@ final class ElectionDiagnostics {
             return "this peer is an observer and waits for an established leader; it is connected to peers "
                     + context.links.recentlyHeard(context.protocolNanos) + describeUnlinkedLeader(context) + rejection;
         }
-        SortedSet<PeerId> known = context.links.recentlyHeard(context.protocolNanos);
-        known.add(context.self);
-        known.retainAll(membership.ids());
-        String here = known.size() + " of " + membership.ids().size() + " peers known, need " + describeQuorum(context)
-                + (membership.formed() ? " to elect a leader" : " to form the cluster");
+        String guard = membership.formed() ? context.soleVoterGuard.obstacle() : context.bootstrapGuard.reason();
+        String obstacle = LeaderBootstrap.obstacle(context);
+        if (guard != null && (obstacle == null || obstacle.equals(guard))) {
+            return guard + describeUnlinkedLeader(context) + rejection;
+        }
+        String here = describeLinks(context);
         String suspensionReason = context.election.suspensionReason();
         if (refused == null && suspensionReason != null) {
             return here + ". The last attempt to lead failed: " + suspensionReason;
         }
-        String obstacle = LeaderBootstrap.obstacle(context);
         return here
                 + (membership.formed() ? describeReplacedDirectories(context) : describeUnregisteredDirectory(context))
                 + (obstacle == null ? "" : ". This peer cannot form a cluster: " + obstacle)
                 + describeUnlinkedLeader(context)
                 + rejection;
+    }
+
+    /** Names the missing voters or, if enough are connected, the connected ones that hold up the election. */
+    private static String describeLinks(PeerContext context) {
+        Membership membership = context.membership();
+        SortedSet<PeerId> known = context.links.recentlyHeard(context.protocolNanos);
+        known.add(context.self);
+        known.retainAll(membership.ids());
+        TreeSet<PeerId> missing = new TreeSet<>(membership.ids());
+        missing.removeAll(known);
+        if (!membership.isQuorum(known)) {
+            return known.size() + " of " + membership.ids().size() + " peers known, need " + describeQuorum(context)
+                    + (membership.formed() ? " to elect a leader" : " to form the cluster") + "; waiting for peers "
+                    + missing;
+        }
+        StringBuilder text = new StringBuilder("peers " + known + " are connected, but ")
+                .append(membership.formed() ? "have elected no leader yet" : "have not formed the cluster yet");
+        for (Links.Link link : context.links.listening()) {
+            Message.Notify latest = link.latest;
+            if (latest == null || !known.contains(link.peer) || latest.state() != PeerState.LOOKING) {
+                continue;
+            }
+            TreeSet<PeerId> unheard = new TreeSet<>(known);
+            unheard.remove(link.peer);
+            unheard.removeAll(link.heardByRemote == null ? known : link.heardByRemote);
+            if (!unheard.isEmpty()) {
+                text.append(". Peer " + link.peer + " receives nothing from peers " + unheard
+                        + ": check its peers(...) and the network");
+            } else if (latest.vote() == null) {
+                text.append(". Peer " + link.peer + " votes for no peer: its own status says why");
+            }
+        }
+        return text.toString();
     }
 
     private static String describeQuorum(PeerContext context) {

@@ -169,8 +169,8 @@ final class Followers {
         FormationId mine = context.formation();
         return mine == null || theirs == null || mine.equals(theirs)
                 ? null
-                : "the data of peer " + peer + " belongs to formation " + theirs + ", but this cluster is formation "
-                        + mine + ". If its data is not wanted, delete its data directory";
+                : "peer " + peer + " has the cluster id " + theirs + ", but this cluster has " + mine
+                        + ". If its data is not wanted, delete its data directory";
     }
 
     void endAll() {

@@ -95,7 +95,7 @@ final class Following extends PeerRole {
                         session,
                         context.promise(),
                         context.history.durable(),
-                        context.formation(),
+                        context.expectedFormation(),
                         context.replacesCorrupt));
     }
 

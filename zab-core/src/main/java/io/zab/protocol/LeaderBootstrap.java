@@ -25,7 +25,7 @@ final class LeaderBootstrap {
         this.followers = followers;
     }
 
-    /** Why a connected peer keeps this one from bootstrapping a cluster (rule B3.7), or null. */
+    /** Why this peer must not bootstrap a cluster (rules B3.7 and B11), or null. */
     static @Nullable String obstacle(PeerContext context) {
         if (context.membership().formed()) {
             return null;
@@ -42,7 +42,7 @@ final class LeaderBootstrap {
                         + "start over without the data, stop peer " + link.peer + " and delete its data directory";
             }
         }
-        return null;
+        return context.bootstrapGuard.reason();
     }
 
     /** Why this peer, if it has no seal yet, cannot bootstrap a cluster together with that one; otherwise null. */

@@ -216,6 +216,9 @@ final class Looking extends PeerRole {
         if (prospective && !context.settings.listens()) {
             return Transition.STAY; // A dial-only peer accepts only established epochs (rule O2).
         }
+        if (prospective && context.bootstrapGuard.abstains()) {
+            return Transition.STAY;
+        }
         boolean elected = votedFor.contains(from) || hasAcceptableEpoch(from, notify.epoch());
         boolean leads = notify.state() == PeerState.LEADING_ESTABLISHED || prospective && elected;
         if (!logSettled
@@ -252,6 +255,12 @@ final class Looking extends PeerRole {
 
     private void revote() {
         if (!logSettled || !context.settings.listens()) {
+            return;
+        }
+        if (context.bootstrapGuard.abstains()) {
+            candidate = false;
+            vote = null;
+            announceIfChanged();
             return;
         }
         if (successor != null) {
@@ -295,6 +304,9 @@ final class Looking extends PeerRole {
             return false;
         }
         if (LeaderBootstrap.obstacle(context) != null) {
+            return false;
+        }
+        if (context.soleVoterGuard.obstacle() != null) {
             return false;
         }
         TreeSet<PeerId> connected = new TreeSet<>();

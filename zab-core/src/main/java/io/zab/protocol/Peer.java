@@ -5,6 +5,7 @@ import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Role;
 import io.zab.Zxid;
+import io.zab.message.ClusterClaim;
 import io.zab.message.ConfigurationEntry;
 import io.zab.message.MalformedBatchException;
 import io.zab.message.Message;
@@ -127,8 +128,7 @@ public final class Peer {
         }
         ready = now;
         // From this point on, other peers rely on this peer's acknowledgements.
-        hasServed |= role.state() == PeerState.LEADING_ESTABLISHED
-                || role instanceof Following following && following.upToDate();
+        hasServed |= isServing();
     }
 
     /** Reports a new link at feature level 1, where both peers list the same voters. */
@@ -153,6 +153,7 @@ public final class Peer {
         }
         Links.Link added = new Links.Link(peer, link, theirs, level, listed, context.protocolNanos);
         context.links.add(added);
+        context.bootstrapGuard.onLinkUp(peer, theirs.boot());
         if (added.listens) {
             checkForRollback(peer, theirs);
         }
@@ -168,6 +169,24 @@ public final class Peer {
                     LeaderRollbackCheck.describe(forgotten, theirs.promise().epoch(), theirs.last());
             context.send(peer, new Message.Forgotten(forgotten, reason));
         }
+    }
+
+    /** Reports a node of another cluster with the same name. The transport repeats this while the node runs. */
+    public void foreignNode(ForeignNode node) {
+        context.bootstrapGuard.onForeignNode(node);
+        if (context.soleVoterGuard.onForeignNode(node, isServing()) && role instanceof Leading) {
+            step(Transition.look(context, Reason.SECOND_CLUSTER, String.valueOf(context.soleVoterGuard.obstacle())));
+        }
+    }
+
+    /** Returns what the transport reports to such nodes. */
+    public ClusterClaim claim() {
+        return context.soleVoterGuard.claim(isServing());
+    }
+
+    private boolean isServing() {
+        return role.state() == PeerState.LEADING_ESTABLISHED
+                || role instanceof Following following && following.upToDate();
     }
 
     /** Reports that a link is down. */

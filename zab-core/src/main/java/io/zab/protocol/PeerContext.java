@@ -47,6 +47,8 @@ final class PeerContext {
     final RollbackTracker rollbackTracker =
             new RollbackTracker((peer, directory) -> membership().registers(peer, directory));
     final TransferWaiters transferWaiters;
+    final BootstrapGuard bootstrapGuard = new BootstrapGuard(this);
+    final SoleVoterGuard soleVoterGuard;
 
     /** This peer's acknowledgements to itself, after they have passed the durable gate. */
     final ArrayDeque<Message> toSelf = new ArrayDeque<>();
@@ -87,6 +89,7 @@ final class PeerContext {
         barriers = new ReadBarriers(this);
         election = new ElectionState(this);
         transferWaiters = new TransferWaiters(this);
+        soleVoterGuard = new SoleVoterGuard(this, recovered.configurations().isEmpty());
     }
 
     // ---- state derived from the log
@@ -111,6 +114,13 @@ final class PeerContext {
     FormationId formation() {
         Configuration newest = membership().newest();
         return newest == null ? null : newest.formation();
+    }
+
+    /** The cluster identity in the log, or else the pinned one. A leader of any other cluster rejects this peer. */
+    @Nullable
+    FormationId expectedFormation() {
+        FormationId own = formation();
+        return own == null ? settings.identity().pinned() : own;
     }
 
     /** Whether this peer is a voting member according to its own log. */

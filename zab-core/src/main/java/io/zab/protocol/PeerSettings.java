@@ -19,6 +19,7 @@ import java.util.SortedSet;
  * @param timings timeouts and intervals
  * @param limits size limits
  * @param level the feature level: 1, or 2 for voter changes and observers
+ * @param identity which cluster this peer may start or join
  */
 public record PeerSettings(
         PeerId self,
@@ -28,7 +29,8 @@ public record PeerSettings(
         int payloadBytesMax,
         Timings timings,
         Limits limits,
-        int level) {
+        int level,
+        IdentitySettings identity) {
     /** The most voters that a change may leave. */
     public static final int VOTERS_MAX = 9;
 
@@ -47,9 +49,22 @@ public record PeerSettings(
         this(self, voters, priority, boot, payloadBytesMax, timings, limits, 1);
     }
 
+    /** Creates settings for a peer that bootstraps at once. */
+    public PeerSettings(
+            PeerId self,
+            SortedSet<PeerId> voters,
+            int priority,
+            BootId boot,
+            int payloadBytesMax,
+            Timings timings,
+            Limits limits,
+            int level) {
+        this(self, voters, priority, boot, payloadBytesMax, timings, limits, level, IdentitySettings.NONE);
+    }
+
     /** Returns a copy with another feature level. */
     public PeerSettings atLevel(int other) {
-        return new PeerSettings(self, voters, priority, boot, payloadBytesMax, timings, limits, other);
+        return new PeerSettings(self, voters, priority, boot, payloadBytesMax, timings, limits, other, identity);
     }
 
     /** Returns whether this peer accepts connections. A peer that does not is dial-only and can never vote. */

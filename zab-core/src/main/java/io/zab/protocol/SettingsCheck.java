@@ -2,6 +2,7 @@ package io.zab.protocol;
 
 import io.zab.message.Configuration;
 import io.zab.message.ConfigurationEntry;
+import io.zab.message.FormationId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -9,14 +10,25 @@ import org.jspecify.annotations.Nullable;
  * Checks a peer's settings against the configuration that its cluster was bootstrapped with (rule B2).
  *
  * <p>Peers also compare settings when they connect, but that misses a cluster whose peers were all restarted with the
- * same new settings. Nothing is checked before the seal, because the next bootstrap attempt uses the current settings.
+ * same new settings. Only a pinned cluster identity is checked before the seal, because the next bootstrap attempt uses the current settings.
  * At level 2 the listed peers may differ from the voters.
  */
 public final class SettingsCheck {
     private SettingsCheck() {}
 
-    /** Describes the mismatch and how to fix it. Returns null if the settings match or no configuration is sealed. */
+    /** Describes the mismatch and how to fix it. Returns null if the settings match. */
     public static @Nullable String contradiction(PeerSettings settings, List<ConfigurationEntry> configurations) {
+        FormationId pinned = settings.identity().pinned();
+        if (pinned != null && !configurations.isEmpty()) {
+            FormationId held = configurations
+                    .get(configurations.size() - 1)
+                    .configuration()
+                    .formation();
+            if (!held.equals(pinned)) {
+                return "its data directory belongs to the cluster id " + held + ", but clusterId(...) is " + pinned
+                        + ". Correct the setting, or give this node the right directory or an empty one";
+            }
+        }
         Configuration formed = null;
         for (ConfigurationEntry entry : configurations) {
             formed = entry.sealed() ? entry.configuration() : formed;

@@ -1,7 +1,10 @@
 package io.zab.runtime;
 
 import io.zab.PeerId;
+import io.zab.message.ClusterClaim;
+import io.zab.message.FormationId;
 import io.zab.message.Message;
+import io.zab.protocol.ForeignNode;
 import io.zab.runtime.mount.MountEvents;
 import io.zab.runtime.mount.VoterCandidates;
 import io.zab.runtime.status.PeerErrors;
@@ -22,6 +25,7 @@ final class LinkInputs implements LinkListener {
     private final MountEvents mountEvents;
     private final VoterCandidates candidates;
     private final ObserverIdCheck id;
+    private final ClusterIdWatch clusterId;
     private final NodeLog log;
     /** The linked peers that do not listen. */
     private final Set<PeerId> dialOnly = ConcurrentHashMap.newKeySet();
@@ -32,9 +36,11 @@ final class LinkInputs implements LinkListener {
             MountEvents mountEvents,
             VoterCandidates candidates,
             ObserverIdCheck id,
+            ClusterIdWatch clusterId,
             NodeLog log) {
         this.candidates = candidates;
         this.id = id;
+        this.clusterId = clusterId;
         this.mountEvents = mountEvents;
         this.rounds = rounds;
         this.peerErrors = peerErrors;
@@ -55,7 +61,10 @@ final class LinkInputs implements LinkListener {
         mountEvents.onLinkUp(hello.peer());
         peerErrors.recordLinkUp(hello.peer());
         log.debug("link {} to peer {} is up", link, hello.peer());
-        rounds.deliver(peer -> peer.linkUp(hello.peer(), link, hello.opening(), level, hello.voters()));
+        rounds.deliver(peer -> {
+            clusterId.onLinkUp(link, hello);
+            peer.linkUp(hello.peer(), link, hello.opening(), level, hello.voters());
+        });
     }
 
     @Override
@@ -89,6 +98,7 @@ final class LinkInputs implements LinkListener {
         log.debug("link {} to peer {} is down, {}: {}", link, from, loss, detail);
         rounds.deliver(peer -> {
             candidates.forget(from);
+            clusterId.onLinkDown(from);
             peer.linkDown(from, link, loss + ": " + detail);
         });
     }
@@ -103,6 +113,26 @@ final class LinkInputs implements LinkListener {
     @Override
     public void connectionRefused(PeerId peer) {
         mountEvents.onConnectionRefused(peer);
+    }
+
+    @Override
+    public void foreignPeer(Hello theirs, @Nullable ClusterClaim claim) {
+        FormationId formation = theirs.formation();
+        if (formation != null) {
+            ForeignNode node =
+                    new ForeignNode(theirs.peer(), theirs.opening().boot(), formation, theirs.voters(), claim);
+            rounds.deliver(peer -> peer.foreignNode(node));
+        }
+    }
+
+    @Override
+    public @Nullable ClusterClaim claim() {
+        return clusterId.claim();
+    }
+
+    @Override
+    public boolean confirmsCallers() {
+        return true;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.zab.Members;
 import io.zab.NodeStatus;
 import io.zab.VoterChange;
 import io.zab.Zxid;
+import io.zab.protocol.PeerStatus;
 import io.zab.runtime.backup.OnlineBackups;
 import io.zab.runtime.status.StatusBoard;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ClusterAdmin}. Thread-safe. */
 final class NodeAdmin implements ClusterAdmin {
@@ -30,6 +32,12 @@ final class NodeAdmin implements ClusterAdmin {
     @Override
     public Members members() {
         return board.members();
+    }
+
+    @Override
+    public @Nullable String clusterId() {
+        PeerStatus status = board.peer();
+        return status.bootstrapped() ? String.valueOf(status.formation()) : null;
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.zab.PeerId;
 import io.zab.StateMachine;
 import io.zab.Timeouts;
 import io.zab.message.BootId;
+import io.zab.message.FormationId;
+import io.zab.protocol.IdentitySettings;
 import io.zab.protocol.PeerSettings;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.transport.Transport;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +53,8 @@ public record NodeConfig(
         NodeListener listener,
         List<MountSpec> mounts,
         int level,
-        boolean idIsRandom) {
+        boolean idIsRandom,
+        Identity identity) {
     static final int OBSERVER_ID_MIN = 32_768;
     private static final Duration DISCOVERY = Duration.ofSeconds(1);
     private static final Duration SYNC = Duration.ofSeconds(1);
@@ -63,6 +67,13 @@ public record NodeConfig(
      * extended them.
      */
     private static final int BYTES_PER_MILLI = 4_000;
+
+    /** The builder's form of {@link IdentitySettings}, so that the API does not depend on the protocol. */
+    public record Identity(boolean joinOnly, @Nullable UUID clusterId, Duration bootstrapWait) {
+        IdentitySettings settings() {
+            return new IdentitySettings(joinOnly, clusterId == null ? null : new FormationId(clusterId), bootstrapWait);
+        }
+    }
 
     /** Chooses an observer's id at random. */
     public static PeerId drawObserverId(Set<PeerId> listed) {
@@ -99,7 +110,8 @@ public record NodeConfig(
                 listener,
                 mounts,
                 level,
-                idIsRandom);
+                idIsRandom,
+                identity);
     }
 
     PeerSettings peerSettings(BootId boot) {
@@ -111,7 +123,8 @@ public record NodeConfig(
                 payloadBytesMax,
                 timings(),
                 memory.limits(),
-                level);
+                level,
+                identity.settings());
     }
 
     private PeerSettings.Timings timings() {

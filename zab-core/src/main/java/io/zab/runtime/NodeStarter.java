@@ -10,6 +10,7 @@ import io.zab.ZabNode;
 import io.zab.Zxid;
 import io.zab.message.BootId;
 import io.zab.message.ConfigurationEntry;
+import io.zab.message.FormationId;
 import io.zab.message.Opening;
 import io.zab.message.Recovered;
 import io.zab.protocol.Applier;
@@ -60,6 +61,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -82,6 +84,7 @@ public final class NodeStarter {
     private final InflightProposals inflight;
     private final MountGate mounts;
     private final MountEvents mountEvents;
+    private final ClusterIdWatch clusterId;
     private final OpenReads reads = new OpenReads();
 
     private NodeStarter(NodeConfig config, Store store) {
@@ -99,6 +102,7 @@ public final class NodeStarter {
         this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
         this.mounts = new MountGate(config, mailbox, permits, board, log);
         this.mountEvents = new MountEvents(config.mounts(), log);
+        this.clusterId = new ClusterIdWatch(log);
     }
 
     /**
@@ -155,7 +159,8 @@ public final class NodeStarter {
                 .open(
                         hello(),
                         config.addresses(),
-                        new LinkInputs(rounds, board.peerErrors(), mountEvents, mounts.candidates(), id, log),
+                        new LinkInputs(
+                                rounds, board.peerErrors(), mountEvents, mounts.candidates(), id, clusterId, log),
                         config.level());
         try {
             if (id.awaitRefusal()) {
@@ -180,6 +185,7 @@ public final class NodeStarter {
         StoreUsers users = new StoreUsers();
         DiskSpace space = new DiskSpace(store, config.diskReserveBytes(), board, mailbox, log);
         LogThread logThread = new LogThread(store, users, space, rounds, stop, log);
+        logThread.afterStoreClosed(() -> ObserverIdCheck.replaceIfSuperseded(config, store, stop));
         FirstWrites firstWrites = new FirstWrites(mailbox);
         StateMachineRunner runner = new StateMachineRunner(
                 new MountTable(config.stateMachine(), config.mounts(), mounts::onActive),
@@ -286,8 +292,12 @@ public final class NodeStarter {
         ApplyStallMonitor stalls = new ApplyStallMonitor(
                 progress, timings.applyStall(), heartbeat, warning -> log.warnRateLimited("apply stall", warning));
         MembershipLog membership = new MembershipLog(config, endpoint, log);
+        Consumer<PeerStatus> onStatus = next -> {
+            membership.update(board.peer(), next);
+            clusterId.update(peer, next, endpoint);
+        };
         StatusPublisher status =
-                new StatusPublisher(peer, effects, board, disk, stalls, membership, callbacks, mountEvents, log);
+                new StatusPublisher(peer, effects, board, disk, stalls, onStatus, callbacks, mountEvents, log);
         OpenRequests requests = new OpenRequests(inflight, reads, effects);
         ShutdownSequence shutdown = new ShutdownSequence(
                 peer, mailbox, requests, effects, status, mounts, endpoint, closeOthers, stop, log);
@@ -311,10 +321,15 @@ public final class NodeStarter {
                 voters,
                 config.self(),
                 Opening.of(recovered, boot),
-                board.peer().formation(),
+                expectedFormation(),
                 config.payloadBytesMax(),
                 config.timeouts().heartbeat(),
                 config.timeouts().followerTimeout());
+    }
+
+    private @Nullable FormationId expectedFormation() {
+        FormationId own = board.peer().formation();
+        return own == null ? config.identity().settings().pinned() : own;
     }
 
     /** The status for handshakes until the peer exists. It is replaced before the application can see the node. */

@@ -3,6 +3,7 @@ package io.zab.runtime;
 import io.zab.Reason;
 import io.zab.protocol.Peer;
 import io.zab.runtime.support.StopSignal;
+import io.zab.storage.Store;
 import io.zab.transport.Waiting;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +41,17 @@ final class ObserverIdCheck {
                     System.nanoTime() + FIRST_HANDSHAKE_NANOS, left -> answered.await(left, TimeUnit.NANOSECONDS));
         }
         return random && refused;
+    }
+
+    /**
+     * Gives the closed directory of a superseded observer another id. The next start cannot be relied on for that,
+     * because the voters may again answer only after it.
+     */
+    static void replaceIfSuperseded(NodeConfig config, Store store, StopSignal stop) {
+        StopSignal.Stop stopped = stop.get();
+        if (config.idIsRandom() && stopped != null && stopped.reason() == Reason.SUPERSEDED) {
+            Stores.withNewId(config, store);
+        }
     }
 
     /**

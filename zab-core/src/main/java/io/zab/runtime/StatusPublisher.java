@@ -13,6 +13,7 @@ import io.zab.runtime.support.NodeLog;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
  * Publishes the peer's status after a round, marks it as not ready while the disk or the state machine is stalled, and
@@ -20,23 +21,30 @@ import java.util.function.Consumer;
  */
 final class StatusPublisher {
     private static final long STATUS_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    /** The reason for not being ready is logged every second for a minute, then every minute. */
+    /** The reason for not being ready is checked every second. An unchanged one is logged again every minute. */
     private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /** Ports and durations, which change while the cause stays the same. */
+    private static final Pattern VOLATILE_NUMBERS = Pattern.compile("\\d{3,}");
 
     private final Peer peer;
     private final NodeEffects effects;
     private final StatusBoard board;
     private final DiskStallMonitor disk;
     private final ApplyStallMonitor stalls;
-    private final MembershipLog membership;
+    /** Receives each status before the board does. */
+    private final Consumer<PeerStatus> onStatus;
+
     private final Callbacks callbacks;
     private final MountEvents mountEvents;
     private final NodeLog log;
 
     private long statusNanos;
+    private long reasonCheckedNanos;
     private long reasonLoggedNanos;
+    private String loggedReason = "";
     private long unreadyNanos;
     /** The epoch that this node leads, or 0. */
     private long ledEpoch;
@@ -47,7 +55,7 @@ final class StatusPublisher {
             StatusBoard board,
             DiskStallMonitor disk,
             ApplyStallMonitor stalls,
-            MembershipLog membership,
+            Consumer<PeerStatus> onStatus,
             Callbacks callbacks,
             MountEvents mountEvents,
             NodeLog log) {
@@ -56,7 +64,7 @@ final class StatusPublisher {
         this.board = board;
         this.disk = disk;
         this.stalls = stalls;
-        this.membership = membership;
+        this.onStatus = onStatus;
         this.callbacks = callbacks;
         this.mountEvents = mountEvents;
         this.log = log;
@@ -65,7 +73,7 @@ final class StatusPublisher {
     /** Publishes the first status of a peer that was started at {@code now}. */
     void start(long now) {
         unreadyNanos = now;
-        reasonLoggedNanos = now;
+        reasonCheckedNanos = now;
         publishAndNotify(peer.status(), now);
     }
 
@@ -110,16 +118,28 @@ final class StatusPublisher {
     }
 
     private void publish(PeerStatus status, long now) {
-        membership.update(board.peer(), status);
+        onStatus.accept(status);
         boolean observed =
                 status.role() == Role.LEADING && !status.members().observers().isEmpty();
         board.publishObservers(observed ? peer.observers() : List.of(), now);
         publishAndNotify(status, now);
         if (status.ready()) {
+            reasonCheckedNanos = now;
+            loggedReason = "";
+        } else if (now - reasonCheckedNanos >= SECOND_NANOS) {
+            reasonCheckedNanos = now;
+            logReason(String.valueOf(board.notReadyReason()), now);
+        }
+    }
+
+    private void logReason(String reason, long now) {
+        String cause = VOLATILE_NUMBERS.matcher(reason).replaceAll("");
+        // A cause that keeps changing is logged every second only during the first minute.
+        boolean isNew = !cause.equals(loggedReason) && now - unreadyNanos < MINUTE_NANOS;
+        if (isNew || now - reasonLoggedNanos >= MINUTE_NANOS) {
+            loggedReason = cause;
             reasonLoggedNanos = now;
-        } else if (now - reasonLoggedNanos >= (now - unreadyNanos < MINUTE_NANOS ? SECOND_NANOS : MINUTE_NANOS)) {
-            reasonLoggedNanos = now;
-            log.info("not ready: " + board.notReadyReason());
+            log.info("not ready: " + reason);
         }
     }
 

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param voters the peer ids in the sender's {@code peers(...)}; they include the sender unless it is dial-only
  * @param peer the sender's id
  * @param opening the sender's process and data directory, with the state that the process found at startup
- * @param formation the cluster identity in the sender's log, or null if it has none yet
+ * @param formation the cluster identity in the sender's log, or else the one that it is pinned to, or null
  * @param payloadBytesMax the sender's payload limit
  * @param heartbeat the sender's heartbeat interval; a mismatch causes only a warning
  * @param followerTimeout the sender's follower timeout; a mismatch causes only a warning
@@ -39,6 +39,11 @@ public record Hello(
      */
     public boolean collidesWith(Hello other) {
         return !listens() && other.voters.contains(peer);
+    }
+
+    /** Returns whether the sender has the cluster name of {@code other}, and a cluster identity that it lacks. */
+    public boolean isForeignTo(Hello other) {
+        return cluster.equals(other.cluster) && formation != null && !formation.equals(other.formation);
     }
 
     /**
@@ -80,10 +85,10 @@ public record Hello(
                     + mine.payloadBytesMax + ". Give every peer the same payloadBytesMax(...)";
         }
         if (mine.formation != null && theirs.formation != null && !mine.formation.equals(theirs.formation)) {
-            return "the data of " + there + " belongs to formation " + theirs.formation + ", but the data of " + here
-                    + " belongs to "
-                    + mine.formation + ": two clusters were formed under the name \"" + mine.cluster
-                    + "\". Decide which cluster to keep, and delete the data directories of the other";
+            return there + " has the cluster id " + theirs.formation + ", but " + here + " has " + mine.formation
+                    + ": two clusters were formed under the name \"" + mine.cluster
+                    + "\". Correct the address or clusterId(...), or decide which cluster to keep and delete the data"
+                    + " directories of the other";
         }
         return null;
     }

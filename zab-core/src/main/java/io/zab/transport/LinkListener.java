@@ -1,6 +1,7 @@
 package io.zab.transport;
 
 import io.zab.PeerId;
+import io.zab.message.ClusterClaim;
 import io.zab.message.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -68,4 +69,26 @@ public interface LinkListener {
      * because a live process or a listening peer has its id.
      */
     default void idInUse() {}
+
+    /**
+     * Called, in addition to {@link #unreachable}, each time that a handshake fails with a peer that
+     * {@linkplain Hello#isForeignTo is foreign} to this one.
+     *
+     * @param claim the result of that peer's {@link #claim}, or null if the transport does not carry it
+     */
+    default void foreignPeer(Hello theirs, @Nullable ClusterClaim claim) {}
+
+    /** Returns the state to report to a foreign peer, or null if there is none. */
+    default @Nullable ClusterClaim claim() {
+        return null;
+    }
+
+    /**
+     * Returns whether, while this peer's hello has no cluster identity, the transport must accept connections only from
+     * processes and clusters that it has found by connecting to an address itself. A transport whose addresses cannot
+     * pass from one cluster to another may ignore this.
+     */
+    default boolean confirmsCallers() {
+        return false;
+    }
 }

@@ -331,6 +331,8 @@ final class MemorySwitch {
             } else {
                 reportRefusal(parties.low, parties.high, byLow);
                 reportRefusal(parties.high, parties.low, byHigh);
+                reportIfForeign(parties.low, helloOfLow, parties.high, helloOfHigh);
+                reportIfForeign(parties.high, helloOfHigh, parties.low, helloOfLow);
                 if (helloOfLow.collidesWith(helloOfHigh) || helloOfHigh.collidesWith(helloOfLow)) {
                     reportIdInUse(parties.low.listens ? parties.high : parties.low);
                 }
@@ -379,6 +381,13 @@ final class MemorySwitch {
             return null;
         }
         return faults.isSilent(pair) || links.containsKey(pair) ? null : new Parties(low, high);
+    }
+
+    private void reportIfForeign(MemoryEndpoint endpoint, Hello own, MemoryEndpoint other, Hello theirs) {
+        if (theirs.isForeignTo(own)) {
+            timeline.soon(() ->
+                    other.notifyListener(from -> endpoint.notifyListener(to -> to.foreignPeer(theirs, from.claim()))));
+        }
     }
 
     private void reportRefusal(MemoryEndpoint refusing, MemoryEndpoint refused, @Nullable String reason) {

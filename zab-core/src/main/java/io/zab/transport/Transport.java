@@ -3,6 +3,7 @@ package io.zab.transport;
 import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.StartException;
+import java.time.Duration;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 
@@ -66,6 +67,15 @@ public interface Transport extends AutoCloseable {
                     + ". Use NettyTransport or InMemoryNetwork, or remove dynamicMembership() and observer()");
         }
         return open(hello, addresses, listener);
+    }
+
+    /**
+     * Returns how long running peers may take to connect to an endpoint that has just started listening: the longest
+     * pause between two attempts, plus a handshake. An empty node waits that long for an existing cluster before it
+     * creates one. The default is zero, which suits only a transport within one JVM.
+     */
+    default Duration reconnectTime() {
+        return Duration.ZERO;
     }
 
     /** Releases the resources that this transport's endpoints share, after they are closed. Idempotent. */

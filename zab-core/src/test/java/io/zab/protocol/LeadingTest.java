@@ -296,7 +296,7 @@ class LeadingTest {
         peer.established(range("1:5"), 1);
         peer.linkUp(2).receive(2, new Message.FollowerInfo(2, Promise.NONE, new FormationId(new UUID(6, 6))));
         assertThat(peer.only(Message.Reject.class).reason()).isEqualTo(Message.Rejection.FOREIGN_HISTORY);
-        assertThat(peer.only(Message.Reject.class).why()).contains("formation");
+        assertThat(peer.only(Message.Reject.class).why()).contains("cluster id");
     }
 
     @Test

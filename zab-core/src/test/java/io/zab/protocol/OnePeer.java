@@ -101,13 +101,17 @@ final class OnePeer implements Effects {
     }
 
     OnePeer(int self, int size, Recovered recovered, PeerSettings.Limits limits, int level) {
+        this(self, size, recovered, limits, level, IdentitySettings.NONE);
+    }
+
+    OnePeer(int self, int size, Recovered recovered, PeerSettings.Limits limits, int level, IdentitySettings identity) {
         this.level = level;
         this.self = self;
         for (int i = 1; i <= size; i++) {
             voters.add(PeerId.of(i));
         }
         PeerSettings settings =
-                new PeerSettings(PeerId.of(self), voters, 0, boot(self), 1 << 20, TIMINGS, limits, level);
+                new PeerSettings(PeerId.of(self), voters, 0, boot(self), 1 << 20, TIMINGS, limits, level, identity);
         peer = new Peer(settings, recovered, this, new SplittableRandom(1));
         peer.start(now);
         round(1);

@@ -44,6 +44,7 @@ public final class NodeConfigs {
                 new NodeListener() {},
                 List.of(),
                 1,
-                false);
+                false,
+                new NodeConfig.Identity(false, null, Duration.ZERO));
     }
 }

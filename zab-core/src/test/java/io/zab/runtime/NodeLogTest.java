@@ -113,19 +113,25 @@ class NodeLogTest {
     }
 
     @Test
-    void unreadyNodeLogsReasonEverySecond() {
+    void unreadyNodeLogsItsReasonAgainOnlyAfterItChanged() {
         try (RuntimeCluster cluster = new RuntimeCluster("waiting", 3)) {
             cluster.start(2);
-
+            String prefix = "INFO [waiting/2] not ready: ";
             cluster.await(
-                    "two lines",
+                    "the first reason",
                     () -> lines.stream()
-                                    .filter(line ->
-                                            line.startsWith("INFO [waiting/2] not ready: 1 of 3 peers known, need 3")
-                                                    && line.contains("; peer 1 ")
-                                                    && line.contains("; peer 3 "))
-                                    .count()
-                            >= 2);
+                            .anyMatch(line -> line.startsWith(prefix + "1 of 3 peers known, need 3")
+                                    && line.contains("waiting for peers [1, 3]; peer 1 ")));
+
+            cluster.start(1);
+            // The other node's first line comes a second after its start.
+            cluster.await(
+                    "both reasons",
+                    () -> Stream.of(prefix, "INFO [waiting/1] not ready: ")
+                            .allMatch(start ->
+                                    lines.stream().anyMatch(line -> line.startsWith(start + "2 of 3 peers known"))));
+
+            assertThat(lines).filteredOn(line -> line.startsWith(prefix)).doesNotHaveDuplicates();
         }
     }
 

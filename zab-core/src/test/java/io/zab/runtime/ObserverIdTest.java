@@ -138,7 +138,12 @@ class ObserverIdTest {
         assertThat(late.status().roleChanges()).anyMatch(change -> change.reason() == Reason.SUPERSEDED);
         assertThat(late.status().failure()).hasMessageContaining("Start it again, and it chooses another");
         late.close();
-        write(start(node(storage).observer()), "next start");
+        // The next start cannot ask the voter either.
+        cluster.close(1);
+        ZabNode next = start(node(storage).observer());
+        assertThat(next.status().id().value()).isNotEqualTo(TAKEN);
+        cluster.start(1, ZabNodeBuilder::dynamicMembership);
+        write(next, "next start");
         write(holder, "holder");
     }
 

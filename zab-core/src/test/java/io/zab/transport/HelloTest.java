@@ -100,8 +100,8 @@ class HelloTest {
         assertRefused(
                 usual(1),
                 hello(2, "orders", ids(1, 2, 3), OTHER, 1000),
-                "the data of peer 2 belongs to formation " + OTHER,
-                "the data of peer 1 belongs to " + ONE);
+                "peer 2 has the cluster id " + OTHER,
+                "peer 1 has " + ONE);
     }
 
     @Test

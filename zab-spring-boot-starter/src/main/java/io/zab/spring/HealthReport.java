@@ -25,6 +25,10 @@ record HealthReport(String status, Map<String, Object> details) {
         if (leader != null) {
             details.put("leader", leader.value());
         }
+        String clusterId = node.admin().clusterId();
+        if (clusterId != null) {
+            details.put("clusterId", clusterId);
+        }
         Members members = node.admin().members();
         details.put("observer", members.observers().contains(status.id()));
         details.put("voters", values(members.voters()));

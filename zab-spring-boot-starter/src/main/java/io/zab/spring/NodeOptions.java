@@ -73,6 +73,14 @@ final class NodeOptions {
             builder.dynamicMembership();
         }
         ifSet(properties.cluster(), builder::cluster);
+        if (properties.joinOnly()) {
+            builder.joinOnly();
+        }
+        // Manifests often pass an empty value for the first start.
+        if (StringUtils.hasText(properties.clusterId())) {
+            builder.clusterId(Objects.requireNonNull(properties.clusterId()));
+        }
+        ifSet(properties.bootstrapWait(), builder::bootstrapWait);
         ifSet(properties.priority(), builder::priority);
         ifSet(properties.proposeTimeout(), builder::proposeTimeout);
         ifSet(properties.payloadMax(), size -> builder.payloadBytesMax(intBytes("zab.payload-max", size)));

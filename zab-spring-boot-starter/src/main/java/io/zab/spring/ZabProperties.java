@@ -19,6 +19,10 @@ import org.springframework.util.unit.DataSize;
  *     is false, except on an observer.
  * @param dataDir Directory on a local disk that only this node uses. It is created if it is missing. Required.
  * @param cluster Name of the cluster, which must be the same on every node. The default is "default".
+ * @param joinOnly Whether this node never creates a cluster. Set it on every node after the cluster's first start.
+ * @param clusterId Id of the only cluster that this node may join, as the health details and the log show it.
+ * @param bootstrapWait How long an empty node with dynamic membership waits for an existing cluster to connect before it
+ *     creates one. The default is 2500ms.
  * @param startupTimeout How long start-up waits for the node to become ready before it fails. With zero, start-up does
  *     not wait.
  * @param priority Election priority among nodes with equally recent logs. The default is 0.
@@ -39,6 +43,9 @@ record ZabProperties(
         @Nullable Boolean dynamicMembership,
         @Nullable String dataDir,
         @Nullable String cluster,
+        @DefaultValue("false") boolean joinOnly,
+        @Nullable String clusterId,
+        @Nullable Duration bootstrapWait,
         @DefaultValue("0s") Duration startupTimeout,
         @Nullable Integer priority,
         @Nullable Duration proposeTimeout,

@@ -26,6 +26,7 @@ public final class LogThread implements Runnable {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     private final Store store;
+    private Runnable afterStoreClosed = () -> {};
     private final Mailbox<List<LogWork>> work = new Mailbox<>();
     private final RoundRunner protocol;
     private final FatalErrorHandler fatalErrors;
@@ -59,6 +60,11 @@ public final class LogThread implements Runnable {
         if (!work.put(round)) {
             logIfMarkerUnwritten(List.of(round));
         }
+    }
+
+    /** Sets a task that the thread runs last. Call it before the thread starts. */
+    public void afterStoreClosed(Runnable task) {
+        afterStoreClosed = task;
     }
 
     /** Makes the thread finish its queued work, close the store and end. Any thread. */
@@ -150,6 +156,7 @@ public final class LogThread implements Runnable {
         users.closeAndAwait();
         try {
             store.close();
+            afterStoreClosed.run();
         } catch (Exception e) {
             // Everything reported durable is on disk, and recovery does not need a clean close.
             log.warn("the data directory could not be closed cleanly; no durable data is lost", e);

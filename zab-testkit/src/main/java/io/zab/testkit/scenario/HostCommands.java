@@ -4,6 +4,7 @@ import io.zab.DataDirectoryException;
 import io.zab.PeerId;
 import io.zab.message.BootId;
 import io.zab.message.Recovered;
+import io.zab.protocol.IdentitySettings;
 import io.zab.protocol.PeerSettings;
 import io.zab.storage.Store;
 import io.zab.testkit.disk.SimDisk;
@@ -81,6 +82,8 @@ final class HostCommands {
         if (words.option("peers") != null) {
             actor.listed = words.ids("peers");
         }
+        actor.identity =
+                new IdentitySettings(words.has("joinOnly"), null, Duration.ofMillis(words.option("startWait", 0)));
         try {
             start(actor);
         } catch (SimulatedCrash crash) {
@@ -102,8 +105,8 @@ final class HostCommands {
         var store = SimDirectories.PRODUCTION.open(actor.disk, PeerId.of(actor.id), segmentBytes, mine);
 
         BootId boot = new BootId(new UUID(random.nextLong(), random.nextLong()));
-        PeerSettings settings =
-                new PeerSettings(PeerId.of(actor.id), actor.listed, 0, boot, 1 << 20, timings(), limits, world.level);
+        PeerSettings settings = new PeerSettings(
+                PeerId.of(actor.id), actor.listed, 0, boot, 1 << 20, timings(), limits, world.level, actor.identity);
         SimProcess process = new SimProcess(world, actor.id, settings, actor.starts, store, mine);
         actor.process = process;
         process.start();

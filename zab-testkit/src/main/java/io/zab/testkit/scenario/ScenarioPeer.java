@@ -2,6 +2,7 @@ package io.zab.testkit.scenario;
 
 import io.zab.PeerId;
 import io.zab.message.Message;
+import io.zab.protocol.IdentitySettings;
 import io.zab.testkit.disk.SimDisk;
 import io.zab.testkit.sim.SimProcess;
 import java.io.IOException;
@@ -24,6 +25,9 @@ final class ScenarioPeer {
     int starts;
     /** The listed peers of the next process. */
     SortedSet<PeerId> listed;
+    /** The identity settings of the next process. */
+    IdentitySettings identity = IdentitySettings.NONE;
+
     /** The outcome of the latest voter change requested here, as {@code expect} names it. */
     String change = "none";
 

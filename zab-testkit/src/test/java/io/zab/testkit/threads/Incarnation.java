@@ -79,7 +79,8 @@ final class Incarnation implements NodeListener {
                 this,
                 /* mounts= */ List.of(),
                 /* level= */ 1,
-                /* idIsRandom= */ false));
+                /* idIsRandom= */ false,
+                new NodeConfig.Identity(false, null, Duration.ZERO)));
         String quarantine = node.status().quarantine();
         order.check(quarantine == null, "NoFalseCorruption", "a start created %s without any corruption", quarantine);
     }

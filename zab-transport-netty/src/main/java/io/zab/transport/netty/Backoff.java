@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
  */
 final class Backoff {
     private static final long FIRST_MILLIS = 20;
-    private static final long MAX_MILLIS = 500;
+    static final long MAX_MILLIS = 500;
 
     private final RandomGenerator random;
     private long nextMillis = FIRST_MILLIS;

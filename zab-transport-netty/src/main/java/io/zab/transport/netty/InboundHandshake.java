@@ -107,11 +107,11 @@ final class InboundHandshake implements Phase {
         theirs = received;
         mine = own;
         helloNumber = in.getNumber();
-        admit(own, received);
+        admit(own, received, in);
     }
 
     /** Refuses the hello or passes it to its connector. A refused hello leaves no state and disturbs no link. */
-    private void admit(Hello own, Hello received) {
+    private void admit(Hello own, Hello received, Wire.Hello encoded) {
         PeerId peer = received.peer();
         int level = open().level();
         PeerConnector known = endpoint.connectors().get(peer);
@@ -134,7 +134,19 @@ final class InboundHandshake implements Phase {
             reason = endpoint.connectors().whyFull(received);
         }
         if (reason != null) {
-            refuse(Wire.Refusal.Kind.MISMATCH, reason);
+            endpoint.reportIfForeign(own, received, encoded);
+            refuse(Wire.Refusal.Kind.MISMATCH, reason, own.isForeignTo(received) ? own : null);
+            return;
+        }
+        String unconfirmed = endpoint.listener().confirmsCallers()
+                ? endpoint.callers().whyUnconfirmed(own, received, encoded.getAddress())
+                : null;
+        if (unconfirmed != null) {
+            endpoint.reportIfForeign(own, received, encoded);
+            refuse(Wire.Refusal.Kind.UNCONFIRMED, unconfirmed, own);
+            if (known != null) {
+                known.dialNow();
+            }
             return;
         }
         connector = endpoint.connectors().getOrAdd(peer);
@@ -145,7 +157,7 @@ final class InboundHandshake implements Phase {
     void accept() {
         if (!ended && mine != null) {
             answered = true;
-            open().send(HelloCodec.encode(mine, endpoint.nextHelloNumber()));
+            open().send(endpoint.encode(mine));
         }
     }
 
@@ -158,13 +170,26 @@ final class InboundHandshake implements Phase {
     }
 
     void refuse(Wire.Refusal.Kind kind, String reason) {
+        refuse(kind, reason, null);
+    }
+
+    /** Refuses the caller, and shows it this peer's hello unless {@code shown} is null. */
+    private void refuse(Wire.Refusal.Kind kind, String reason, @Nullable Hello shown) {
         if (ended) {
             return;
         }
-        open().send(HelloCodec.refusal(kind, reason));
+        open().send(
+                        shown == null
+                                ? HelloCodec.refusal(kind, reason)
+                                : HelloCodec.refusal(
+                                        kind, reason, endpoint.encode(shown).getHello()));
         abandon();
         if (kind != Wire.Refusal.Kind.CROSSED) {
-            endpoint.reportError(LinkErrorReporter.Kind.REFUSED, subject(), name() + " is refused: " + reason);
+            // Every empty node that joins a cluster may refuse a caller as unconfirmed for a moment.
+            LinkErrorReporter.Kind severity = kind == Wire.Refusal.Kind.UNCONFIRMED
+                    ? LinkErrorReporter.Kind.UNREACHABLE
+                    : LinkErrorReporter.Kind.REFUSED;
+            endpoint.reportError(severity, subject(), name() + " is refused: " + reason);
         }
     }
 

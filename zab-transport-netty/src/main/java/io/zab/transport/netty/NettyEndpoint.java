@@ -17,6 +17,7 @@ import io.zab.transport.LinkListener;
 import io.zab.transport.LinkLoss;
 import io.zab.transport.Waiting;
 import io.zab.transport.netty.codec.HelloCodec;
+import io.zab.transport.netty.wire.Wire;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -63,6 +64,7 @@ final class NettyEndpoint implements Endpoint {
     private final LinkLog linkLog;
     private final PeerConnectors connectors;
     private final AddressBook addressBook;
+    private final CallerCheck callers;
     private final int level;
 
     private final @Nullable EndpointTls tls;
@@ -98,6 +100,7 @@ final class NettyEndpoint implements Endpoint {
         this.linkErrors = new LinkErrorReporter(self, listener);
         this.tls = transport.newTls(hello, this::execute);
         this.level = level;
+        this.callers = new CallerCheck(addresses);
         this.linkLog = new LinkLog(self);
         this.inboundHandshakes = new PendingHandshakes(tls != null, level);
         this.connectors = new PeerConnectors(this, self, addresses);
@@ -190,8 +193,21 @@ final class NettyEndpoint implements Endpoint {
         return plaintextLinks;
     }
 
-    long nextHelloNumber() {
-        return ++helloNumbers;
+    /** Encodes this peer's hello under the next number. */
+    Wire.Frame encode(Hello own) {
+        String address = own.formation() == null && listener.confirmsCallers() ? callers.listedAddress(self) : "";
+        return HelloCodec.encode(own, ++helloNumbers, address, listener.claim());
+    }
+
+    CallerCheck callers() {
+        return callers;
+    }
+
+    /** Reports the sender of a hello that led to no link, if it belongs to another cluster with this name. */
+    void reportIfForeign(Hello own, Hello theirs, Wire.Hello encoded) {
+        if (!closed && theirs.isForeignTo(own)) {
+            listener.foreignPeer(theirs, HelloCodec.claim(encoded));
+        }
     }
 
     /** Returns the timeout for a name lookup and for connecting. */

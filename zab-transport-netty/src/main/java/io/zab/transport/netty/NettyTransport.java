@@ -13,6 +13,7 @@ import io.zab.transport.Transport;
 import io.zab.transport.netty.codec.HelloCodec;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * later, pass {@code --enable-native-access=ALL-UNNAMED} to the JVM to allow the epoll library without a warning.
  */
 public final class NettyTransport implements Transport {
+    private static final long HANDSHAKE_MILLIS = 2_000;
+
     private final @Nullable String bindHost;
     private final int bindPort;
     private final long queueBytesMax;
@@ -209,6 +212,12 @@ public final class NettyTransport implements Transport {
         return queueBytesMax;
     }
 
+    /** Returns the timeout of one attempt to connect plus the longest backoff, which is 2.5 seconds. */
+    @Override
+    public Duration reconnectTime() {
+        return Duration.ofMillis(HANDSHAKE_MILLIS + Backoff.MAX_MILLIS);
+    }
+
     long handshakeMillis() {
         return handshakeMillis;
     }
@@ -238,7 +247,7 @@ public final class NettyTransport implements Transport {
         private @Nullable String bindHost;
         private int bindPort;
         private long queueBytesMax = 32L << 20;
-        private long handshakeMillis = 2_000;
+        private long handshakeMillis = HANDSHAKE_MILLIS;
         private long ownNameMillis = 30_000;
         private long bindMillis = 60_000;
         private @Nullable Tls tls;

@@ -113,7 +113,7 @@ final class OutboundHandshake implements Phase {
         connected.sendPreface(endpoint.level());
         Hello hello = endpoint.hello();
         mine = hello;
-        connected.send(HelloCodec.encode(hello, endpoint.nextHelloNumber()));
+        connected.send(endpoint.encode(hello));
     }
 
     /**
@@ -139,6 +139,9 @@ final class OutboundHandshake implements Phase {
             return;
         }
         if (frame.hasRefusal()) {
+            if (frame.getRefusal().hasHello()) {
+                inspect(open, own, frame.getRefusal());
+            }
             refused(frame.getRefusal());
             return;
         }
@@ -155,9 +158,11 @@ final class OutboundHandshake implements Phase {
         }
         String why = whyNotLinked(own, theirs, open.level());
         if (why != null) {
+            endpoint.reportIfForeign(own, theirs, frame.getHello());
             refuse(Wire.Refusal.Kind.MISMATCH, why);
             return;
         }
+        endpoint.callers().onFound(own, theirs);
         open.send(Wire.Frame.newBuilder()
                 .setReady(Wire.Ready.getDefaultInstance())
                 .build());
@@ -166,6 +171,19 @@ final class OutboundHandshake implements Phase {
         }
         end();
         endpoint.linkUp(connector, own, theirs, frame.getHello().getNumber(), open);
+    }
+
+    /** Learns from a refusal which process listens at the address. */
+    private void inspect(Connection open, Hello own, Wire.Refusal refusal) throws MalformedFrameException {
+        Hello theirs = HelloCodec.decode(refusal.getHello());
+        TlsConnection tls = open.tls();
+        if (!theirs.peer().equals(connector.peer) || tls != null && tls.identify(theirs) != null) {
+            return;
+        }
+        endpoint.reportIfForeign(own, theirs, refusal.getHello());
+        if (refusal.getKind() == Wire.Refusal.Kind.UNCONFIRMED) {
+            endpoint.callers().onFound(own, theirs);
+        }
     }
 
     private @Nullable String whyNotLinked(Hello own, Hello theirs, int level) {
@@ -194,7 +212,9 @@ final class OutboundHandshake implements Phase {
         connector.onOutboundEnded(this);
         if (refusal.getKind() != Wire.Refusal.Kind.CROSSED) {
             endpoint.reportError(
-                    LinkErrorReporter.Kind.REFUSED_THERE,
+                    refusal.getKind() == Wire.Refusal.Kind.UNCONFIRMED
+                            ? LinkErrorReporter.Kind.UNREACHABLE
+                            : LinkErrorReporter.Kind.REFUSED_THERE,
                     connector.peer,
                     name() + " refused this peer: " + explain(refusal));
         }

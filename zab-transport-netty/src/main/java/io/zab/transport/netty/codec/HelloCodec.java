@@ -1,6 +1,7 @@
 package io.zab.transport.netty.codec;
 
 import io.zab.message.BootId;
+import io.zab.message.ClusterClaim;
 import io.zab.message.FormationId;
 import io.zab.message.Opening;
 import io.zab.message.StorageId;
@@ -49,6 +50,43 @@ public final class HelloCodec {
             out.setFormation(ValueCodec.uuid(formation.value()));
         }
         return Wire.Frame.newBuilder().setHello(out).build();
+    }
+
+    /**
+     * Encodes a hello with its optional fields, which nodes of 0.2.0 and earlier ignore.
+     *
+     * @param address the sender's entry in its own list, or an empty string
+     */
+    public static Wire.Frame encode(Hello hello, long number, String address, @Nullable ClusterClaim claim) {
+        Wire.Hello.Builder out = encode(hello, number).getHello().toBuilder().setAddress(address);
+        if (claim != null) {
+            out.setClaim(Wire.Claim.newBuilder()
+                    .setServing(claim.serving())
+                    .setSoleVoter(claim.soleVoter())
+                    .setRestored(claim.restored())
+                    .setUsed(claim.used())
+                    .setEpoch(claim.epoch()));
+        }
+        return Wire.Frame.newBuilder().setHello(out).build();
+    }
+
+    public static @Nullable ClusterClaim claim(Wire.Hello in) {
+        Wire.Claim claim = in.getClaim();
+        return in.hasClaim()
+                ? new ClusterClaim(
+                        claim.getServing(),
+                        claim.getSoleVoter(),
+                        claim.getRestored(),
+                        claim.getUsed(),
+                        claim.getEpoch())
+                : null;
+    }
+
+    /** Encodes a refusal that shows the caller which process refused it. */
+    public static Wire.Frame refusal(Wire.Refusal.Kind kind, String reason, Wire.Hello own) {
+        return Wire.Frame.newBuilder()
+                .setRefusal(refusal(kind, reason).getRefusal().toBuilder().setHello(own))
+                .build();
     }
 
     public static Wire.Frame refusal(Wire.Refusal.Kind kind, String reason) {

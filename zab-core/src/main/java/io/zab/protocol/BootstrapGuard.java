@@ -1,0 +1,84 @@
+package io.zab.protocol;
+
+import io.zab.PeerId;
+import io.zab.message.BootId;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps an empty peer out of a bootstrap while a cluster may already exist (rules B11.1 to B11.3). */
+final class BootstrapGuard {
+    /** A foreign node is forgotten after this time without contact. A running one connects far more often. */
+    private static final long MEMORY_NANOS = 10_000_000_000L;
+
+    private static final int FOREIGN_MAX = 64;
+
+    private record Seen(ForeignNode node, long atNanos) {}
+
+    private final PeerContext context;
+    private final TreeMap<PeerId, Seen> foreign = new TreeMap<>();
+
+    BootstrapGuard(PeerContext context) {
+        this.context = context;
+    }
+
+    void onForeignNode(ForeignNode node) {
+        if (context.membership().isUnconfigured()) {
+            foreign.values().removeIf(this::isExpired);
+            if (foreign.size() < FOREIGN_MAX || foreign.containsKey(node.peer())) {
+                foreign.put(node.peer(), new Seen(node, context.protocolNanos));
+            }
+        }
+    }
+
+    /** A process that is linked after all is no longer foreign, and rule B3.7 covers it. */
+    void onLinkUp(PeerId peer, BootId boot) {
+        Seen seen = foreign.get(peer);
+        if (seen != null && seen.node().boot().equals(boot)) {
+            foreign.remove(peer);
+        }
+    }
+
+    /** Whether this peer neither votes nor leads, and follows only an established leader. */
+    boolean abstains() {
+        return reason() != null;
+    }
+
+    /** Why this peer abstains, or null. */
+    @Nullable
+    String reason() {
+        if (!context.membership().isUnconfigured()) {
+            return null;
+        }
+        IdentitySettings settings = context.settings.identity();
+        if (settings.pinned() != null) {
+            return "this node is empty and pinned to cluster id " + settings.pinned()
+                    + ", so it waits for that cluster's leader. To create a new cluster, remove clusterId(...)";
+        }
+        for (Seen seen : foreign.values()) {
+            if (!isExpired(seen)) {
+                return describe(seen.node());
+            }
+        }
+        if (settings.joinOnly()) {
+            return "this node is empty and join-only, so it waits for the leader of an existing cluster. To create a"
+                    + " new cluster, start its voters once without joinOnly()";
+        }
+        if (context.settings.level() > 1
+                && context.protocolNanos < settings.startWait().toNanos()) {
+            return "this node is empty, and gives the members of an existing cluster "
+                    + settings.startWait().toMillis() + " ms to connect before it creates a new one";
+        }
+        return null;
+    }
+
+    private boolean isExpired(Seen seen) {
+        return context.protocolNanos - seen.atNanos() > MEMORY_NANOS;
+    }
+
+    private static String describe(ForeignNode node) {
+        return "this node is empty, and peer " + node.peer() + " of an existing cluster with the same name and the id "
+                + node.formation() + " connects to it, so it creates no new cluster. To join that cluster, list its"
+                + " voters in peers(...). If it is another cluster, remove this node's address from its peer list, or"
+                + " give the two clusters different names";
+    }
+}
