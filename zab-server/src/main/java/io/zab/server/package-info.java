@@ -9,9 +9,10 @@
  *   program   argument parsing, help, output and exit status
  *   client    the HTTP client that the commands use
  *   page      / and /live
- *   admin     /status, /health, /metrics, /members and /backup
+ *   admin     /status, /health, /metrics, /members, /leader and /backup
  *   recipes   /locks, /queues, /config and /work
  *   kv        the key-value state machine; /kv, /dump and /entries
+ *   access    tokens, the rights that each route needs, and the HTTPS keys
  *   http      the HTTP server, which knows no route
  *   json      reads and writes JSON
  * </pre>

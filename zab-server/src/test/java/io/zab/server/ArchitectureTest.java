@@ -19,7 +19,17 @@ class ArchitectureTest {
 
     /** From the top to the bottom. */
     private static final List<String> PACKAGES = Stream.of(
-                    "", ".cli", ".program", ".client", ".page", ".admin", ".recipes", ".kv", ".http", ".json")
+                    "",
+                    ".cli",
+                    ".program",
+                    ".client",
+                    ".page",
+                    ".admin",
+                    ".recipes",
+                    ".kv",
+                    ".access",
+                    ".http",
+                    ".json")
             .map(name -> "io.zab.server" + name)
             .toList();
 

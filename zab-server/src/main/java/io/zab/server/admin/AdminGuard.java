@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restricts the routes that administer the cluster to programs on the node's own machine.
+ * Restricts the routes that administer the cluster to the holders of a token with that right. On a node without
+ * tokens, it restricts them to programs on the node's own machine.
  *
  * <p>The client's address is not enough, because a browser on that machine sends requests for any site. The
  * {@code Host} check stops a site whose name resolves to 127.0.0.1, and the origin checks stop all others.
@@ -36,18 +37,22 @@ public final class AdminGuard {
 
     /** Returns the 403 response for a request that may not administer the cluster, or null if it may. */
     public static @Nullable Response check(Request request) {
+        if (request.isFromAdministrator()) {
+            // A browser never adds a bearer token by itself, so another site cannot have sent this request.
+            return null;
+        }
         if (!request.isFromLoopback() || PROXY_HEADERS.stream().anyMatch(name -> request.header(name) != null)) {
             return Response.error(
                     403,
                     "This route accepts only direct connections from a loopback address. Run the command on the node's"
                             + " machine, with a server address such as 127.0.0.1:8081. The host of its --http option must"
-                            + " be a loopback address or 0.0.0.0");
+                            + " be a loopback address or 0.0.0.0. To administer it from other machines, start it with --http-tokens");
         }
         String host = request.header("Host");
         if (host == null || !LOOPBACK_HOST.matcher(host).matches()) {
             return Response.error(403, "The Host header of this route must be localhost, 127.0.0.1 or [::1]");
         }
-        return isCrossOrigin(request, "http://" + host)
+        return isCrossOrigin(request, (request.isSecure() ? "https://" : "http://") + host)
                 ? Response.error(403, "This route does not accept requests from other web sites")
                 : null;
     }

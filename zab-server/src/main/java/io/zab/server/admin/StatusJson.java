@@ -32,7 +32,7 @@ final class StatusJson {
                 "outstandingRequests", status.outstandingRequests(),
                 "outstandingBytes", status.outstandingBytes(),
                 "syncs", status.syncs(),
-                "diskUsableBytes", status.diskUsableBytes(),
+                "diskUsableBytes", Json.large(status.diskUsableBytes()),
                 "diskLow", status.diskLow(),
                 "peers", status.peers().stream().map(StatusJson::peer).toList(),
                 "roleChanges",

@@ -15,9 +15,16 @@ public final class StatusRoute {
     private StatusRoute() {}
 
     public static Routes of(ZabNode node, Supplier<SecurityStatus> security) {
+        return of(node, security, Map::of);
+    }
+
+    /** Returns the route with the member {@code api}, which describes the security of the HTTP API. */
+    public static Routes of(
+            ZabNode node, Supplier<SecurityStatus> security, Supplier<Map<String, @Nullable Object>> api) {
         return Routes.get("/status", request -> {
             Map<String, @Nullable Object> status = StatusJson.of(node.status());
             status.put("security", json(security.get()));
+            status.put("api", api.get());
             status.put("members", MembersRoute.json(node.admin().members()));
             return Response.json(200, status);
         });

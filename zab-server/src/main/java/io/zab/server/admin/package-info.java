@@ -1,4 +1,4 @@
-/** The routes for operators: status, health, metrics, members and backup. */
+/** The routes for operators: status, health, metrics, members, leadership and backup. */
 @NullMarked
 package io.zab.server.admin;
 

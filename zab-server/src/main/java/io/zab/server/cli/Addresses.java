@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -24,8 +25,8 @@ final class Addresses {
 
     private Addresses() {}
 
-    /** Returns the URLs in all values of {@code --server}. */
-    static List<URI> servers(List<String> values) {
+    /** Returns the URLs in all values of {@code --server}. An entry without a scheme gets {@code defaultScheme}. */
+    static List<URI> servers(List<String> values, String defaultScheme) {
         List<String> entries = entries(String.join(",", values));
         if (entries.isEmpty()) {
             throw new IllegalArgumentException("--server is empty; use http://host:port");
@@ -36,10 +37,10 @@ final class Addresses {
             // In "host 8081" and "host:8081,8082", the port probably does not mean the local machine.
             throw invalid("--server", ports.get(0), "is a port in a list of hosts; write each server as host:port");
         }
-        return entries.stream().map(Addresses::server).toList();
+        return entries.stream().map(entry -> server(entry, defaultScheme)).toList();
     }
 
-    private static URI server(String entry) {
+    private static URI server(String entry, String defaultScheme) {
         String authority = authority("--server", entry);
         int colon = authority.lastIndexOf(':');
         boolean hasPort = colon > authority.lastIndexOf(']');
@@ -52,20 +53,29 @@ final class Addresses {
         }
         int port = hasPort ? port("--server", entry, authority.substring(colon + 1), 1) : -1;
         try {
-            return new URI("http://" + host + (hasPort ? ":" + port : "")).parseServerAuthority();
+            return new URI(scheme(entry, defaultScheme) + "://" + host + (hasPort ? ":" + port : ""))
+                    .parseServerAuthority();
         } catch (URISyntaxException e) {
             throw invalid("--server", entry, "has no valid host name or IP address; use http://host:port");
         }
     }
 
-    /** Returns the resolved address of {@code --http}. */
-    static InetSocketAddress listen(String value) {
+    private static String scheme(String entry, String absent) {
+        Matcher url = URL.matcher(entry);
+        return url.matches() && url.group(1) != null ? url.group(1).toLowerCase(Locale.ROOT) : absent;
+    }
+
+    /** Returns the resolved address of {@code --http}, for a node that serves HTTPS or does not. */
+    static InetSocketAddress listen(String value, boolean https) {
         List<String> entries = entries(value);
         if (entries.size() != 1) {
             throw invalid("--http", value, "is not one address; use a port, or host:port");
         }
         String entry = entries.get(0);
         String authority = authority("--http", entry);
+        if (!https && scheme(entry, "http").equals("https")) {
+            throw invalid("--http", entry, "is an https:// address; add --http-cert and --http-key");
+        }
         int colon = authority.lastIndexOf(':');
         if (colon <= authority.lastIndexOf(']')) {
             throw invalid("--http", entry, "has no port; use a port from 0 to 65535, or host:port");
@@ -94,15 +104,15 @@ final class Addresses {
             return LOOPBACK + (entry.startsWith(":") ? "" : ":") + entry;
         }
         Matcher url = URL.matcher(entry);
-        if (!url.matches() || url.group(1) != null && !url.group(1).equalsIgnoreCase("http")) {
-            throw invalid(option, entry, "is not an http:// address; nodes serve only plain HTTP");
+        if (!url.matches() || !scheme(entry, "http").matches("https?")) {
+            throw invalid(option, entry, "is not an http:// or https:// address");
         }
         String authority = url.group(2);
         if (authority.contains("=")) {
             throw invalid(
                     option, entry, "looks like an entry of --cluster; use the node's HTTP address, without an id");
         }
-        // Nodes have no authentication, so a user name and password mean nothing.
+        // Nodes accept only bearer tokens, so a user name and password mean nothing.
         return authority.substring(authority.lastIndexOf('@') + 1);
     }
 
@@ -115,6 +125,8 @@ final class Addresses {
     }
 
     private static IllegalArgumentException invalid(String option, String text, String problem) {
-        return new IllegalArgumentException(option + ": \"" + Terminal.escape(text) + "\" " + problem);
+        // A user may have put a token before the host or into the query.
+        String shown = text.replaceAll("(?s)(^|(?<=://))(?!\\w+://).*@|\\?.*", "");
+        return new IllegalArgumentException(option + ": \"" + Terminal.escape(shown) + "\" " + problem);
     }
 }

@@ -15,8 +15,9 @@ import picocli.CommandLine;
 /** The {@code backup} command. */
 @CommandLine.Command(
         name = "backup",
-        description = "Download a backup of the store and the recipes from a running node on this machine."
-                + " It holds every write that was acknowledged before. Each server is tried once.",
+        description =
+                "Download a backup of the store and the recipes from a running node. Without a token, the node must be on this machine."
+                        + " It holds every write that was acknowledged before. Each server is tried once.",
         defaultValueProvider = ClientCommand.LongerTimeout.class)
 final class BackupCommand extends ClientCommand {
     @CommandLine.Option(

@@ -36,6 +36,9 @@ abstract class ClientCommand extends Command {
                     + " still gets up to one second. Default: ${DEFAULT-VALUE}")
     private long timeoutMillis;
 
+    @CommandLine.Mixin
+    private final ClientOptions options = new ClientOptions();
+
     /** The HTTP status with which a node rejects a request that only another node can serve. */
     static final int MISDIRECTED = 421;
 
@@ -44,10 +47,18 @@ abstract class ClientCommand extends Command {
     private static final String UNKNOWN =
             "The outcome is unknown: the write may have been applied, or may be applied later.";
 
-    final NodeClient client = new NodeClient();
+    private @Nullable NodeClient client;
 
     ClientCommand(Terminal terminal) {
         super(terminal);
+    }
+
+    /** Returns the client, with the token and the authorities of the options. */
+    final NodeClient client() {
+        if (client == null) {
+            client = options.client(this, uris());
+        }
+        return client;
     }
 
     /** The default timeout of commands that wait for the whole state to be copied. */
@@ -94,7 +105,7 @@ abstract class ClientCommand extends Command {
                 // Give this server some time even if the previous one used up the timeout.
                 long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
                 Duration timeout = Duration.ofMillis(Math.max(left, Math.min(timeoutMillis, ATTEMPT_MIN_MILLIS)));
-                Answer answer = round.ask(server, () -> attempt.at(client, server, timeout));
+                Answer answer = round.ask(server, () -> attempt.at(client(), server, timeout));
                 if (answer != null) {
                     return answer;
                 }
@@ -112,7 +123,7 @@ abstract class ClientCommand extends Command {
         private final boolean write;
         private final List<String> failures = new ArrayList<>();
         private int status = ExitStatus.FAILED;
-        /** Whether a server refused this client. Another server may accept it, but another round would not help. */
+        /** Whether a server and this client refused each other. Another server may accept it, but another round would not help. */
         private boolean forbidden;
 
         Round(boolean write) {
@@ -130,11 +141,17 @@ abstract class ClientCommand extends Command {
             try {
                 answer = asked.get();
             } catch (NodeClient.NotConnectedException e) {
+                forbidden |= e.isMisconfigured();
                 failures.add(String.valueOf(e.getMessage()));
                 return null;
             } catch (IOException e) {
                 failures.add(server + ": no answer (" + e + ")" + (write ? ". " + UNKNOWN : ""));
                 requireRepeatable(!write);
+                return null;
+            }
+            if (answer.status() == 401) {
+                forbidden = true;
+                failures.add(server + ": " + answer.error() + ". " + ClientOptions.TOKEN_SOURCES);
                 return null;
             }
             if (answer.status() == MISDIRECTED || answer.status() == 403) {
@@ -167,7 +184,7 @@ abstract class ClientCommand extends Command {
 
     final List<URI> uris() {
         try {
-            return Addresses.servers(servers);
+            return Addresses.servers(servers, options.defaultScheme());
         } catch (IllegalArgumentException e) {
             throw misused(String.valueOf(e.getMessage()));
         }

@@ -96,7 +96,7 @@ final class LockCommand extends RecipeCommand {
                     ttl,
                     waitLeft(began),
                     timeout.compareTo(FIRST_POLL) < 0 ? timeout : FIRST_POLL))));
-            LockClient lock = new LockClient(client, lastServer(), name, ttl, accepted);
+            LockClient lock = new LockClient(client(), lastServer(), name, ttl, accepted);
             if (accepted.status() == 202 && requests == 1) {
                 terminal.err().println("Waiting for the lock " + Terminal.escape(name));
             }
@@ -166,7 +166,14 @@ final class LockCommand extends RecipeCommand {
         if (json) {
             terminal.out()
                     .println(Json.write(Json.object(
-                            "lock", name, "token", lock.token(), "exitStatus", process.exitValue(), "lost", lost)));
+                            "lock",
+                            name,
+                            "token",
+                            Json.large(lock.token()),
+                            "exitStatus",
+                            process.exitValue(),
+                            "lost",
+                            lost)));
         }
         return lost ? ExitStatus.FAILED : process.exitValue();
     }
@@ -180,6 +187,7 @@ final class LockCommand extends RecipeCommand {
                     ExitStatus.FAILED, "The command was not started: the node answered too slowly. Raise --ttl");
         }
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
+        builder.environment().remove(ClientOptions.TOKEN_VARIABLE);
         builder.environment().put("ZAB_LOCK_TOKEN", Long.toString(lock.token()));
         try {
             return builder.start();

@@ -3,18 +3,13 @@ package io.zab.server.cli;
 import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.server.admin.MembersRoute;
-import io.zab.server.client.NodeClient;
 import io.zab.server.client.NodeClient.Answer;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.OptionNames;
 import io.zab.server.program.Terminal;
-import java.io.IOException;
 import java.io.PrintStream;
-import java.net.URI;
-import java.time.Duration;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,10 +21,10 @@ import picocli.CommandLine;
 @CommandLine.Command(
         name = "members",
         description = "List the voters and observers as one node sees them, or change the voters."
-                + " Run a change on the leader's machine. It is safe to repeat.",
+                + " Without a token, run a change on the leader's machine. It is safe to repeat.",
         footer = {"", "Example (replace node 1 with node 4):", "  members --add 4 --remove 1 --server 8081,8082,8083"},
         defaultValueProvider = ClientCommand.LongerTimeout.class)
-final class MembersCommand extends ClientCommand {
+final class MembersCommand extends LeaderCommand {
     @CommandLine.Option(
             names = "--add",
             paramLabel = "ID,...",
@@ -47,9 +42,6 @@ final class MembersCommand extends ClientCommand {
             names = "--settings-updated",
             description = "Confirm that every voter will have all new voters in --cluster at its next start.")
     private boolean settingsUpdated;
-
-    /** The last answer of each server to the change. */
-    private final Map<URI, Answer> answers = new HashMap<>();
 
     MembersCommand(Terminal terminal) {
         super(terminal);
@@ -98,45 +90,14 @@ final class MembersCommand extends ClientCommand {
     private Answer send(VoterChange change) throws InterruptedException {
         String path = MembersRoute.PATH + "?settingsUpdated=" + settingsUpdated + parameter("add", change.added())
                 + parameter("remove", change.removed());
-        return write((http, server, timeout) -> {
-            answers.remove(server);
-            Answer answer = post(server, path, timeout);
-            answers.put(server, answer);
-            requireLeaderAmongServers(answer.json().get("leader"));
-            return answer;
-        });
-    }
-
-    private Answer post(URI server, String path, Duration timeout) throws IOException, InterruptedException {
-        try {
-            return client.send(server, "POST", path + "&timeout=" + timeout.toMillis(), new byte[0], timeout);
-        } catch (NodeClient.NotConnectedException e) {
-            throw e;
-        } catch (IOException e) {
-            // Exit code 1 would tell a script that nothing has changed.
-            throw new CommandFailed(
-                    ExitStatus.NO_QUORUM,
-                    server + ": no answer (" + e + "), so the outcome is unknown. Keep the old and the new voters"
-                            + " running. Repeat the command, which is safe");
-        }
+        return postToLeader(
+                path,
+                "The voters were not changed: only the leader can change them",
+                "Keep the old and the new voters running. Repeat the command, which is safe");
     }
 
     private static String parameter(String name, Collection<PeerId> ids) {
         return ids.isEmpty() ? "" : "&" + name + "=" + join(ids);
-    }
-
-    /** Fails without waiting for the timeout if all servers name the same leader, and it is none of them. */
-    private void requireLeaderAmongServers(@Nullable Object leader) {
-        if (leader != null
-                && answers.keySet().containsAll(uris())
-                && answers.values().stream()
-                        .allMatch(answer -> answer.status() == MISDIRECTED
-                                && leader.equals(answer.json().get("leader")))) {
-            throw new CommandFailed(
-                    ExitStatus.FAILED,
-                    "The voters were not changed: only the leader can change them, and the leader is node " + leader
-                            + ". Run this command on that node's machine, with its HTTP port in --server");
-        }
     }
 
     private static void print(PrintStream out, Map<String, @Nullable Object> view, VoterChange change) {

@@ -5,8 +5,10 @@ import io.zab.ZabNode;
 import io.zab.micrometer.TlsMetrics;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
+import io.zab.server.access.ApiSecurity;
 import io.zab.server.admin.BackupRoute;
 import io.zab.server.admin.HealthRoutes;
+import io.zab.server.admin.LeaderRoute;
 import io.zab.server.admin.MembersRoute;
 import io.zab.server.admin.MetricsRoute;
 import io.zab.server.admin.StatusRoute;
@@ -32,6 +34,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** The {@code node} command: runs one node of the store until the process is stopped. */
@@ -49,6 +53,7 @@ import picocli.CommandLine;
             "       --cluster 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403"
         })
 final class NodeCommand extends Command {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
     private static final long LEASE_MAX_MILLIS = 86_400_000;
 
     @CommandLine.Mixin
@@ -108,6 +113,9 @@ final class NodeCommand extends Command {
     @CommandLine.Mixin
     private final TlsOptions tls = new TlsOptions();
 
+    @CommandLine.Mixin
+    private final ApiOptions api = new ApiOptions();
+
     /** The demo holds each node's stdin open, so its nodes exit even if the demo itself is killed. */
     @CommandLine.Option(names = "--until-stdin-closes", hidden = true)
     private boolean untilStdinCloses;
@@ -128,10 +136,11 @@ final class NodeCommand extends Command {
         NettyTransport transport = tls.transport(this);
         Coordination zab = Coordination.create(coordinationOptions());
         AtomicInteger id = new AtomicInteger();
-        try (OwnershipLog ownership = openOwnershipLog(id::get);
+        try (ApiSecurity security = api.load(this, address);
+                OwnershipLog ownership = openOwnershipLog(id::get);
                 Closing closing = new Closing()) {
             // Check the port first, so that nothing else has been touched if it is in use.
-            HttpServer server = server(address);
+            HttpServer server = server(address, security);
             addServer(closing, server::close);
             addNetwork(closing, transport::close);
             KvStore store = new KvStore();
@@ -154,17 +163,22 @@ final class NodeCommand extends Command {
             closing.last("the recipe routes", Duration.ofMillis(50), recipes::close);
             NodePage page = new NodePage(node, zab);
             closing.last("the live page", Duration.ofMillis(20), page::close);
-            Routes routes = StatusRoute.of(node, transport::security)
+            Routes routes = StatusRoute.of(node, transport::security, security::status)
                     .or(HealthRoutes.of(node))
                     .or(new KvRoutes(node, store))
                     .or(recipes)
                     .or(BackupRoute.of(node, Path.of(System.getProperty("java.io.tmpdir"))))
                     .or(new MembersRoute(node, membership.isDynamic()))
+                    .or(new LeaderRoute(node))
                     .or(page.routes())
                     .or(new MetricsRoute(node, zab, server, new TlsMetrics(node, transport)))
                     .or(new UnknownPathRoute());
-            serve(server, routes, address);
-            events.listening(name, server.address());
+            serve(server, routes, security, address);
+            String warning = api.warning(address);
+            if (warning != null) {
+                LOG.warn("{}", warning);
+            }
+            events.listening(name, server.address(), api.isHttps());
             if (untilStdinCloses) {
                 endWithStdin();
             }
@@ -231,17 +245,17 @@ final class NodeCommand extends Command {
         closing.last("the network", Duration.ofMillis(100), close);
     }
 
-    private static HttpServer server(InetSocketAddress address) {
+    private static HttpServer server(InetSocketAddress address, ApiSecurity security) {
         try {
-            return HttpServer.at(address);
+            return HttpServer.withHttps(address, security.https());
         } catch (IOException e) {
             throw cannotServe(address, e);
         }
     }
 
-    private static void serve(HttpServer server, Routes routes, InetSocketAddress address) {
+    private static void serve(HttpServer server, Routes routes, ApiSecurity security, InetSocketAddress address) {
         try {
-            server.serve(routes);
+            server.serve(routes, security);
         } catch (IOException e) {
             throw cannotServe(address, e);
         }
@@ -255,7 +269,7 @@ final class NodeCommand extends Command {
 
     private InetSocketAddress address(String text) {
         try {
-            return Addresses.listen(text);
+            return Addresses.listen(text, api.isHttps());
         } catch (IllegalArgumentException e) {
             throw misused(String.valueOf(e.getMessage()));
         }

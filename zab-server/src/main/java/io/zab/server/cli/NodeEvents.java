@@ -51,9 +51,10 @@ final class NodeEvents implements NodeListener {
         waiting.clear();
     }
 
-    void listening(String cluster, InetSocketAddress address) {
+    void listening(String cluster, InetSocketAddress address, boolean https) {
         String host = address.getAddress().getHostAddress();
-        String url = "http://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
+        String url = (https ? "https://" : "http://") + (host.contains(":") ? "[" + host + "]" : host) + ":"
+                + address.getPort();
         print(node -> json
                 ? Json.write(Json.object("id", node, "cluster", cluster, "http", url))
                 : "node " + node + " of cluster " + cluster + " is listening at " + url);

@@ -9,7 +9,7 @@ public final class ServerCommands implements CommandSet {
     @Override
     public List<Section> sections() {
         return List.of(
-                new Section("Run a cluster", List.of("node", "keygen", "status", "members")),
+                new Section("Run a cluster", List.of("node", "keygen", "status", "members", "transfer")),
                 new Section("Back up and recover", List.of("backup", "verify", "salvage", "restore")),
                 new Section("Use the key-value store", List.of("put", "get", "delete")),
                 new Section("Use the recipes", List.of("lock", "queue", "config", "work")));
@@ -25,6 +25,7 @@ public final class ServerCommands implements CommandSet {
             case "delete" -> new DeleteCommand(terminal);
             case "status" -> new StatusCommand(terminal);
             case "members" -> new MembersCommand(terminal);
+            case "transfer" -> new TransferCommand(terminal);
             case "lock" -> new LockCommand(terminal);
             case "queue" -> QueueCommand.create(terminal);
             case "config" -> ConfigCommand.create(terminal);

@@ -71,6 +71,9 @@ final class StatusCommand extends ClientCommand {
         if (status.get("security") instanceof Map<?, ?> security) {
             printSecurity(out, security);
         }
+        if (status.get("api") instanceof Map<?, ?> api) {
+            printApi(out, api);
+        }
         for (Map<?, ?> peer : list(status.get("peers"))) {
             out.printf(
                     "peer %-5s %s",
@@ -110,6 +113,14 @@ final class StatusCommand extends ClientCommand {
         printIfPresent(out, "; certificate expires ", security.get("certificateExpiry"), "");
         out.println();
         printIfPresent(out, "keys       not reloaded: ", security.get("lastReloadError"), System.lineSeparator());
+    }
+
+    private static void printApi(PrintStream out, Map<?, ?> api) {
+        out.print("api        " + (Boolean.TRUE.equals(api.get("httpsEnabled")) ? "HTTPS" : "plain HTTP")
+                + (Boolean.TRUE.equals(api.get("tokensRequired")) ? ", tokens required" : ", no tokens"));
+        printIfPresent(out, "; certificate expires ", api.get("certificateExpiry"), "");
+        out.println();
+        printIfPresent(out, "api files  ", api.get("lastReloadError"), System.lineSeparator());
     }
 
     private static void printIfPresent(PrintStream out, String before, @Nullable Object value, String after) {

@@ -13,7 +13,7 @@ public final class UnknownPathRoute implements Routes {
         return CompletableFuture.completedFuture(Response.error(
                 404,
                 "Unknown path " + request.path()
-                        + "; use /kv/{key}, /status, /members, /dump, /entries, /locks, /queues, /config, /work,"
+                        + "; use /kv/{key}, /status, /members, /leader, /dump, /entries, /locks, /queues, /config, /work,"
                         + " /metrics, /health/live, /health/ready or /health/safe-to-restart"));
     }
 }

@@ -146,7 +146,7 @@ final class WorkCommand extends CommandGroup {
 
         private Answer send(String method, String worker) throws InterruptedException {
             try {
-                return successful(client.send(lastServer(), method, worker, NO_BODY, Duration.ofMillis(ttlMillis)));
+                return successful(client().send(lastServer(), method, worker, NO_BODY, Duration.ofMillis(ttlMillis)));
             } catch (IOException e) {
                 throw new CommandFailed(
                         ExitStatus.FAILED,
@@ -166,7 +166,8 @@ final class WorkCommand extends CommandGroup {
                     .println(
                             json
                                     ? Json.write(Json.object(
-                                            "event", event, "item", item.get("item"), "token", item.get("token")))
+                                            "event", event, "item", item.get("item"), "token", Json.large((Long)
+                                                    item.get("token"))))
                                     : event + "\t" + row(item, "item", "token"));
         }
     }

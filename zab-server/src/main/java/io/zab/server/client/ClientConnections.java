@@ -4,6 +4,7 @@ import io.zab.server.http.HttpServer;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
+import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.client.HttpClient;
 import org.eclipse.jetty.client.HttpProxy;
 import org.eclipse.jetty.client.Origin;
@@ -13,10 +14,10 @@ import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The connection pool that all {@link NodeClient}s of a process share. It starts at the first request, on daemon
- * threads.
+ * A connection pool on daemon threads. All {@link NodeClient}s of a process share the one for plain HTTP.
  *
  * <p>The JDK's client is unsuitable for writes. When it reuses a connection, its pool can mistake the response for
  * stray data and close the connection (JDK-8338569, JDK-8357639). The outcome of the write is then unknown.
@@ -29,15 +30,40 @@ final class ClientConnections {
 
     private static final int CONNECTIONS_PER_NODE_MAX = 2_048;
     private static final int THREADS_MAX = 16;
-    private static final HttpClient HTTP = start();
 
-    private ClientConnections() {}
+    private final HttpClient http;
 
-    static Request newRequest(String method, URI uri) {
-        return HTTP.newRequest(uri).method(method);
+    /** Starts the shared pool at its first use. */
+    private static final class Plain {
+        static final ClientConnections POOL = new ClientConnections("http", new SslContextFactory.Client() {
+            @Override
+            protected void doStart() {
+                // Loading the TLS classes would delay every command.
+            }
+        });
     }
 
-    private static HttpClient start() {
+    private ClientConnections(String scheme, SslContextFactory.Client tls) {
+        this.http = start(scheme, tls);
+    }
+
+    static ClientConnections plain() {
+        return Plain.POOL;
+    }
+
+    /** Starts a pool for HTTPS, which checks host names. Without a context, it trusts the JVM's authorities. */
+    static ClientConnections secure(@Nullable SSLContext trust) {
+        SslContextFactory.Client tls = new SslContextFactory.Client();
+        tls.setSslContext(trust);
+        tls.setEndpointIdentificationAlgorithm("HTTPS");
+        return new ClientConnections("https", tls);
+    }
+
+    Request newRequest(String method, URI uri) {
+        return http.newRequest(uri).method(method);
+    }
+
+    private static HttpClient start(String scheme, SslContextFactory.Client tls) {
         QueuedThreadPool threads = new QueuedThreadPool(THREADS_MAX, 2);
         threads.setName("kv-client");
         threads.setDaemon(true);
@@ -48,13 +74,8 @@ final class ClientConnections {
         http.setIdleTimeout(IDLE_MILLIS);
         http.setMaxConnectionsPerDestination(CONNECTIONS_PER_NODE_MAX);
         http.setHttpCookieStore(new HttpCookieStore.Empty());
-        http.setSslContextFactory(new SslContextFactory.Client() {
-            @Override
-            protected void doStart() {
-                // Nodes serve only plain HTTP, and loading the TLS classes would delay every command.
-            }
-        });
-        useSystemProxy(http);
+        http.setSslContextFactory(tls);
+        useSystemProxy(http, scheme);
         LifeCycle.start(http);
         // The handlers of redirects and authentication would send a request again.
         http.getProtocolHandlers().clear();
@@ -62,18 +83,21 @@ final class ClientConnections {
         return http;
     }
 
-    /** Applies {@code http.proxyHost}, {@code http.proxyPort} and {@code http.nonProxyHosts}, which Jetty ignores. */
-    private static void useSystemProxy(HttpClient http) {
-        String host = System.getProperty("http.proxyHost", "");
+    /** Applies the scheme's {@code proxyHost} and {@code proxyPort}, and {@code http.nonProxyHosts}, which Jetty ignores. */
+    private static void useSystemProxy(HttpClient http, String scheme) {
+        String host = System.getProperty(scheme + ".proxyHost", "");
         if (host.isEmpty()) {
             return;
         }
-        http.getProxyConfiguration().addProxy(new HttpProxy(host, Integer.getInteger("http.proxyPort", 80)) {
-            @Override
-            public boolean matches(Origin origin) {
-                return ProxySelector.getDefault().select(URI.create(origin.asString())).stream()
-                        .anyMatch(proxy -> proxy.type() == Proxy.Type.HTTP);
-            }
-        });
+        http.getProxyConfiguration()
+                .addProxy(
+                        new HttpProxy(
+                                host, Integer.getInteger(scheme + ".proxyPort", scheme.equals("http") ? 80 : 443)) {
+                            @Override
+                            public boolean matches(Origin origin) {
+                                return ProxySelector.getDefault().select(URI.create(origin.asString())).stream()
+                                        .anyMatch(proxy -> proxy.type() == Proxy.Type.HTTP);
+                            }
+                        });
     }
 }

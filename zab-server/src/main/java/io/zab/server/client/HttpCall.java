@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLHandshakeException;
 import org.eclipse.jetty.client.HttpResponseException;
 import org.eclipse.jetty.client.Request;
 import org.eclipse.jetty.client.Response;
@@ -56,7 +57,10 @@ final class HttpCall implements Response.Listener {
             throw e;
         } catch (ExecutionException e) {
             IOException failure = describe(e.getCause());
-            throw call.begun ? failure : new NotConnectedException(server, failure);
+            // Jetty begins a request before the TLS handshake, but sends none of it until that has succeeded.
+            throw call.begun && !(failure instanceof SSLHandshakeException)
+                    ? failure
+                    : new NotConnectedException(server, failure);
         }
     }
 

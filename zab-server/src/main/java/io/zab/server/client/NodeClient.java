@@ -10,17 +10,45 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import org.eclipse.jetty.client.BytesRequestContent;
 import org.eclipse.jetty.client.Request;
+import org.eclipse.jetty.http.HttpHeader;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP client for the store, usable with any number of nodes. It never repeats a request. Thread-safe. */
 public final class NodeClient {
     private static final byte[] NO_BODY = {};
+
+    private final @Nullable String token;
+    private final @Nullable SSLContext trust;
+    private @Nullable ClientConnections secure;
+
+    /** Creates a client without a token. */
+    public NodeClient() {
+        this(null, null);
+    }
+
+    /**
+     * Creates a client.
+     *
+     * @param token the bearer token of every request, or null
+     * @param trust decides which HTTPS servers to trust; null for the JVM's authorities
+     */
+    public NodeClient(@Nullable String token, @Nullable SSLContext trust) {
+        this.token = token;
+        this.trust = trust;
+    }
+
+    public boolean hasToken() {
+        return token != null;
+    }
 
     /**
      * An HTTP response.
@@ -72,7 +100,34 @@ public final class NodeClient {
             super(server + " cannot be reached: " + why(cause), cause);
         }
 
+        /** Returns whether the cause is a certificate or a scheme, so that trying again would not help. */
+        public boolean isMisconfigured() {
+            return tlsMistake(getCause()) != null;
+        }
+
+        private static @Nullable String tlsMistake(@Nullable Throwable failure) {
+            for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+                if (cause instanceof CertificateException) {
+                    Throwable root = cause;
+                    while (root.getCause() != null) {
+                        root = root.getCause();
+                    }
+                    return "its certificate is not accepted (" + root.getMessage() + "). Give its authority with"
+                            + " --ca-file, and use a host that the certificate names";
+                }
+                if (cause instanceof SSLException
+                        && String.valueOf(cause.getMessage()).contains("plaintext connection")) {
+                    return "it does not serve HTTPS. Use an http:// address, or start the node with --http-cert";
+                }
+            }
+            return null;
+        }
+
         private static String why(IOException cause) {
+            String mistake = tlsMistake(cause);
+            if (mistake != null) {
+                return mistake;
+            }
             if (cause instanceof UnknownHostException) {
                 return "unknown host";
             }
@@ -135,8 +190,19 @@ public final class NodeClient {
         return "/kv/" + Keys.encode(key) + "?timeout=" + timeout.toMillis();
     }
 
-    private static Request request(URI server, String method, String path, byte[] body) {
-        Request request = ClientConnections.newRequest(method, server.resolve(path));
+    private synchronized ClientConnections secure() {
+        if (secure == null) {
+            secure = ClientConnections.secure(trust);
+        }
+        return secure;
+    }
+
+    private Request request(URI server, String method, String path, byte[] body) {
+        ClientConnections pool = "https".equals(server.getScheme()) ? secure() : ClientConnections.plain();
+        Request request = pool.newRequest(method, server.resolve(path));
+        if (token != null) {
+            request.headers(fields -> fields.put(HttpHeader.AUTHORIZATION, "Bearer " + token));
+        }
         return body.length == 0 ? request : request.body(new BytesRequestContent(body));
     }
 }

@@ -16,6 +16,7 @@ import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,9 +49,9 @@ final class Exchange {
     private final EndPoint endPoint;
     private final Executor threads;
     private final boolean headersOnly;
-    private final Request head;
     private final BodyProgress progress = new BodyProgress();
     private final AtomicBoolean ended = new AtomicBoolean();
+    private Request head;
     private Duration waited = Duration.ZERO;
     private boolean bodyUnread;
     private long discarded;
@@ -78,8 +79,12 @@ final class Exchange {
                 name -> joined(headers.getValuesList(name)),
                 NO_BODY,
                 Duration.ZERO,
-                endPoint.getRemoteSocketAddress() instanceof InetSocketAddress client
-                        && client.getAddress().isLoopbackAddress());
+                new Request.Client(
+                        endPoint.getRemoteSocketAddress() instanceof InetSocketAddress client
+                                && client.getAddress().isLoopbackAddress(),
+                        // Jetty's isSecure() would also believe a request line with an https URL.
+                        endPoint instanceof SslConnection.SslEndPoint,
+                        false));
     }
 
     private static @Nullable String joined(List<String> values) {
@@ -90,7 +95,7 @@ final class Exchange {
         // A request may wait for the cluster for longer than the idle timeout. Reads and writes still time out.
         request.addIdleTimeoutListener(timeout -> false);
         var unused = CompletableFuture.completedFuture(head)
-                .thenCompose(this::answer)
+                .thenCompose(this::authorize)
                 .thenAcceptAsync(this::send, threads)
                 .exceptionally(thrown -> {
                     end(cause(thrown));
@@ -98,8 +103,19 @@ final class Exchange {
                 });
     }
 
-    private CompletableFuture<Response> answer(Request headers) {
+    private CompletableFuture<Response> authorize(Request headers) {
         bodyUnread = request.getLength() > 0 || headers.header("Transfer-Encoding") != null;
+        Gate.Decision decision = exchanges.check(headers);
+        if (decision.rejection() != null) {
+            return CompletableFuture.completedFuture(decision.rejection());
+        }
+        if (decision.administrator()) {
+            head = headers.asAdministrator();
+        }
+        return answer(head);
+    }
+
+    private CompletableFuture<Response> answer(Request headers) {
         if (headers.method().equals("PUT") && headers.header("Content-Range") != null) {
             return refuse(400, "PUT does not support Content-Range; send the whole value without that header");
         }
@@ -138,8 +154,7 @@ final class Exchange {
     }
 
     private CompletableFuture<Response> refuse(int status, String error) {
-        return CompletableFuture.completedFuture(
-                isRead() ? Response.error(status, error) : Response.refusedWrite(status, error));
+        return CompletableFuture.completedFuture(Response.refused(head, status, error));
     }
 
     /**

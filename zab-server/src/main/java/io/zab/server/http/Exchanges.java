@@ -32,6 +32,7 @@ final class Exchanges {
     private final ExecutorService workers = Executors.newFixedThreadPool(WORKERS, task -> daemon(task, "kv-http-work"));
 
     private volatile Routes routes = Routes.NONE;
+    private volatile Gate gate = Gate.OPEN;
     private volatile boolean closing;
     private volatile long lastRequestNanos = System.nanoTime() - QUIET_NANOS;
 
@@ -54,7 +55,8 @@ final class Exchanges {
         thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
     }
 
-    void serve(Routes served) {
+    void serve(Routes served, Gate guard) {
+        gate = guard;
         routes = served;
         var unused = timer.scheduleWithFixedDelay(
                 () -> inFlight.forEach(Exchange::abortIfOverdue), SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
@@ -75,6 +77,10 @@ final class Exchanges {
     /** Returns whether to reject a request so that connections remain for the routes that need no quorum. */
     boolean isOverloadedFor(String path) {
         return inFlight.size() > bounds.waitingRequests() && routes.needsQuorum(path);
+    }
+
+    Gate.Decision check(Request request) {
+        return gate.check(request);
     }
 
     int bodyBytesMax(String path) {

@@ -5,6 +5,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The HTTP server of one node. No thread waits for a client or for the cluster, and the connections and the bytes in
@@ -23,11 +26,11 @@ public final class HttpServer implements AutoCloseable {
     /** Jetty's classes load in the background while the caller starts the node. */
     private final CompletableFuture<Jetty> jetty;
 
-    private HttpServer(InetSocketAddress at, Bounds bounds) {
+    private HttpServer(InetSocketAddress at, Bounds bounds, @Nullable Supplier<SSLContext> https) {
         this.at = at;
         this.exchanges = new Exchanges(bounds);
         this.jetty = CompletableFuture.supplyAsync(
-                () -> new Jetty(at, bounds, exchanges),
+                () -> new Jetty(at, bounds, exchanges, https),
                 task -> Exchanges.daemon(task, "kv-http-start").start());
     }
 
@@ -42,9 +45,21 @@ public final class HttpServer implements AutoCloseable {
         return at(address, Bounds.forHeap(Runtime.getRuntime().maxMemory()));
     }
 
+    /**
+     * Like {@link #at(InetSocketAddress)}, but also accepts TLS on the same port. The {@link Gate} decides about
+     * requests without it.
+     *
+     * @param https returns the context for a new connection, without blocking; null for only plain HTTP
+     */
+    public static HttpServer withHttps(InetSocketAddress address, @Nullable Supplier<SSLContext> https)
+            throws IOException {
+        requireFree(address);
+        return new HttpServer(address, Bounds.forHeap(Runtime.getRuntime().maxMemory()), https);
+    }
+
     static HttpServer at(InetSocketAddress address, Bounds bounds) throws IOException {
         requireFree(address);
-        return new HttpServer(address, bounds);
+        return new HttpServer(address, bounds, null);
     }
 
     /**
@@ -64,7 +79,12 @@ public final class HttpServer implements AutoCloseable {
      * @throws IOException if the port has been taken since {@link #at}
      */
     public void serve(Routes routes) throws IOException {
-        exchanges.serve(routes);
+        serve(routes, Gate.OPEN);
+    }
+
+    /** Like {@link #serve(Routes)}, for the requests that the gate admits. */
+    public void serve(Routes routes, Gate gate) throws IOException {
+        exchanges.serve(routes, gate);
         jetty.join().listen();
     }
 

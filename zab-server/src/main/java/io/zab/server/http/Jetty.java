@@ -4,22 +4,29 @@ import io.zab.server.json.Json;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.http.UriCompliance;
 import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.server.ConnectionFactory;
+import org.eclipse.jetty.server.DetectorConnectionFactory;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
+import org.jspecify.annotations.Nullable;
 
 /** Configures, starts and stops Jetty. */
 final class Jetty {
@@ -32,9 +39,9 @@ final class Jetty {
     private final ServerConnector connector;
 
     /** Creates a server that does not listen yet. */
-    Jetty(InetSocketAddress address, Bounds bounds, Exchanges exchanges) {
+    Jetty(InetSocketAddress address, Bounds bounds, Exchanges exchanges, @Nullable Supplier<SSLContext> https) {
         server = new Server(threads(), new ScheduledExecutorScheduler("kv-http-timer", true), null);
-        connector = new ServerConnector(server, 1, 1, new OpaquePaths(configuration()));
+        connector = new ServerConnector(server, 1, 1, protocols(https));
         connector.setHost(address.getAddress().getHostAddress());
         connector.setPort(address.getPort());
         connector.setAcceptQueueSize(BACKLOG);
@@ -52,6 +59,18 @@ final class Jetty {
                 return true;
             }
         });
+    }
+
+    /** Detecting TLS lets the server explain the mistake to a client that uses plain HTTP. */
+    private static ConnectionFactory[] protocols(@Nullable Supplier<SSLContext> https) {
+        OpaquePaths http = new OpaquePaths(configuration());
+        if (https == null) {
+            return new ConnectionFactory[] {http};
+        }
+        // Clients check the host name. A probe or a proxy may use one that the certificate lacks.
+        http.getHttpConfiguration().addCustomizer(new SecureRequestCustomizer(false));
+        SslConnectionFactory tls = new SslConnectionFactory(new ReloadingTls(https), http.getProtocol());
+        return new ConnectionFactory[] {new DetectorConnectionFactory(tls), http};
     }
 
     /** At the limit, Jetty stops accepting, and a short idle timeout makes room for the clients in the backlog. */

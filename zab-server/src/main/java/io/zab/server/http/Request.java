@@ -21,7 +21,10 @@ public final class Request {
     private final Function<String, @Nullable String> headers;
     private final byte[] body;
     private final Duration waited;
-    private final boolean fromLoopback;
+    private final Client client;
+
+    /** What the server knows about the sender, apart from its headers. */
+    record Client(boolean loopback, boolean secure, boolean administrator) {}
 
     /** Creates a request whose only headers are its conditions. */
     public Request(
@@ -41,7 +44,7 @@ public final class Request {
                         : name.equalsIgnoreCase("If-None-Match") ? ifNoneMatch : null,
                 body,
                 Duration.ZERO,
-                false);
+                new Client(false, false, false));
     }
 
     Request(
@@ -52,7 +55,7 @@ public final class Request {
             Function<String, @Nullable String> headers,
             byte[] body,
             Duration waited,
-            boolean fromLoopback) {
+            Client client) {
         this.method = method;
         this.path = path;
         this.query = query;
@@ -60,17 +63,33 @@ public final class Request {
         this.headers = headers;
         this.body = body;
         this.waited = waited;
-        this.fromLoopback = fromLoopback;
+        this.client = client;
     }
 
     /** Returns a copy with a body, for a request that has waited for memory. */
     Request with(byte[] newBody, Duration newWaited) {
-        return new Request(method, path, query, rawQuery, headers, newBody, newWaited, fromLoopback);
+        return new Request(method, path, query, rawQuery, headers, newBody, newWaited, client);
+    }
+
+    /** Returns a copy whose client has proved that it may administer the cluster. */
+    Request asAdministrator() {
+        return new Request(
+                method, path, query, rawQuery, headers, body, waited, new Client(client.loopback, client.secure, true));
+    }
+
+    /** Returns whether the {@link Gate} has found that the client may administer the cluster. */
+    public boolean isFromAdministrator() {
+        return client.administrator;
+    }
+
+    /** Returns whether the request arrived over HTTPS. */
+    public boolean isSecure() {
+        return client.secure;
     }
 
     /** Returns whether the client connected from a loopback address. */
     public boolean isFromLoopback() {
-        return fromLoopback;
+        return client.loopback;
     }
 
     /** Returns the method. A {@code HEAD} request appears as {@code GET}; the server omits the response's body. */

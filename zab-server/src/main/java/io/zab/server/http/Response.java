@@ -103,6 +103,11 @@ public record Response(int status, String contentType, Map<String, String> heade
         return json(status, Json.object("error", error, "outcome", "not_applied"));
     }
 
+    /** Rejects a request that has had no effect. */
+    public static Response refused(Request request, int status, String error) {
+        return request.method().equals("GET") ? error(status, error) : refusedWrite(status, error);
+    }
+
     /** Returns 405 Method Not Allowed. {@code HEAD} is added to the allowed methods if they include {@code GET}. */
     public static Response wrongMethod(String method, String allowed) {
         String all = allowed.contains("GET") && !allowed.contains("HEAD") ? allowed + ", HEAD" : allowed;

@@ -9,7 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds and writes JSON values. */
 public final class Json {
+    private record Large(@Nullable Long number) {}
+
     private Json() {}
+
+    /**
+     * Marks a value of {@link #object} that may exceed 2^53, which JavaScript would round. The object gets the number,
+     * and its digits in a second member whose name ends with {@code String}.
+     */
+    public static Object large(@Nullable Long number) {
+        return new Large(number);
+    }
 
     /**
      * Returns an object whose members keep their order.
@@ -22,7 +32,13 @@ public final class Json {
         }
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         for (int i = 0; i < namesAndValues.length; i += 2) {
-            object.put(String.valueOf(namesAndValues[i]), namesAndValues[i + 1]);
+            String name = String.valueOf(namesAndValues[i]);
+            if (namesAndValues[i + 1] instanceof Large large) {
+                object.put(name, large.number);
+                object.put(name + "String", large.number == null ? null : large.number.toString());
+            } else {
+                object.put(name, namesAndValues[i + 1]);
+            }
         }
         return object;
     }

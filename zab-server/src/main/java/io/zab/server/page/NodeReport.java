@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What one node knows, as far as the page needs it. Most components are those of {@link NodeStatus}. Zxids are given as
- * {@link Zxid#value()}.
+ * {@link Zxid#value()}. Jackson adds a member for each getter, so the JSON also has their digits as strings.
  */
 public record NodeReport(
         String cluster,
@@ -34,6 +34,10 @@ public record NodeReport(
             boolean connected,
             @Nullable Long acknowledged,
             @Nullable String trouble) {
+        public @Nullable String getAcknowledgedString() {
+            return acknowledged == null ? null : acknowledged.toString();
+        }
+
         static Peer of(NodeStatus.Peer peer) {
             Zxid acknowledged = peer.acknowledged();
             return new Peer(
@@ -42,6 +46,14 @@ public record NodeReport(
                     acknowledged == null ? null : acknowledged.value(),
                     peer.error());
         }
+    }
+
+    public String getCommittedString() {
+        return Long.toString(committed);
+    }
+
+    public String getAppliedString() {
+        return Long.toString(applied);
     }
 
     static NodeReport of(NodeStatus status, @Nullable Recipes recipes) {

@@ -46,6 +46,7 @@ public final class PageRoutes implements Routes {
                         "page.css",
                         "page.js",
                         "dom.js",
+                        "token.js",
                         "nodes.js",
                         "members.js",
                         "charts.js",

@@ -63,7 +63,7 @@ final class ConfigRoutes {
     private Route.Action put(Call call) {
         String key = writableKey(call);
         Txn txn = conditional(call, key).put(key, call.body());
-        return () -> commit(call, txn).thenApply(result -> Call.ok("revision", result.revision()));
+        return () -> commit(call, txn).thenApply(result -> Call.ok("revision", Json.large(result.revision())));
     }
 
     private Route.Action delete(Call call) {
@@ -119,7 +119,7 @@ final class ConfigRoutes {
                         .findFirst()
                         .orElseThrow(() -> new Rejection(404, "The history of " + key + " has no revision " + to)))
                 .thenCompose(version -> commit(call, txn.put(key, version.value())))
-                .thenApply(result -> Call.ok("revision", result.revision()));
+                .thenApply(result -> Call.ok("revision", Json.large(result.revision())));
     }
 
     /** Responds with the first event after a revision. The client keeps the cursor, so nothing outlives the request. */
@@ -162,16 +162,17 @@ final class ConfigRoutes {
                     413,
                     "The entries under the prefix exceed " + Values.PAGE_BYTES_MAX + " bytes. Watch a longer prefix");
         }
-        return Call.ok("revision", revision, "reset", true, "entries", json(entries));
+        return Call.ok("revision", Json.large(revision), "reset", true, "entries", json(entries));
     }
 
     private static Response changes(long revision, List<Change> changes) {
         List<?> entries = changes.stream()
                 .map(change -> change.after()
                         .map(ConfigRoutes::json)
-                        .orElseGet(() -> Json.object("key", change.key(), "revision", revision, "deleted", true)))
+                        .orElseGet(() ->
+                                Json.object("key", change.key(), "revision", Json.large(revision), "deleted", true)))
                 .toList();
-        return Call.ok("revision", revision, "reset", false, "entries", entries);
+        return Call.ok("revision", Json.large(revision), "reset", false, "entries", entries);
     }
 
     private static List<Entry> page(List<Entry> entries, int max) {
@@ -186,7 +187,7 @@ final class ConfigRoutes {
         return Values.with(
                 Json.object(
                         "key", entry.key(),
-                        "revision", entry.revision(),
+                        "revision", Json.large(entry.revision()),
                         "author", entry.author().value(),
                         "time", entry.time()),
                 entry.value());

@@ -73,7 +73,7 @@ final class LockRoutes {
                     Json.object(
                             "request", id,
                             "held", hold.isPresent(),
-                            "token", hold.map(Hold::token).orElse(null),
+                            "token", Json.large(hold.map(Hold::token).orElse(null)),
                             "ttl", lock.ttl().toMillis()));
         });
     }

@@ -92,7 +92,7 @@ public final class OwnershipLog implements AutoCloseable {
                 "resource", interval.resource(),
                 "node", node.getAsInt(),
                 "pid", ProcessHandle.current().pid(),
-                "token", hold.token(),
+                "token", Json.large(hold.token()),
                 "from", interval.from(),
                 "until", until));
         try {

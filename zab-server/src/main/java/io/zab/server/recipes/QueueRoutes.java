@@ -95,7 +95,7 @@ final class QueueRoutes {
         byte[] value = call.body();
         int priority = (int) call.number("priority", 0, Integer.MIN_VALUE, Integer.MAX_VALUE);
         Duration delay = delay(call);
-        return () -> call.inTime(queue.offer(value, priority, delay)).thenApply(id -> Call.ok("id", id));
+        return () -> call.inTime(queue.offer(value, priority, delay)).thenApply(id -> Call.ok("id", Json.large(id)));
     }
 
     private Route.Action stats(Call call) {
@@ -133,15 +133,15 @@ final class QueueRoutes {
 
     private static Response delivered(Optional<Delivery<byte[]>> taken, String receipt) {
         if (taken.isEmpty()) {
-            return Call.ok("id", null);
+            return Call.ok("id", Json.large(null));
         }
         Delivery<byte[]> delivery = taken.get();
         byte[] value = delivery.value();
         Supplier<?> json = () -> Values.with(
                 Json.object(
-                        "id", delivery.id(),
+                        "id", Json.large(delivery.id()),
                         "attempt", delivery.attempt(),
-                        "token", delivery.token(),
+                        "token", Json.large(delivery.token()),
                         "receipt", receipt),
                 value);
         return value.length <= EAGER_BYTES_MAX ? Response.json(200, json.get()) : Response.deferredJson(json);
@@ -175,7 +175,7 @@ final class QueueRoutes {
             if (!current) {
                 throw receipts.gone(id);
             }
-            return Call.ok("id", delivery.id());
+            return Call.ok("id", Json.large(delivery.id()));
         }));
     }
 
@@ -189,7 +189,8 @@ final class QueueRoutes {
 
     private static Response deadLetterPage(List<DeadLetter<byte[]>> found, int max) {
         List<?> page = Values.page(found, max, dead -> dead.bytes().length).stream()
-                .map(dead -> Values.with(Json.object("id", dead.id(), "attempts", dead.attempts()), dead.value()))
+                .map(dead -> Values.with(
+                        Json.object("id", Json.large(dead.id()), "attempts", dead.attempts()), dead.value()))
                 .toList();
         return Call.ok("messages", page, "more", page.size() < found.size());
     }
@@ -202,7 +203,7 @@ final class QueueRoutes {
             if (!found) {
                 throw new Rejection(404, "The queue has no dead letter " + id);
             }
-            return Call.ok("id", id);
+            return Call.ok("id", Json.large(id));
         });
     }
 }

@@ -45,7 +45,10 @@ final class RemoteWorker extends Handle implements WorkHandler {
         return items.entrySet().stream()
                 .filter(item -> item.getValue().isValid())
                 .map(item -> Json.object(
-                        "item", item.getKey(), "token", item.getValue().token()))
+                        "item",
+                        item.getKey(),
+                        "token",
+                        Json.large(item.getValue().token())))
                 .toList();
     }
 

@@ -56,7 +56,7 @@ final class WorkRoutes {
                                 "item", item.item(),
                                 "weight", item.weight(),
                                 "owner", item.owner().map(PeerId::value).orElse(null),
-                                "token", item.token()))
+                                "token", Json.large(item.token())))
                         .toList());
     }
 

@@ -5,6 +5,7 @@ import {showFailover} from './failover.js';
 import {showMembers} from './members.js';
 import {showNodes} from './nodes.js';
 import {showRecipes} from './recipes.js';
+import {authorization, refusal, showSignIn} from './token.js';
 
 const POLL_MILLIS = 250;
 const POLL_TIMEOUT_MILLIS = 4000;
@@ -28,6 +29,7 @@ function show(state, members) {
   const subject = state.self === null ? 'live demo' : `node ${state.self} of cluster ${state.cluster}`;
   document.title = `zab ${subject}`;
   setText(byId('subject'), subject);
+  showSignIn(false);
   main.hidden = false;
   main.classList.remove('stale');
   showSummary(state.summary);
@@ -45,6 +47,12 @@ function showUnreachable() {
     title: last === null ? 'Server unreachable' : last.self === null ? 'Demo unreachable' : 'Node unreachable',
     detail: last === null ? 'Trying again.' : `The page shows the state of ${clock(last.now)} and keeps trying.`,
   });
+}
+
+function showRefused(status) {
+  main.hidden = true;
+  showSummary({tone: 'WARNING', title: 'Token needed', detail: refusal(status)});
+  showSignIn(true);
 }
 
 /** Sends an action. Resolves when the page shows its result. */
@@ -68,12 +76,13 @@ async function act(node, action) {
   await new Promise(resolve => answered.push(resolve));
 }
 
+/** Returns the status, which is 0 without a response, and the body of a successful one. */
 async function load(path) {
   try {
-    const response = await fetch(path, {signal: AbortSignal.timeout(POLL_TIMEOUT_MILLIS)});
-    return response.ok ? await response.json() : null;
+    const response = await fetch(path, {headers: authorization(), signal: AbortSignal.timeout(POLL_TIMEOUT_MILLIS)});
+    return {status: response.status, body: response.ok ? await response.json() : null};
   } catch {
-    return null;
+    return {status: 0, body: null};
   }
 }
 
@@ -82,8 +91,10 @@ async function poll() {
     if (last === null || !document.hidden) {
       // This poll may miss the result of an action that is answered while it is in flight.
       const covered = answered.length;
-      const [state, members] = await Promise.all([load('live/state'), load('live/members')]);
-      if (state === null || members === null) {
+      const [{status, body: state}, {body: members}] = await Promise.all([load('live/state'), load('live/members')]);
+      if (status === 401 || status === 403) {
+        showRefused(status);
+      } else if (state === null || members === null) {
         showUnreachable();
       } else {
         last = state;

@@ -23,15 +23,24 @@ class AddressesTest {
                 "HTTP://a:1/,http://user@[::1]:2/status?x=1"
             })
     void serverListAcceptsCommonForms(String text) {
-        assertThat(Addresses.servers(List.of(text))).map(URI::toString).containsExactly("http://a:1", "http://[::1]:2");
+        assertThat(Addresses.servers(List.of(text), "http"))
+                .map(URI::toString)
+                .containsExactly("http://a:1", "http://[::1]:2");
+    }
+
+    @Test
+    void defaultSchemeAppliesOnlyToEntriesWithoutOne() {
+        assertThat(Addresses.servers(List.of("a:1,http://b:2,HTTPS://c"), "https"))
+                .map(URI::toString)
+                .containsExactly("https://a:1", "http://b:2", "https://c");
     }
 
     @Test
     void portAloneMeansThisMachineAndHostAloneMeansTheHttpPort() {
-        assertThat(Addresses.servers(List.of("8081", ":8082")))
+        assertThat(Addresses.servers(List.of("8081", ":8082"), "http"))
                 .map(URI::toString)
                 .containsExactly("http://127.0.0.1:8081", "http://127.0.0.1:8082");
-        assertThat(Addresses.servers(List.of("a,[::1]")))
+        assertThat(Addresses.servers(List.of("a,[::1]"), "http"))
                 .map(URI::toString)
                 .containsExactly("http://a", "http://[::1]");
     }
@@ -45,7 +54,8 @@ class AddressesTest {
                 "0|from 1 to 65535",
                 "a:|invalid port",
                 "a 8081|port in a list of hosts",
-                "https://a:1|only plain HTTP",
+                "ftp://a:1|http:// or https://",
+                "https://secret@a:x?secret|\"https://a:x\"",
                 "${HOST}:1|unexpanded variable",
                 "1=a:7401|--cluster",
                 "::1:8081|more than one colon",
@@ -57,7 +67,7 @@ class AddressesTest {
             })
     void serverErrorNamesTheCause(String text, String cause) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Addresses.servers(List.of(text)))
+                .isThrownBy(() -> Addresses.servers(List.of(text), "http"))
                 .withMessageStartingWith("--server")
                 .withMessageContaining(cause);
     }
@@ -65,7 +75,7 @@ class AddressesTest {
     @ParameterizedTest
     @ValueSource(strings = {"8081", ":8081", "8081\r", " '127.0.0.1:8081' ", "http://127.0.0.1:8081/"})
     void listenAddressAcceptsCommonForms(String text) {
-        assertThat(Addresses.listen(text)).isEqualTo(new InetSocketAddress("127.0.0.1", 8081));
+        assertThat(Addresses.listen(text, false)).isEqualTo(new InetSocketAddress("127.0.0.1", 8081));
     }
 
     @ParameterizedTest
@@ -75,13 +85,14 @@ class AddressesTest {
                 "''|not one address",
                 "1,2|not one address",
                 "localhost|no port",
+                "https://localhost:1|--http-cert",
                 "[::1]|no port",
                 "65536|from 0 to 65535",
                 "$PORT|unexpanded variable"
             })
     void listenErrorNamesTheCause(String text, String cause) {
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> Addresses.listen(text))
+                .isThrownBy(() -> Addresses.listen(text, false))
                 .withMessageStartingWith("--http")
                 .withMessageContaining(cause);
     }

@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Zxid;
 import io.zab.server.http.RawClient;
+import io.zab.server.json.JsonReader;
+import io.zab.server.page.NodeReport;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -36,6 +42,7 @@ class LargeNumbersTest {
             checkMessageIds(shell);
             checkToken(shell, directory.resolve("token"));
             checkEntityTags(shell);
+            checkStrings(shell);
         }
     }
 
@@ -77,6 +84,70 @@ class LargeNumbersTest {
         CommandRun.expect(0, "lock", "a", server, "--ttl=60000", "--timeout=60000", "--", "sh", "-c", script, file);
 
         assertThat(new Zxid(exact(Files.readString(file))).epoch()).isGreaterThan(EPOCH);
+    }
+
+    private static void checkStrings(LocalShell shell) throws Exception {
+        try (RawClient client = new RawClient(shell.port(8081))) {
+            Object revision = strings(client, "PUT /config/keys/b?").get("revisionString");
+            Object next =
+                    strings(client, "PUT /config/keys/b?ifRevision=" + revision).get("revisionString");
+            client.ask("DELETE /config/keys/b?timeout=60000");
+            strings(client, "GET /config/watch?after=" + revision);
+            strings(client, "GET /config/watch?after=" + next);
+            strings(client, "POST /config/rollback/b?to=" + revision);
+            for (String path : List.of("keys", "keys/b", "history/b", "watch")) {
+                strings(client, "GET /config/" + path + "?");
+            }
+            strings(client, "POST /locks/c?");
+            strings(client, "POST /queues/b?");
+            Object receipt = strings(client, "POST /queues/b/take?wait=60000").get("receipt");
+            strings(client, "POST /queues/b/ack/" + receipt + "?");
+            client.ask("PUT /work/group/items/item?timeout=60000");
+            String joined = client.ask("POST /work/group/workers?ttl=600000&timeout=60000")
+                    .body();
+            String renew =
+                    "PUT /work/group/workers/" + JsonReader.parseObject(joined).get("worker") + "?";
+            RawClient.await("the worker owns the item", () -> ownsItem(client, renew));
+            strings(client, renew);
+            strings(client, "GET /work/group?");
+            strings(client, "GET /live/report?");
+            byte[] report = client.ask("GET /live/report").body().getBytes(StandardCharsets.UTF_8);
+            assertThat(NodeReport.parse(report).committed()).isGreaterThan(EPOCH << 32);
+        }
+    }
+
+    private static boolean ownsItem(RawClient client, String renew) {
+        try {
+            return client.ask(renew).body().contains("token");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Returns a response that has large numbers, and a string beside each. */
+    private static Map<String, Object> strings(RawClient client, String request) throws IOException {
+        String body = client.ask(request + "&timeout=60000").body();
+        Map<String, Object> json = JsonReader.parseObject(body);
+        assertThat(countStrings(json)).as("%s: %s", request, body).isPositive();
+        return json;
+    }
+
+    private static int countStrings(Object json) {
+        int count = 0;
+        if (json instanceof List<?> list) {
+            count += list.stream().mapToInt(LargeNumbersTest::countStrings).sum();
+        } else if (json instanceof Map<?, ?> object) {
+            for (Map.Entry<?, ?> member : object.entrySet()) {
+                if (member.getValue() instanceof Long number && number > 1L << 53) {
+                    assertThat(object.get(member.getKey() + "String"))
+                            .as("%s", object)
+                            .isEqualTo(number.toString());
+                    count++;
+                }
+                count += countStrings(member.getValue());
+            }
+        }
+        return count;
     }
 
     private static void checkEntityTags(LocalShell shell) throws Exception {

@@ -24,8 +24,17 @@ final class LocalShell implements AutoCloseable {
     private static final Pattern PORT = Pattern.compile("(?<=^|,|127\\.0\\.0\\.1:)(74|80)[0-9]{2}(?=,|$)");
     private static final Pattern BLOCK = Pattern.compile("```(\\w*)\\R(.*?)```", Pattern.DOTALL);
     private static final Pattern VARIABLE = Pattern.compile("\\$([A-Z0-9]+|!)");
-    private static final List<String> PATH_OPTIONS =
-            List.of("--data", "--out", "--from", "--shared-key", "--ownership-log");
+    private static final List<String> PATH_OPTIONS = List.of(
+            "--data",
+            "--out",
+            "--from",
+            "--shared-key",
+            "--ownership-log",
+            "--http-cert",
+            "--http-key",
+            "--http-tokens",
+            "--ca-file",
+            "--token-file");
 
     private final Path directory;
     private final Deque<Integer> freePorts = new ArrayDeque<>(FreePorts.ports(30));
@@ -47,7 +56,7 @@ final class LocalShell implements AutoCloseable {
         started.add(node);
         RawClient.await(
                 "the start of node " + options,
-                () -> node.hasEnded() || node.out().contains("http://"));
+                () -> node.hasEnded() || node.out().contains("://"));
         assertThat(node.hasEnded()).as(node::err).isFalse();
         return node;
     }

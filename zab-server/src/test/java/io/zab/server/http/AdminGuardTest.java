@@ -17,7 +17,15 @@ class AdminGuardTest {
             "/admin", (request, threads) -> CompletableFuture.completedFuture(Response.json(200, "done")));
 
     private static Request request(String path, boolean fromLoopback, Map<String, String> headers) {
-        return new Request("POST", path, Map.of(), null, headers::get, new byte[0], Duration.ZERO, fromLoopback);
+        return new Request(
+                "POST",
+                path,
+                Map.of(),
+                null,
+                headers::get,
+                new byte[0],
+                Duration.ZERO,
+                new Request.Client(fromLoopback, false, false));
     }
 
     private int status(boolean fromLoopback, Map<String, String> headers) {
@@ -43,6 +51,14 @@ class AdminGuardTest {
     @Test
     void rejectsRemoteClientWhateverItsHostHeader() {
         assertThat(status(false, Map.of("Host", "127.0.0.1:8081"))).isEqualTo(403);
+    }
+
+    @Test
+    void acceptsAdministratorFromAnotherMachineThroughAProxy() {
+        Request request = request("/admin", false, Map.of("Host", "node.example", "Via", "1.1 proxy"));
+
+        assertThat(AdminGuard.check(request)).isNotNull();
+        assertThat(AdminGuard.check(request.asAdministrator())).isNull();
     }
 
     @Test

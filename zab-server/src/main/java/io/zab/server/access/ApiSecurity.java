@@ -1,0 +1,101 @@
+package io.zab.server.access;
+
+import io.zab.server.http.Gate;
+import io.zab.server.http.Request;
+import io.zab.server.http.Response;
+import io.zab.server.json.Json;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The HTTPS keys and the tokens of one node's API, each optional. It reloads their files. Thread-safe. */
+public final class ApiSecurity implements Gate, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ApiSecurity.class);
+    private static final long RELOAD_MILLIS = 1_000;
+
+    private final @Nullable HttpsCertificate certificate;
+    private final @Nullable TokenFile tokenFile;
+    private final Gate tokenGate;
+    private final ScheduledExecutorService reloader = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "http-reload");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    /**
+     * Loads the files that are given. HTTPS needs both {@code chain} and {@code key}.
+     *
+     * @throws IOException if a file is unusable; the message names the cause and the remedy
+     */
+    public ApiSecurity(@Nullable Path chain, @Nullable Path key, @Nullable Path tokens) throws IOException {
+        this.certificate = chain == null ? null : new HttpsCertificate(chain, Objects.requireNonNull(key, "key"));
+        this.tokenFile = tokens == null ? null : new TokenFile(tokens);
+        this.tokenGate = tokenFile == null ? Gate.OPEN : new TokenGate(tokenFile::tokens);
+        if (certificate != null) {
+            repeat(certificate::reload);
+        }
+        if (tokenFile != null) {
+            repeat(tokenFile::reload);
+        }
+    }
+
+    private void repeat(Runnable reload) {
+        Runnable logged = () -> {
+            try {
+                reload.run();
+            } catch (RuntimeException e) {
+                // An exception would cancel the periodic task, and no token could be revoked any more.
+                LOG.warn("could not reload a file of the HTTP API", e);
+            }
+        };
+        var unused = reloader.scheduleWithFixedDelay(logged, RELOAD_MILLIS, RELOAD_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns the source of the context for new connections, or null without HTTPS. */
+    public @Nullable Supplier<SSLContext> https() {
+        HttpsCertificate current = certificate;
+        return current == null ? null : () -> current.keys().context();
+    }
+
+    /** With HTTPS, only the health routes answer plain HTTP, so that probes need no certificate. */
+    @Override
+    public Decision check(Request request) {
+        if (certificate != null && !request.isSecure() && !request.path().startsWith("/health/")) {
+            return Decision.rejected(Response.refused(request, 403, "This node serves HTTPS. Use an https:// address"));
+        }
+        return tokenGate.check(request);
+    }
+
+    /** Returns the member {@code api} of the node's status. */
+    public Map<String, @Nullable Object> status() {
+        String errors = Stream.of(
+                        certificate == null ? null : certificate.error(), tokenFile == null ? null : tokenFile.error())
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining("; "));
+        return Json.object(
+                "httpsEnabled",
+                certificate != null,
+                "tokensRequired",
+                tokenFile != null,
+                "certificateExpiry",
+                certificate == null ? null : certificate.keys().expiry(),
+                "lastReloadError",
+                errors.isEmpty() ? null : errors);
+    }
+
+    @Override
+    public void close() {
+        reloader.shutdown();
+    }
+}

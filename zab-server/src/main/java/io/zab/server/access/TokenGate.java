@@ -1,0 +1,70 @@
+package io.zab.server.access;
+
+import io.zab.server.access.RouteRights.Need;
+import io.zab.server.access.RouteRights.Rule;
+import io.zab.server.http.Gate;
+import io.zab.server.http.Request;
+import io.zab.server.http.Response;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** Admits a request if its bearer token has the rights that its route needs. */
+final class TokenGate implements Gate {
+    private static final Pattern BEARER = Pattern.compile("(?i)Bearer +(\\S+)");
+
+    private final Supplier<Tokens> tokens;
+
+    TokenGate(Supplier<Tokens> tokens) {
+        this.tokens = tokens;
+    }
+
+    @Override
+    public Decision check(Request request) {
+        List<Rule> rules = RouteRights.of(request.path());
+        Need need = rules.stream()
+                .filter(rule -> rule.methods().contains(request.method()))
+                .map(Rule::need)
+                .findFirst()
+                .orElse(null);
+        if (need == Need.NOTHING) {
+            return Decision.ADMITTED;
+        }
+        String header = request.header("Authorization");
+        Matcher bearer = BEARER.matcher(header == null ? "" : header);
+        if (!bearer.matches()) {
+            return challenge(request, 401, "", "This node needs a token, in the header Authorization: Bearer TOKEN");
+        }
+        Set<Right> rights = tokens.get().rightsOf(bearer.group(1));
+        if (rights.isEmpty()) {
+            return challenge(request, 401, "invalid_token", "The token is not in this node's token file");
+        }
+        if (need == null) {
+            return Decision.rejected(unlisted(request, rules));
+        }
+        if (!need.isMetBy.test(rights)) {
+            return challenge(request, 403, "insufficient_scope", "This request needs a token with " + need.text);
+        }
+        return new Decision(null, rights.contains(Right.ADMIN));
+    }
+
+    private static Response unlisted(Request request, List<Rule> rules) {
+        if (rules.isEmpty()) {
+            return Response.refused(request, 404, "Unknown path " + request.path());
+        }
+        return Response.wrongMethod(
+                request.method(),
+                rules.stream().flatMap(rule -> rule.methods().stream()).collect(Collectors.joining(", ")));
+    }
+
+    /** The codes are those of RFC 6750. */
+    private static Decision challenge(Request request, int status, String code, String error) {
+        return Decision.rejected(Response.refused(request, status, error)
+                .withHeader(
+                        "WWW-Authenticate",
+                        "Bearer realm=\"zab\"" + (code.isEmpty() ? "" : ", error=\"" + code + "\"")));
+    }
+}

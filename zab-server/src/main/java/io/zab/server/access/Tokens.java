@@ -1,0 +1,105 @@
+package io.zab.server.access;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The tokens of one version of a token file. An invalid line grants nothing. Immutable. */
+final class Tokens {
+    private static final int ERRORS_SHOWN = 3;
+    private static final Map<String, Right> RIGHTS =
+            Map.of("read", Right.READ, "write", Right.WRITE, "admin", Right.ADMIN, "administer", Right.ADMIN);
+
+    private static final class Grant {
+        final byte[] digest;
+        final Set<Right> rights;
+
+        Grant(String token, Set<Right> rights) {
+            this.digest = digest(token);
+            this.rights = rights;
+        }
+    }
+
+    private final List<Grant> grants = new ArrayList<>();
+    private final List<String> errors = new ArrayList<>();
+
+    /** Parses lines of the form {@code TOKEN RIGHT,...}. */
+    Tokens(String text) {
+        Map<String, Grant> byToken = new HashMap<>();
+        int number = 0;
+        for (List<String> words : TokenText.lines(text)) {
+            number++;
+            if (words.isEmpty()) {
+                continue;
+            }
+            String token = words.get(0);
+            Set<Right> rights = rights(words.subList(1, words.size()));
+            if (!TokenText.isToken(token)) {
+                errors.add("line " + number + " does not start with a token of " + TokenText.SYNTAX);
+            } else if (rights.isEmpty()) {
+                errors.add("line " + number + " must have only rights after the token: read, write or admin");
+            } else if (byToken.containsKey(token)) {
+                errors.add("line " + number + " repeats a token; list all its rights on one line");
+                byToken.get(token).rights.retainAll(rights);
+            } else {
+                byToken.put(token, new Grant(token, rights));
+            }
+        }
+        grants.addAll(byToken.values());
+    }
+
+    /** Returns no rights if any word is not one. */
+    private static Set<Right> rights(List<String> words) {
+        Set<Right> rights = EnumSet.noneOf(Right.class);
+        for (String word : words) {
+            Right right = RIGHTS.get(word.toLowerCase(Locale.ROOT));
+            if (right == null) {
+                return Set.of();
+            }
+            rights.add(right);
+        }
+        return rights;
+    }
+
+    /** Returns what is wrong with the file, to follow its name, or null. */
+    @Nullable
+    String problem() {
+        if (errors.isEmpty()) {
+            return grants.isEmpty() ? "holds no token. Write one on each line, as in: TOKEN read,write" : null;
+        }
+        return "is invalid: " + String.join("; ", errors.subList(0, Math.min(errors.size(), ERRORS_SHOWN)))
+                + (errors.size() > ERRORS_SHOWN ? "; and " + (errors.size() - ERRORS_SHOWN) + " more lines" : "");
+    }
+
+    int size() {
+        return grants.size();
+    }
+
+    /** Returns a token's rights; none if it is unknown. It compares digests of equal length, and always all of them. */
+    Set<Right> rightsOf(String token) {
+        byte[] digest = digest(token);
+        Set<Right> rights = Set.of();
+        for (Grant grant : grants) {
+            if (MessageDigest.isEqual(grant.digest, digest)) {
+                rights = grant.rights;
+            }
+        }
+        return rights;
+    }
+
+    private static byte[] digest(String token) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("Every Java runtime has SHA-256", e);
+        }
+    }
+}

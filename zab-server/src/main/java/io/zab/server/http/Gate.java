@@ -1,0 +1,27 @@
+package io.zab.server.http;
+
+import org.jspecify.annotations.Nullable;
+
+/** Decides whether a request may reach the routes. It runs before the body is read or any memory is reserved. */
+@FunctionalInterface
+public interface Gate {
+    /** Admits every request. */
+    Gate OPEN = request -> Decision.ADMITTED;
+
+    /**
+     * The result of a check.
+     *
+     * @param rejection the response, or null if the request is admitted
+     * @param administrator whether the client has proved that it may administer the cluster
+     */
+    record Decision(@Nullable Response rejection, boolean administrator) {
+        public static final Decision ADMITTED = new Decision(null, false);
+
+        public static Decision rejected(Response rejection) {
+            return new Decision(rejection, false);
+        }
+    }
+
+    /** Checks a request that has no body yet, without blocking. */
+    Decision check(Request request);
+}

@@ -1,0 +1,121 @@
+package io.zab.server.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TokenFileTest {
+    private static final String A = "secret-aaaaaaaaaaaaaaaa";
+    private static final String B = "secret-bbbbbbbbbbbbbbbb";
+
+    @TempDir
+    Path directory;
+
+    private Path write(String text) throws IOException {
+        return Files.writeString(
+                directory.resolve("tokens"), text.replace("$A", A).replace("$B", B));
+    }
+
+    private void change(TokenFile file, String text) throws IOException {
+        write(text);
+        file.reload();
+        file.reload();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "$A read,write",
+                "\uFEFF$A read, write\r\n\r\n",
+                "# $B admin\r  $A\tREAD Write # admin\r",
+                ";$B admin\n//$B admin\n\"$A\";\"read,write\";\n",
+                "\u201C$A\u201D:\u00A0read\u200B,write"
+            })
+    void readsFilesAsPeopleSaveThem(String text) throws IOException {
+        Tokens tokens = new TokenFile(write(text)).tokens();
+
+        assertThat(tokens.size()).isOne();
+        assertThat(tokens.rightsOf(A)).containsExactly(Right.READ, Right.WRITE);
+        assertThat(tokens.rightsOf(A.substring(0, 20))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void readsUtf16(String charset) throws IOException {
+        Path file = Files.writeString(directory.resolve("t"), "\uFEFF" + A + " admin\r\n", Charset.forName(charset));
+
+        assertThat(new TokenFile(file).tokens().rightsOf(A)).containsExactly(Right.ADMIN);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "# none", "$A", "$A raed", "read $A", "secret read", "$A $B read", "$A read\n$A admin"})
+    void refusesToStartWithoutQuotingTheFile(String text) {
+        assertThatIOException()
+                .isThrownBy(() -> new TokenFile(write(text)))
+                .withMessageMatching(".*(line [12]|holds no token).*")
+                .withMessageNotContaining("secret");
+    }
+
+    @Test
+    void tokenGivenAsPathIsNotQuoted() {
+        assertThatIOException()
+                .isThrownBy(() -> new TokenFile(directory.resolve(A)))
+                .withMessageContaining("does not exist")
+                .withMessageNotContaining("secret");
+    }
+
+    @Test
+    void invalidLineNeitherKeepsARemovedTokenNorLocksOutOthers() throws IOException {
+        TokenFile file = new TokenFile(write("$A read\n$B admin"));
+
+        change(file, "$A read\nmistake");
+
+        assertThat(file.tokens().rightsOf(A)).containsExactly(Right.READ);
+        assertThat(file.tokens().rightsOf(B)).isEmpty();
+        assertThat(file.error()).contains("line 2");
+    }
+
+    @Test
+    void emptiedFileRevokesEveryTokenUntilItIsFixed() throws IOException {
+        TokenFile file = new TokenFile(write("$A read"));
+
+        change(file, "");
+        assertThat(file.tokens().size()).isZero();
+        assertThat(file.error()).contains("holds no token");
+
+        change(file, "$B write");
+        assertThat(file.tokens().rightsOf(B)).containsExactly(Right.WRITE);
+        assertThat(file.error()).isNull();
+    }
+
+    @Test
+    void halfWrittenOrMissingFileKeepsTheTokens() throws IOException {
+        TokenFile file = new TokenFile(write("$A read"));
+
+        Path path = write("");
+        file.reload();
+        Files.delete(path);
+        file.reload();
+        file.reload();
+
+        assertThat(file.tokens().rightsOf(A)).containsExactly(Right.READ);
+        assertThat(file.error()).contains("does not exist");
+    }
+
+    @Test
+    void clientFileHoldsExactlyOneToken() {
+        assertThat(TokenText.single("\uFEFF# mine\r\n" + A + " read\r\n")).isEqualTo(A);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> TokenText.single(A + "\n" + B))
+                .withMessageNotContaining("secret");
+    }
+}
