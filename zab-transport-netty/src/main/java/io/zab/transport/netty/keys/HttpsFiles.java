@@ -44,8 +44,17 @@ public final class HttpsFiles {
 
     /** Returns the keys, if they belong together and the certificate is valid now. */
     public Keys parse() throws KeyException {
-        OwnCertificate own = OwnCertificate.match(PemFiles.privateKey(key), key, PemFiles.certificates(chain), chain);
-        String problem = Certificates.whyNotCurrent(own.certificate(), Instant.now());
+        Instant now = Instant.now();
+        List<X509Certificate> certificates = PemFiles.certificates(chain);
+        ChainChoice choice = new ChainChoice(certificates, List.of(), now);
+        OwnCertificate own = OwnCertificate.match(PemFiles.privateKey(key), key, certificates, chain, leaves -> {
+            // The clients' authorities are unknown, so present a valid certificate with all its valid issuers.
+            List<X509Certificate> valid = leaves.stream()
+                    .filter(leaf -> Certificates.isCurrent(leaf, now))
+                    .toList();
+            return choice.forSharedKey(valid.isEmpty() ? leaves : valid);
+        });
+        String problem = Certificates.whyNotCurrent(own.certificate(), now);
         if (problem != null) {
             throw chain.error("cannot be used: " + problem);
         }
