@@ -2,7 +2,9 @@ package io.zab;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +31,21 @@ public interface ClusterAdmin {
     }
 
     /**
+     * Returns the address of each of the {@link #members()} that listens: the one that it announced, or else the one in
+     * this node's {@code peers(...)}.
+     */
+    default SortedMap<PeerId, PeerAddress> addresses() {
+        return Collections.emptySortedMap();
+    }
+
+    /**
      * Returns, on the leader, the progress of each connected observer, ordered by id. Other nodes do not know it and
      * return an empty list.
      */
     List<NodeStatus.Peer> observerProgress();
 
     /**
-     * Adds, removes or replaces voters. Call it on the leader.
+     * Adds, removes or replaces voters. Call it on any node, which passes the request to the leader.
      *
      * <p>Every voter must run with {@link ZabNodeBuilder#dynamicMembership()}. Start each new node first, with an empty
      * data directory and with the current and the new voters in its {@code peers(...)}. It catches up as an observer,
@@ -46,10 +56,11 @@ public interface ClusterAdmin {
      * of these exceptions:
      *
      * <ul>
-     *   <li>{@link NotAppliedException}: nothing was changed. This node is not the leader, the change is unsafe, or the
-     *       deadline passed before it could start. The message names the leader, or the node at fault and the remedy.
-     *   <li>{@link OutcomeUnknownException}: the change had started when the deadline passed or this node stopped
-     *       leading. It cannot be cancelled and may still take effect.
+     *   <li>{@link NotAppliedException}: nothing was changed. There is no leader, the change is unsafe, or the
+     *       deadline passed before it could start. The message names the node at fault and the remedy. If the leader
+     *       runs 0.2.0, or the transport carries no notes, the message names the leader to call instead.
+     *   <li>{@link OutcomeUnknownException}: the change had started when the deadline passed or the leader
+     *       was lost. It cannot be cancelled and may still take effect.
      * </ul>
      *
      * @param change the voters to add and to remove

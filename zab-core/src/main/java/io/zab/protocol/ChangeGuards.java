@@ -114,7 +114,13 @@ final class ChangeGuards {
                 || link != null && context.links.isConnectedBothWays(link, context.protocolNanos)) {
             return null;
         }
-        return "peer " + peer + (link == null ? " is not connected" : " does not respond");
+        return "peer " + peer + (link == null ? " is not connected" + describeError(peer) : " does not respond");
+    }
+
+    private String describeError(PeerId peer) {
+        String refusal = request.refusal(peer);
+        String error = refusal == null ? request.lastError(peer) : refusal;
+        return error == null ? "" : " (" + error + ")";
     }
 
     // ---- conditions that may come true by themselves
@@ -134,8 +140,15 @@ final class ChangeGuards {
 
     private @Nullable String addedUnreadyReason(PeerId peer, SortedSet<PeerId> after) {
         if (context.links.to(peer) == null) {
-            return "peer " + peer + " is not connected. Start it with dynamicMembership() and with " + after
-                    + " in peers(...), and repeat the request";
+            String refusal = request.refusal(peer);
+            if (refusal != null) {
+                return "peer " + peer + " is running, but the leader refuses its connections: " + refusal
+                        + ". Then repeat the request";
+            }
+            String error = describeError(peer);
+            return "peer " + peer + " is not connected" + error
+                    + (error.isEmpty() ? ". Start it" : ". If it is not running, start it")
+                    + " with dynamicMembership() and with " + after + " in peers(...), and repeat the request";
         }
         FollowerProgress session = followers.of(peer);
         String unfit = unfitReason(peer, session);
@@ -156,7 +169,7 @@ final class ChangeGuards {
 
     private @Nullable String unfitReason(PeerId peer, @Nullable FollowerProgress session) {
         if (session == null) {
-            return "peer " + peer + " does not follow this leader";
+            return "peer " + peer + " does not follow this leader" + describeError(peer);
         }
         if (session == followers.own()) {
             return followers.slowDiskReason(peer, context.diskWaitNanos());

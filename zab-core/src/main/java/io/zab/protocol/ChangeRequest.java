@@ -23,6 +23,16 @@ public interface ChangeRequest {
         return null;
     }
 
+    /** Returns why the transport refuses a running process with this id, or null. */
+    default @Nullable String refusal(PeerId peer) {
+        return null;
+    }
+
+    /** Returns the last error that may explain why this peer has no link or no session, or null. */
+    default @Nullable String lastError(PeerId peer) {
+        return null;
+    }
+
     /** Returns the deadline, on the clock passed to {@link Peer#tick}. */
     long deadlineNanos();
 }

@@ -26,6 +26,7 @@ final class LinkInputs implements LinkListener {
     private final VoterCandidates candidates;
     private final ObserverIdCheck id;
     private final ClusterIdWatch clusterId;
+    private final ChangeRelay relay;
     private final NodeLog log;
     /** The linked peers that do not listen. */
     private final Set<PeerId> dialOnly = ConcurrentHashMap.newKeySet();
@@ -37,10 +38,12 @@ final class LinkInputs implements LinkListener {
             VoterCandidates candidates,
             ObserverIdCheck id,
             ClusterIdWatch clusterId,
+            ChangeRelay relay,
             NodeLog log) {
         this.candidates = candidates;
         this.id = id;
         this.clusterId = clusterId;
+        this.relay = relay;
         this.mountEvents = mountEvents;
         this.rounds = rounds;
         this.peerErrors = peerErrors;
@@ -63,6 +66,7 @@ final class LinkInputs implements LinkListener {
         log.debug("link {} to peer {} is up", link, hello.peer());
         rounds.deliver(peer -> {
             clusterId.onLinkUp(link, hello);
+            relay.onLinkUp(hello.peer(), link);
             peer.linkUp(hello.peer(), link, hello.opening(), level, hello.voters());
         });
     }
@@ -79,6 +83,16 @@ final class LinkInputs implements LinkListener {
                 peer.message(from, link, message);
             }
         });
+    }
+
+    @Override
+    public void note(PeerId from, long link, byte[] note) {
+        rounds.deliver(peer -> relay.onNote(peer, from, link, note));
+    }
+
+    @Override
+    public void refused(PeerId peer, String reason) {
+        peerErrors.recordRefusal(peer, reason);
     }
 
     @Override
@@ -99,6 +113,7 @@ final class LinkInputs implements LinkListener {
         rounds.deliver(peer -> {
             candidates.forget(from);
             clusterId.onLinkDown(from);
+            relay.onLinkDown(from);
             peer.linkDown(from, link, loss + ": " + detail);
         });
     }

@@ -3,15 +3,22 @@ package io.zab.runtime;
 import io.zab.ClusterAdmin;
 import io.zab.Members;
 import io.zab.NodeStatus;
+import io.zab.PeerAddress;
+import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.Zxid;
 import io.zab.protocol.PeerStatus;
 import io.zab.runtime.backup.OnlineBackups;
 import io.zab.runtime.status.StatusBoard;
+import io.zab.transport.Endpoint;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -21,8 +28,18 @@ final class NodeAdmin implements ClusterAdmin {
     private final VoterChanges changes;
     private final OnlineBackups backups;
     private final RequestAdmission admission;
+    private final SortedMap<PeerId, PeerAddress> listed;
+    private final Endpoint endpoint;
 
-    NodeAdmin(StatusBoard board, VoterChanges changes, OnlineBackups backups, RequestAdmission admission) {
+    NodeAdmin(
+            StatusBoard board,
+            VoterChanges changes,
+            OnlineBackups backups,
+            RequestAdmission admission,
+            SortedMap<PeerId, PeerAddress> listed,
+            Endpoint endpoint) {
+        this.listed = listed;
+        this.endpoint = endpoint;
         this.backups = backups;
         this.admission = admission;
         this.board = board;
@@ -38,6 +55,22 @@ final class NodeAdmin implements ClusterAdmin {
     public @Nullable String clusterId() {
         PeerStatus status = board.peer();
         return status.bootstrapped() ? String.valueOf(status.formation()) : null;
+    }
+
+    @Override
+    public SortedMap<PeerId, PeerAddress> addresses() {
+        Members members = members();
+        SortedMap<PeerId, PeerAddress> found = new TreeMap<>();
+        for (Set<PeerId> ids : List.of(members.voters(), members.pendingVoters(), members.observers())) {
+            for (PeerId id : ids) {
+                PeerAddress learned = endpoint.learnedAddress(id);
+                PeerAddress address = learned == null ? listed.get(id) : learned;
+                if (address != null) {
+                    found.put(id, address);
+                }
+            }
+        }
+        return Collections.unmodifiableSortedMap(found);
     }
 
     @Override

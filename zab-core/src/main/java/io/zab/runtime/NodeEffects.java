@@ -263,7 +263,7 @@ final class NodeEffects implements Effects {
 
     @Override
     public void changed(ChangeRequest request, ChangeOutcome outcome) {
-        changes.complete((PendingChange) request, outcome);
+        ((LocalChange) request).answer().accept(outcome);
     }
 
     // ---- Reads

@@ -85,6 +85,7 @@ public final class NodeStarter {
     private final MountGate mounts;
     private final MountEvents mountEvents;
     private final ClusterIdWatch clusterId;
+    private final ChangeRelay relay;
     private final OpenReads reads = new OpenReads();
 
     private NodeStarter(NodeConfig config, Store store) {
@@ -103,6 +104,7 @@ public final class NodeStarter {
         this.mounts = new MountGate(config, mailbox, permits, board, log);
         this.mountEvents = new MountEvents(config.mounts(), log);
         this.clusterId = new ClusterIdWatch(log);
+        this.relay = new ChangeRelay(new ChangeObstacles(mounts.candidates(), board.peerErrors()), log);
     }
 
     /**
@@ -160,7 +162,14 @@ public final class NodeStarter {
                         hello(),
                         config.addresses(),
                         new LinkInputs(
-                                rounds, board.peerErrors(), mountEvents, mounts.candidates(), id, clusterId, log),
+                                rounds,
+                                board.peerErrors(),
+                                mountEvents,
+                                mounts.candidates(),
+                                id,
+                                clusterId,
+                                relay,
+                                log),
                         config.level());
         try {
             if (id.awaitRefusal()) {
@@ -209,7 +218,8 @@ public final class NodeStarter {
                 mounts);
 
         LoadShedder shedder = new LoadShedder(applyThread.progress(), permits);
-        VoterChanges changes = new VoterChanges(mailbox, board, callbacks, stop, mounts.candidates());
+        VoterChanges changes = new VoterChanges(mailbox, board, callbacks, stop, relay);
+        relay.attach(endpoint);
         NodeEffects effects = new NodeEffects(
                 endpoint,
                 logThread,
@@ -255,7 +265,7 @@ public final class NodeStarter {
                 mounts,
                 mountEvents,
                 log.metrics(),
-                new NodeAdmin(board, changes, backups, admission));
+                new NodeAdmin(board, changes, backups, admission, config.addresses(), endpoint));
         try {
             startMounts(node);
             mountEvents.start();

@@ -1,79 +1,36 @@
 package io.zab.runtime;
 
 import io.zab.Members;
-import io.zab.PeerId;
 import io.zab.VoterChange;
 import io.zab.concurrent.ZabFuture;
-import io.zab.protocol.ChangeRequest;
 import io.zab.protocol.Peer;
-import io.zab.runtime.mount.VoterCandidates;
-import io.zab.runtime.request.CallbackStages;
 import io.zab.runtime.support.Input;
-import java.util.SortedSet;
-import org.jspecify.annotations.Nullable;
 
-/** Combines the protocol's {@link ChangeRequest} with the application's future. */
-final class PendingChange implements ChangeRequest, Input {
+/** A voter change that this node's application has requested, with its future. */
+final class PendingChange implements Input {
     private final VoterChange change;
     private final long deadlineNanos;
-    private final VoterCandidates candidates;
-    private final Runnable onAnswered;
+    private final VoterChanges changes;
     private final ZabFuture<Members> future;
 
-    /** Whether the peer has seen this request, so that it may be in the log. Protocol thread. */
+    /** Whether a peer has seen this request, so that it may be in the log. Protocol thread. */
     private boolean delivered;
 
-    /** Creates a request. The protocol thread runs {@code onAnswered} once, when the request has been answered. */
-    PendingChange(
-            VoterChange change,
-            long deadlineNanos,
-            VoterCandidates candidates,
-            Runnable onAnswered,
-            CallbackStages stages) {
-        this.future = new ZabFuture<>(stages);
-        this.candidates = candidates;
+    PendingChange(VoterChange change, long deadlineNanos, VoterChanges changes, ZabFuture<Members> future) {
         this.change = change;
         this.deadlineNanos = deadlineNanos;
-        this.onAnswered = onAnswered;
-    }
-
-    @Override
-    public SortedSet<PeerId> added() {
-        return change.added();
-    }
-
-    @Override
-    public SortedSet<PeerId> removed() {
-        return change.removed();
-    }
-
-    @Override
-    public boolean settingsUpdated() {
-        return change.isSettingsUpdated();
-    }
-
-    @Override
-    public @Nullable String unreadyReason(PeerId added) {
-        return candidates.unreadyReason(added);
-    }
-
-    @Override
-    public long deadlineNanos() {
-        return deadlineNanos;
+        this.changes = changes;
+        this.future = future;
     }
 
     @Override
     public void deliverTo(Peer peer) {
         delivered = true;
-        peer.change(this);
+        changes.relay().submit(peer, change, deadlineNanos, outcome -> changes.complete(this, outcome));
     }
 
     boolean wasDelivered() {
         return delivered;
-    }
-
-    void markAnswered() {
-        onAnswered.run();
     }
 
     ZabFuture<Members> future() {

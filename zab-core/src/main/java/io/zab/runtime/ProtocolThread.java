@@ -81,6 +81,7 @@ final class ProtocolThread implements Runnable {
             }
         }
         mounts.advance(peer, effects, now);
+        effects.changes().relay().advance(peer, now);
         status.measureApplyStall(now);
         peer.endOfInput();
         effects.flush();

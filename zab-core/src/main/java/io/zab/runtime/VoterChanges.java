@@ -10,7 +10,6 @@ import io.zab.VoterChange;
 import io.zab.ZabException;
 import io.zab.concurrent.ZabFuture;
 import io.zab.protocol.ChangeOutcome;
-import io.zab.runtime.mount.VoterCandidates;
 import io.zab.runtime.request.Callbacks;
 import io.zab.runtime.request.RequestExceptions;
 import io.zab.runtime.status.StatusBoard;
@@ -41,19 +40,14 @@ final class VoterChanges {
     private final StatusBoard board;
     private final Callbacks callbacks;
     private final StopSignal stop;
-    private final VoterCandidates candidates;
+    private final ChangeRelay relay;
 
-    VoterChanges(
-            Mailbox<Input> mailbox,
-            StatusBoard board,
-            Callbacks callbacks,
-            StopSignal stop,
-            VoterCandidates candidates) {
+    VoterChanges(Mailbox<Input> mailbox, StatusBoard board, Callbacks callbacks, StopSignal stop, ChangeRelay relay) {
         this.mailbox = mailbox;
         this.board = board;
         this.callbacks = callbacks;
         this.stop = stop;
-        this.candidates = candidates;
+        this.relay = relay;
     }
 
     /** Queues a request. It takes no permit, because it has no payload and must work on an overloaded node. */
@@ -67,13 +61,17 @@ final class VoterChanges {
             return ZabFuture.failed(new OverloadedException(
                     unchanged(PENDING_MAX + " requests are already pending. Retry when they have completed")));
         }
-        PendingChange request = new PendingChange(
-                change, Nanos.until(deadline), candidates, count::decrementAndGet, callbacks.stages());
+        PendingChange request =
+                new PendingChange(change, Nanos.until(deadline), this, new ZabFuture<>(callbacks.stages()));
         if (!mailbox.put(request)) {
             count.decrementAndGet();
             return ZabFuture.failed(new NodeClosedException(unchanged(describeEnd())));
         }
         return request.future();
+    }
+
+    ChangeRelay relay() {
+        return relay;
     }
 
     /** Registers a request, so that it is answered even if the node stops. */
@@ -86,7 +84,7 @@ final class VoterChanges {
         if (!pending.remove(request)) {
             return;
         }
-        request.markAnswered();
+        count.decrementAndGet();
         if (outcome instanceof ChangeOutcome.Applied applied) {
             Members members = StatusBoard.membersOf(applied.members());
             completions.add(() -> callbacks.complete(request.future(), members));
@@ -125,7 +123,7 @@ final class VoterChanges {
         }
         return new OutcomeUnknownException("Outcome unknown: the voters of " + board.clusterLabel()
                 + " may have changed, or may still change: " + ((ChangeOutcome.Unknown) outcome).reason()
-                + ". Keep all old and new voters running and repeat the request on the leader, which is safe");
+                + ". Keep all old and new voters running and repeat the request, which is safe");
     }
 
     private String unchanged(String reason) {

@@ -21,6 +21,18 @@ public interface Endpoint extends AutoCloseable {
     void send(PeerId to, long link, Message message);
 
     /**
+     * Sends a note: up to 64 KiB that one node's runtime sends to another's, outside the protocol. It arrives at most
+     * once, at {@link LinkListener#note}, and in any order relative to messages. Nodes use notes to pass voter changes to
+     * the leader.
+     *
+     * @param link the link number from {@link LinkListener#linkUp}
+     * @return false if the note was not sent, because the link is down or one of its ends does not support notes
+     */
+    default boolean sendNote(PeerId to, long link, byte[] note) {
+        return false;
+    }
+
+    /**
      * Breaks a link if it is still current. The endpoint then reconnects, as after any link failure.
      *
      * @param peer the peer at the other end
@@ -31,7 +43,7 @@ public interface Endpoint extends AutoCloseable {
 
     /**
      * Returns the address that this endpoint has learned for a peer at feature level 2, or null if it has none or does
-     * not report it. The node uses it only in log messages.
+     * not report it. The node uses it only to inform operators.
      */
     default @Nullable PeerAddress learnedAddress(PeerId peer) {
         return null;

@@ -46,6 +46,17 @@ public interface LinkListener {
      */
     void heard(PeerId from, long link);
 
+    /** Called for each note from {@link Endpoint#sendNote}. */
+    default void note(PeerId from, long link, byte[] note) {}
+
+    /**
+     * Called, in addition to {@link #unreachable}, when this peer refuses a running process because of its settings or
+     * its certificate.
+     *
+     * @param peer the id that the process gave, which need not be a known one
+     */
+    default void refused(PeerId peer, String reason) {}
+
     /** Called once when a link goes down. */
     void linkDown(PeerId peer, long link, LinkLoss loss, String detail);
 

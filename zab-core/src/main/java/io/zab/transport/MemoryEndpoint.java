@@ -58,6 +58,11 @@ final class MemoryEndpoint implements Endpoint {
     }
 
     @Override
+    public boolean sendNote(PeerId to, long link, byte[] note) {
+        return network.sendNote(this, to, link, note);
+    }
+
+    @Override
     public void disconnect(PeerId other, long link, String reason) {
         network.disconnect(this, other, link, reason);
     }

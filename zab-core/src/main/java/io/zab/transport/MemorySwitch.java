@@ -126,6 +126,20 @@ final class MemorySwitch {
         }
     }
 
+    /** A note is delayed like a message, and lost if the network holds messages back when it is due. */
+    boolean sendNote(MemoryEndpoint from, PeerId to, long number, byte[] note) {
+        synchronized (lock) {
+            MemoryLink link = link(from, to, number);
+            if (link != null) {
+                MemoryLane lane = link.outOf(from);
+                timeline.at(
+                        Timeline.now() + faults.delayNanos(Pair.of(from.peer, to)),
+                        () -> deliverNote(link, lane, note));
+            }
+            return link != null;
+        }
+    }
+
     void disconnect(MemoryEndpoint from, PeerId to, long number, String reason) {
         synchronized (lock) {
             MemoryLink link = link(from, to, number);
@@ -304,6 +318,15 @@ final class MemorySwitch {
         }
     }
 
+    private void deliverNote(MemoryLink link, MemoryLane lane, byte[] note) {
+        synchronized (lock) {
+            if (link.broken || !lane.upReported || faults.holdsBack(lane.from.peer, lane.to.peer)) {
+                return;
+            }
+        }
+        lane.to.notifyListener(to -> to.note(lane.from.peer, lane.linkOfReceiver, note));
+    }
+
     private void connect(Pair pair) {
         Parties parties;
         synchronized (lock) {
@@ -392,6 +415,7 @@ final class MemorySwitch {
 
     private void reportRefusal(MemoryEndpoint refusing, MemoryEndpoint refused, @Nullable String reason) {
         if (reason != null) {
+            timeline.soon(() -> refusing.notifyListener(to -> to.refused(refused.peer, reason)));
             reportUnreachable(refusing, refused.peer, "peer " + refused.peer + " is refused: " + reason);
             reportUnreachable(refused, refusing.peer, "peer " + refusing.peer + " refused this peer: " + reason);
         }

@@ -10,12 +10,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** Records why each other peer is unreachable and, on a leader, why it was rejected. Thread-safe. */
 public final class PeerErrors {
     /** The most errors to keep of peers that are not voters, such as a stream of refused observers. */
     private static final int STRANGERS_MAX = 16;
+
+    /** A refused process that is still running connects again well within this time. */
+    private static final long REFUSAL_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private record Refusal(String reason, long atNanos) {}
 
     private record Rejected(Message.Rejection reason, String why) {}
 
@@ -24,6 +30,9 @@ public final class PeerErrors {
     private final Map<PeerId, String> links = new LinkedHashMap<>();
 
     private @Nullable String unidentifiedError;
+
+    /** The last refusals by this node's transport, oldest first. */
+    private final Map<PeerId, Refusal> refusals = new LinkedHashMap<>();
 
     /** The other voters, as of the last published status. */
     private List<PeerStatus.Other> voters = List.of();
@@ -41,6 +50,27 @@ public final class PeerErrors {
         } else if (!linked.contains(peer)) {
             recordLinkError(peer, reason);
         }
+    }
+
+    /** Records that the transport refused a running process with this id. */
+    public synchronized void recordRefusal(PeerId peer, String reason) {
+        refusals.remove(peer);
+        refusals.put(peer, new Refusal(reason, System.nanoTime()));
+        if (refusals.size() > STRANGERS_MAX) {
+            refusals.remove(refusals.keySet().iterator().next());
+        }
+    }
+
+    /** Returns why the transport has just refused a process with this id, or null. */
+    public synchronized @Nullable String recentRefusal(PeerId peer) {
+        Refusal refusal = refusals.get(peer);
+        return refusal == null || System.nanoTime() - refusal.atNanos() > REFUSAL_NANOS ? null : refusal.reason();
+    }
+
+    /** Returns the peer's own error. If it has no link, a failed handshake without an id may be its too. */
+    public synchronized @Nullable String likelyCause(PeerId peer) {
+        String own = of(peer);
+        return own != null || linked.contains(peer) ? own : unidentifiedError;
     }
 
     public synchronized void recordLinkDown(PeerId peer, String reason) {
@@ -64,6 +94,7 @@ public final class PeerErrors {
 
     public synchronized void recordLinkUp(PeerId peer) {
         linked.add(peer);
+        refusals.remove(peer);
         links.remove(peer);
         unidentifiedError = null;
     }

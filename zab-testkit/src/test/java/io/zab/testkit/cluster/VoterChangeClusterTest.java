@@ -160,9 +160,9 @@ class VoterChangeClusterTest {
     @Test
     @ZabCluster(nodes = 1, observers = 1)
     void refusesUnsafeChangesAndNamesTheRemedy(TestCluster<Tally> cluster) {
-        assertFails(cluster.node(2).admin().change(NONE.add(3), WAIT))
+        assertFails(cluster.node(2).admin().change(NONE.remove(1), WAIT))
                 .isInstanceOf(NotAppliedException.class)
-                .hasMessageContainingAll("were not changed", "peer 2 is not the leader", "peer 1");
+                .hasMessageContainingAll("were not changed", "would leave 0 voters");
         assertRefused(cluster, NONE.remove(1)).hasMessageContaining("would leave 0 voters");
         assertRefused(cluster, NONE.add(11, 12, 13, 14, 15, 16, 17, 18, 19)).hasMessageContaining("1 to 9");
         assertRefused(cluster, NONE.add(2)).hasMessageContaining("peer 2 was started with observer()");

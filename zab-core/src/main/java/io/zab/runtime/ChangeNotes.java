@@ -1,0 +1,131 @@
+package io.zab.runtime;
+
+import io.zab.PeerId;
+import io.zab.VoterChange;
+import io.zab.protocol.ChangeOutcome;
+import io.zab.protocol.PeerMembers;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Collections;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The notes in which a follower passes a voter change to the leader, and the leader replies. */
+final class ChangeNotes {
+    private static final int REQUEST = 1;
+    private static final int APPLIED = 2;
+    private static final int NOT_APPLIED = 3;
+    private static final int UNKNOWN = 4;
+
+    /** Keeps a note far below the transports' limit. */
+    static final int IDS_MAX = 1_000;
+
+    private static final int REASON_CHARS_MAX = 4_000;
+
+    sealed interface Note {}
+
+    record Request(long id, VoterChange change, long timeoutNanos) implements Note {}
+
+    record Reply(long id, ChangeOutcome outcome) implements Note {}
+
+    private ChangeNotes() {}
+
+    static byte[] encode(Note note) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (DataOutputStream out = new DataOutputStream(bytes)) {
+            if (note instanceof Request request) {
+                writeHead(out, REQUEST, request.id());
+                writeIds(out, request.change().added());
+                writeIds(out, request.change().removed());
+                out.writeBoolean(request.change().isSettingsUpdated());
+                out.writeLong(request.timeoutNanos());
+            } else {
+                writeReply(out, (Reply) note);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static void writeReply(DataOutputStream out, Reply reply) throws IOException {
+        if (reply.outcome() instanceof ChangeOutcome.Applied applied) {
+            writeHead(out, APPLIED, reply.id());
+            writeIds(out, applied.members().voters());
+            writeIds(out, applied.members().pendingVoters());
+            writeIds(out, applied.members().observers());
+            out.writeByte(applied.members().level());
+        } else if (reply.outcome() instanceof ChangeOutcome.NotApplied refused) {
+            writeHead(out, NOT_APPLIED, reply.id());
+            writeReason(out, refused.reason());
+        } else {
+            writeHead(out, UNKNOWN, reply.id());
+            writeReason(out, ((ChangeOutcome.Unknown) reply.outcome()).reason());
+        }
+    }
+
+    /**
+     * Returns null for a kind of note that a later version has added.
+     *
+     * @throws IOException if the note is malformed
+     */
+    static @Nullable Note decode(byte[] bytes) throws IOException {
+        DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
+        int kind = in.readUnsignedByte();
+        if (kind < REQUEST || kind > UNKNOWN) {
+            return null;
+        }
+        long id = in.readLong();
+        try {
+            return switch (kind) {
+                case REQUEST -> {
+                    VoterChange change =
+                            VoterChange.create().add(values(readIds(in))).remove(values(readIds(in)));
+                    yield new Request(id, in.readBoolean() ? change.settingsUpdated() : change, in.readLong());
+                }
+                case APPLIED ->
+                    new Reply(
+                            id,
+                            new ChangeOutcome.Applied(
+                                    new PeerMembers(readIds(in), readIds(in), readIds(in), in.readByte())));
+                case NOT_APPLIED -> new Reply(id, new ChangeOutcome.NotApplied(in.readUTF(), null));
+                default -> new Reply(id, new ChangeOutcome.Unknown(in.readUTF()));
+            };
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static void writeHead(DataOutputStream out, int kind, long id) throws IOException {
+        out.writeByte(kind);
+        out.writeLong(id);
+    }
+
+    private static void writeReason(DataOutputStream out, String reason) throws IOException {
+        out.writeUTF(reason.substring(0, Math.min(reason.length(), REASON_CHARS_MAX)));
+    }
+
+    private static void writeIds(DataOutputStream out, SortedSet<PeerId> ids) throws IOException {
+        out.writeShort(ids.size());
+        for (PeerId id : ids) {
+            out.writeShort(id.value());
+        }
+    }
+
+    private static SortedSet<PeerId> readIds(DataInputStream in) throws IOException {
+        SortedSet<PeerId> ids = new TreeSet<>();
+        for (int left = in.readUnsignedShort(); left > 0; left--) {
+            ids.add(PeerId.of(in.readUnsignedShort()));
+        }
+        return Collections.unmodifiableSortedSet(ids);
+    }
+
+    private static int[] values(SortedSet<PeerId> ids) {
+        return ids.stream().mapToInt(PeerId::value).toArray();
+    }
+}
