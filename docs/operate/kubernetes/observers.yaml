@@ -45,6 +45,10 @@ spec:
             - name: keys
               mountPath: /keys
               readOnly: true
+          lifecycle:
+            preStop:
+              sleep:
+                seconds: 10
           startupProbe:
             httpGet:
               path: /actuator/health/liveness

@@ -6,7 +6,6 @@ import io.zab.PeerId;
 import io.zab.transport.netty.codec.AddressCodec;
 import io.zab.transport.netty.codec.MalformedFrameException;
 import io.zab.transport.netty.wire.Wire;
-import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -24,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * Exchanges the addresses of listening peers over level 2 links. Confined to the event loop.
  *
  * <p>A listening peer announces its own address, and those that its linked peers announce for themselves. Nothing is
- * passed on further, so the address of a stopped peer cannot circulate. Dial-only peers announce nothing.
+ * passed on further, so the address of a stopped peer cannot circulate. Dial-only peers announce nothing. For
+ * a linked peer without a usable address of its own, such as 0.0.0.0, it announces the address that it knows.
  */
 final class AddressBook {
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
@@ -94,16 +94,13 @@ final class AddressBook {
         }
         SortedMap<PeerId, PeerAddress> addresses = AddressCodec.decode(frame);
         addresses.remove(endpoint.self());
-        if (!(link.remote() instanceof InetSocketAddress remote
-                && remote.getAddress().isLoopbackAddress())) {
-            addresses.values().removeIf(AddressCodec::isLoopback);
-        }
+        addresses.values().removeIf(address -> !link.canReach(address));
         received.put(link, addresses);
         refreshLater();
     }
 
     /** Refreshes in a task of its own, because sending can break a link, which calls this book again. */
-    private void refreshLater() {
+    void refreshLater() {
         if (!refreshDue) {
             refreshDue = true;
             endpoint.execute(this::refresh);
@@ -129,16 +126,24 @@ final class AddressBook {
         }
     }
 
-    /** Returns the addresses that linked peers announce for themselves. */
+    /** Returns the addresses that linked peers announce for themselves, or a substitute for each. */
     private List<PeerAddress> firstHand() {
         List<PeerAddress> addresses = new ArrayList<>();
         received.forEach((link, all) -> {
-            PeerAddress address = all.get(link.connector.peer);
+            PeerAddress announced = all.get(link.connector.peer);
+            PeerAddress address = announced == null ? substitute(link) : announced;
             if (address != null) {
                 addresses.add(address);
             }
         });
         return addresses;
+    }
+
+    /** Prefers the configured address to a connection's source, which may be a NAT that forwards nothing. */
+    private @Nullable PeerAddress substitute(Link link) {
+        PeerAddress configured = link.connector.addresses.configured();
+        boolean usable = configured != null && AddressCodec.isAnnounceable(configured) && link.canReach(configured);
+        return usable ? configured : endpoint.addressHints().observed(link);
     }
 
     /** Returns all current announcements. A peer's own takes precedence, and then that of the newest link. */

@@ -4,13 +4,16 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.EventLoop;
+import io.zab.PeerAddress;
 import io.zab.message.Message;
 import io.zab.transport.Hello;
 import io.zab.transport.LinkLoss;
+import io.zab.transport.netty.codec.AddressCodec;
 import io.zab.transport.netty.codec.MalformedFrameException;
 import io.zab.transport.netty.codec.MessageDecoder;
 import io.zab.transport.netty.codec.ValueCodec;
 import io.zab.transport.netty.wire.Wire;
+import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +87,7 @@ final class Link implements Phase {
     private boolean awaitingTurn;
     private boolean pongOwed;
     private Wire.@Nullable Frame addressesOwed;
+    private Wire.@Nullable Frame hintsOwed;
     private boolean down;
     private long heardNanos = System.nanoTime();
 
@@ -119,11 +123,29 @@ final class Link implements Phase {
         return connection.remote();
     }
 
+    /** Returns whether this side made the connection. */
+    boolean isOutbound() {
+        return channel.parent() == null;
+    }
+
+    /** Returns false for a loopback address that comes from another machine. */
+    boolean canReach(PeerAddress received) {
+        return !AddressCodec.isLoopback(received)
+                || (remote() instanceof InetSocketAddress remote
+                        && remote.getAddress().isLoopbackAddress());
+    }
+
     // ---- Writing
 
     /** Sends an {@code Addresses} frame. It replaces one that is still waiting, so a stalled link keeps only one. */
     void announce(Wire.Frame addresses) {
         addressesOwed = addresses;
+        writable();
+    }
+
+    /** Sends a frame with address hints. It too replaces one that is still waiting. */
+    void hint(Wire.Frame hints) {
+        hintsOwed = hints;
         writable();
     }
 
@@ -184,6 +206,11 @@ final class Link implements Phase {
                 if (addresses != null) {
                     addressesOwed = null;
                     connection.send(addresses);
+                }
+                Wire.Frame hints = hintsOwed;
+                if (hints != null) {
+                    hintsOwed = null;
+                    connection.send(hints);
                 }
                 // Flush after each buffer, so that the socket takes its bytes and it can be filled again.
                 if (!down && takeInbox()) {
@@ -264,7 +291,13 @@ final class Link implements Phase {
                 pongOwed = true;
                 writable();
             }
-            case PONG -> completePings(true);
+            case PONG -> {
+                if (frame.getPong().hasHints()) {
+                    connector.hinted(this, frame.getPong().getHints());
+                } else {
+                    completePings(true);
+                }
+            }
             case ADDRESSES -> connector.announced(this, frame.getAddresses());
             case GOODBYE -> onGoodbye(frame.getGoodbye());
             default -> {

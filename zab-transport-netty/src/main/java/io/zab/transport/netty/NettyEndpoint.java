@@ -64,6 +64,7 @@ final class NettyEndpoint implements Endpoint {
     private final LinkLog linkLog;
     private final PeerConnectors connectors;
     private final AddressBook addressBook;
+    private final AddressHints addressHints;
     private final CallerCheck callers;
     private final int level;
 
@@ -105,12 +106,13 @@ final class NettyEndpoint implements Endpoint {
         this.inboundHandshakes = new PendingHandshakes(tls != null, level);
         this.connectors = new PeerConnectors(this, self, addresses);
         this.addressBook = new AddressBook(this, addresses.get(self), transport.forgetMillis());
+        this.addressHints = new AddressHints(this, addresses.get(self), transport.forgetMillis());
     }
 
     // ---- Start
 
     /** Starts listening, unless {@code bind} is null, and then connects to all other peers. */
-    void start(@Nullable InetSocketAddress bind) {
+    void start(@Nullable PeerAddress bind) {
         if (tls != null) {
             tls.start();
         }
@@ -120,7 +122,7 @@ final class NettyEndpoint implements Endpoint {
         execute(() -> connectors.all().forEach(PeerConnector::dial));
     }
 
-    private void listen(InetSocketAddress bind) {
+    private void listen(PeerAddress bind) {
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loop)
                 .channel(transport.loops().serverChannel())
@@ -131,7 +133,7 @@ final class NettyEndpoint implements Endpoint {
                         accept(channel);
                     }
                 });
-        Channel bound = PortBinder.bind(bootstrap, bind, this, transport, loop);
+        Channel bound = new PortBinder(bootstrap, bind, this, transport, loop).bind();
         execute(() -> {
             server = bound;
             if (closed) {
@@ -140,7 +142,15 @@ final class NettyEndpoint implements Endpoint {
                 return;
             }
             LOG.info("Peer {}: listening on {}", self, server.localAddress());
+            if (bound.localAddress() instanceof InetSocketAddress local) {
+                addressHints.onListening(local);
+            }
         });
+    }
+
+    /** Waits up to {@code millis} for this endpoint to close, and returns whether it has. Not on the event loop. */
+    boolean awaitClosed(long millis) throws InterruptedException {
+        return closeFinished.await(millis, TimeUnit.MILLISECONDS);
     }
 
     private void accept(Channel channel) {
@@ -246,6 +256,10 @@ final class NettyEndpoint implements Endpoint {
         return addressBook;
     }
 
+    AddressHints addressHints() {
+        return addressHints;
+    }
+
     /** Drops a connector if it is unused after the current task, which may be replacing one connection by another. */
     void releaseLater(PeerConnector connector) {
         execute(() -> {
@@ -330,6 +344,7 @@ final class NettyEndpoint implements Endpoint {
         connector.linkUp(link);
         links.put(connector.peer, link);
         linkErrors.forget(connector.peer);
+        addressHints.onLinkUp(link);
         if (connection.level() > 1) {
             addressBook.onLinkUp(link);
         }
@@ -346,6 +361,7 @@ final class NettyEndpoint implements Endpoint {
             plaintextLinks.remove(link.connector.peer);
         }
         addressBook.onLinkDown(link);
+        addressHints.onLinkDown(link);
         linkLog.down(link.theirs, loss, reason);
         listener.linkDown(link.connector.peer, link.number, loss, reason);
     }
@@ -406,6 +422,7 @@ final class NettyEndpoint implements Endpoint {
         }
         closed = true;
         addressBook.close();
+        addressHints.close();
         if (server != null) {
             var unused = server.close();
         }

@@ -12,7 +12,6 @@ import io.zab.transport.LinkListener;
 import io.zab.transport.Transport;
 import io.zab.transport.netty.codec.HelloCodec;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -90,6 +89,7 @@ public final class NettyTransport implements Transport {
      * {@inheritDoc}
      *
      * <p>Listens on this peer's own address unless {@link Builder#bindHost} or {@link Builder#bindPort} overrides it.
+     * Waits up to 30 s for the host name to resolve to a local address, and up to 60 s for the port to be free.
      */
     @Override
     public Endpoint open(Supplier<Hello> hello, SortedMap<PeerId, PeerAddress> addresses, LinkListener listener) {
@@ -115,7 +115,7 @@ public final class NettyTransport implements Transport {
         if (own == null && (level == 1 || first.listens())) {
             throw new StartException("Peer " + self + " has no address of its own among " + addresses.values());
         }
-        InetSocketAddress bind = own == null ? null : bindAddress(own);
+        PeerAddress bind = own == null ? null : bindAddress(own);
         EventLoop loop = loop(self);
         NettyEndpoint endpoint;
         try {
@@ -150,9 +150,10 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    private InetSocketAddress bindAddress(PeerAddress own) {
+    private PeerAddress bindAddress(PeerAddress own) {
         String host = bindHost == null ? own.host() : bindHost;
-        return PortBinder.resolve(own.peer(), host, bindPort == 0 ? own.port() : bindPort, names, ownNameMillis);
+        // InetAddress takes an empty host for the loopback address.
+        return new PeerAddress(own.peer(), host.isBlank() ? "localhost" : host, bindPort == 0 ? own.port() : bindPort);
     }
 
     /**
@@ -224,6 +225,10 @@ public final class NettyTransport implements Transport {
 
     long forgetMillis() {
         return forgetMillis;
+    }
+
+    long ownNameMillis() {
+        return ownNameMillis;
     }
 
     long bindMillis() {
@@ -355,8 +360,8 @@ public final class NettyTransport implements Transport {
         }
 
         /**
-         * Sets the timeout for resolving this peer's own name. It is longer, because a resolver tries its second name
-         * server only after five seconds and startup does not retry.
+         * Sets how long to wait for this peer's own name. It is longer, because a resolver tries its second name server
+         * only after five seconds, and the record of a new host may come late.
          */
         Builder ownNameMillis(long millis) {
             ownNameMillis = millis;
@@ -364,8 +369,8 @@ public final class NettyTransport implements Transport {
         }
 
         /**
-         * Sets the timeout for binding the port. It is long, because the first bind loads most of Netty, which takes
-         * many seconds under a small CPU limit, and startup does not retry.
+         * Sets how long to wait for the port. It is long, because the previous process may still be stopping, and the
+         * first bind loads most of Netty, which takes many seconds under a small CPU limit.
          */
         Builder bindMillis(long millis) {
             bindMillis = millis;

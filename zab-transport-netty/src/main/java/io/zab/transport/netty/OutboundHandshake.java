@@ -4,6 +4,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.util.concurrent.Future;
 import io.zab.PeerAddress;
 import io.zab.transport.Hello;
+import io.zab.transport.netty.codec.AddressCodec;
 import io.zab.transport.netty.codec.HelloCodec;
 import io.zab.transport.netty.codec.MalformedFrameException;
 import io.zab.transport.netty.codec.ValueCodec;
@@ -15,6 +16,8 @@ import java.net.UnknownHostException;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One attempt to connect to a peer: resolve its name, connect, run TLS if configured, send a hello, receive its hello,
@@ -22,21 +25,71 @@ import org.jspecify.annotations.Nullable;
  * {@link PeerConnector}. Confined to the event loop.
  */
 final class OutboundHandshake implements Phase {
+    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+
+    /** The time to connect while another address waits for its turn. A stale address often answers nothing at all. */
+    private static final long HURRIED_MILLIS = 500;
+
     private final NettyEndpoint endpoint;
     private final PeerConnector connector;
     private final PeerAddress address;
     private final int attempt;
+    private final boolean toHint;
+    private final long beganNanos = System.nanoTime();
+    private boolean hurried;
+    private @Nullable PeerAddress resolved;
     private @Nullable ChannelFuture connecting;
     private @Nullable Connection connection;
     private @Nullable Future<?> limit;
     private @Nullable Hello mine;
     private boolean ended;
 
-    OutboundHandshake(NettyEndpoint endpoint, PeerConnector connector, PeerAddress address, int attempt) {
+    private OutboundHandshake(
+            NettyEndpoint endpoint, PeerConnector connector, PeerAddress address, int attempt, boolean toHint) {
         this.endpoint = endpoint;
         this.connector = connector;
         this.address = address;
         this.attempt = attempt;
+        this.toHint = toHint;
+        this.hurried = toHint;
+    }
+
+    static OutboundHandshake to(NettyEndpoint endpoint, PeerConnector connector, PeerAddress address, int attempt) {
+        return new OutboundHandshake(endpoint, connector, address, attempt, false);
+    }
+
+    static OutboundHandshake toHint(NettyEndpoint endpoint, PeerConnector connector, PeerAddress hint) {
+        return new OutboundHandshake(endpoint, connector, hint, 0, true);
+    }
+
+    boolean isToHint() {
+        return toHint;
+    }
+
+    boolean wentTo(PeerAddress literal) {
+        return literal.equals(address) || literal.equals(resolved);
+    }
+
+    boolean hasConnected() {
+        return connection != null;
+    }
+
+    long elapsedMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
+    }
+
+    /** Shortens the time to look up the name and to connect, because another address is known now. */
+    void hurry() {
+        if (!hurried && !ended && connection == null) {
+            hurried = true;
+            limitConnecting();
+        }
+    }
+
+    private void limitConnecting() {
+        limit(
+                resolved == null ? "its name could not be looked up" : "no connection could be made",
+                hurried ? Math.min(HURRIED_MILLIS, endpoint.connectMillis()) : endpoint.connectMillis());
     }
 
     PeerAddress address() {
@@ -44,7 +97,7 @@ final class OutboundHandshake implements Phase {
     }
 
     void start() {
-        limit("its name could not be looked up", endpoint.connectMillis());
+        limitConnecting();
         var unused = endpoint.lookup(address.host())
                 .whenComplete((found, failure) -> endpoint.execute(() -> {
                     if (!ended && failure != null) {
@@ -63,7 +116,8 @@ final class OutboundHandshake implements Phase {
     }
 
     private void connect(InetAddress host) {
-        limit("no connection could be made", endpoint.connectMillis());
+        resolved = AddressCodec.literal(connector.peer, host, address.port());
+        limitConnecting();
         long began = System.nanoTime();
         ChannelFuture future = endpoint.connect(new InetSocketAddress(host, address.port()), this);
         if (future.isDone() && !future.isSuccess()) {
@@ -84,15 +138,23 @@ final class OutboundHandshake implements Phase {
         });
     }
 
-    private void onConnectFailure(Throwable failure, long beganNanos) {
-        if (ConnectFailures.isRefusal(failure, System.nanoTime() - beganNanos)) {
-            fail("connection refused, no process is listening on that port");
-            if (connector.addresses.onRefused(address)) {
-                endpoint.connectionRefused(connector.peer);
-            }
+    private void onConnectFailure(Throwable failure, long sinceNanos) {
+        if (ConnectFailures.isRefusal(failure, System.nanoTime() - sinceNanos)) {
+            fail("connection refused, no process is listening on that port" + adviceOnName());
+            connector.onRefused(this);
         } else {
             fail(failure.getMessage() == null ? failure.toString() : failure.getMessage());
         }
+    }
+
+    /** A peer listens where its name leads on its own host, which is 127.0.1.1 on Debian, for example. */
+    private String adviceOnName() {
+        if (resolved == null || !AddressCodec.dependsOnDns(address)) {
+            return "";
+        }
+        return " of " + resolved.host() + ". If the peer is running, DNS is stale here, or its name resolves to another"
+                + " address on its own host and it listens only there. In that case start it with"
+                + " NettyTransport.builder().bindHost(\"0.0.0.0\")";
     }
 
     private void onConnected(Connection connected) {
@@ -204,21 +266,20 @@ final class OutboundHandshake implements Phase {
         }
         abandon();
         connector.onOutboundEnded(this);
-        endpoint.reportError(LinkErrorReporter.Kind.REFUSED, connector.peer, name() + " is refused: " + why);
+        report(LinkErrorReporter.Kind.REFUSED, name() + " is refused: " + why);
     }
 
     private void refused(Wire.Refusal refusal) {
         abandon();
         connector.onOutboundEnded(this);
         if (refusal.getKind() != Wire.Refusal.Kind.CROSSED) {
-            endpoint.reportError(
+            report(
                     refusal.getKind() == Wire.Refusal.Kind.UNCONFIRMED
                             ? LinkErrorReporter.Kind.UNREACHABLE
                             : LinkErrorReporter.Kind.REFUSED_THERE,
-                    connector.peer,
                     name() + " refused this peer: " + explain(refusal));
         }
-        if (refusal.getKind() == Wire.Refusal.Kind.SECOND_PROCESS && mine != null && !mine.listens()) {
+        if (refusal.getKind() == Wire.Refusal.Kind.SECOND_PROCESS && mine != null && !mine.listens() && !toHint) {
             endpoint.idInUse();
         }
     }
@@ -259,7 +320,7 @@ final class OutboundHandshake implements Phase {
         if (!ended) {
             abandon();
             connector.onOutboundEnded(this);
-            endpoint.reportError(LinkErrorReporter.Kind.REFUSED, connector.peer, name() + " was disconnected: " + why);
+            report(LinkErrorReporter.Kind.REFUSED, name() + " was disconnected: " + why);
         }
     }
 
@@ -275,8 +336,16 @@ final class OutboundHandshake implements Phase {
             abandon();
             // Schedule the next attempt first, in case reporting throws.
             connector.onOutboundEnded(this);
-            endpoint.reportError(
-                    LinkErrorReporter.Kind.UNREACHABLE, connector.peer, name() + " cannot be reached: " + why);
+            report(LinkErrorReporter.Kind.UNREACHABLE, name() + " cannot be reached: " + why);
+        }
+    }
+
+    /** A failure at a hint says nothing about the settings, so it must not replace the report on the listed address. */
+    private void report(LinkErrorReporter.Kind kind, String reason) {
+        if (toHint) {
+            LOG.debug("Peer {}: following an address hint failed: {}", endpoint.self(), reason);
+        } else {
+            endpoint.reportError(kind, connector.peer, reason);
         }
     }
 

@@ -37,6 +37,21 @@ final class PeerAddresses {
         return address.equals(configured);
     }
 
+    @Nullable
+    PeerAddress configured() {
+        return configured;
+    }
+
+    /** Returns the learned address, or else the configured one, or null. */
+    @Nullable
+    PeerAddress newest() {
+        return learned == null ? configured : learned;
+    }
+
+    boolean contains(PeerAddress address) {
+        return address.equals(configured) || address.equals(learned);
+    }
+
     private boolean isLearned() {
         return learned != null;
     }
@@ -47,7 +62,7 @@ final class PeerAddresses {
 
     /** Records the address that the peer announced, and returns whether that changes where to connect. */
     boolean learn(PeerAddress announced) {
-        if (announced.equals(learned == null ? configured : learned)) {
+        if (announced.equals(newest())) {
             return false;
         }
         learned = announced.equals(configured) ? null : announced;

@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  *       process is refused.
  *   <li>A listening peer takes its id over from a dial-only peer at once.
  * </ul>
+ *
+ * <p>A failed attempt is followed at once by one at the peer's {@linkplain AddressHints hint}, if that leads elsewhere.
  */
 final class PeerConnector {
     /** A link that lasted this long was stable, so losing it resets the backoff. */
@@ -38,6 +40,10 @@ final class PeerConnector {
     private @Nullable OutboundHandshake outbound;
     private @Nullable InboundHandshake inbound;
     private @Nullable Future<?> redial;
+    private boolean hintIsNext;
+
+    /** Whether every known address has refused, and the report of that waits for the attempt at the hint. */
+    private boolean refusalDeferred;
 
     PeerConnector(NettyEndpoint endpoint, PeerId peer, @Nullable PeerAddress configured, Backoff backoff) {
         this.endpoint = endpoint;
@@ -71,13 +77,48 @@ final class PeerConnector {
     void dial() {
         redial = null;
         if (link == null && inbound == null && outbound == null && !endpoint.isClosed()) {
-            PeerAddresses.Attempt next = addresses.next();
-            if (next == null) {
+            outbound = nextAttempt();
+            if (outbound == null) {
                 endpoint.releaseLater(this);
             } else {
-                outbound = new OutboundHandshake(endpoint, this, next.address(), next.round());
                 outbound.start();
             }
+        }
+    }
+
+    private @Nullable OutboundHandshake nextAttempt() {
+        PeerAddress hint = hintIsNext ? hint() : null;
+        hintIsNext = false;
+        if (hint != null) {
+            return OutboundHandshake.toHint(endpoint, this, hint);
+        }
+        refusalDeferred = false;
+        PeerAddresses.Attempt next = addresses.next();
+        return next == null ? null : OutboundHandshake.to(endpoint, this, next.address(), next.round());
+    }
+
+    /** Returns the hint, or null if there is none or the ordinary attempts cover it. */
+    private @Nullable PeerAddress hint() {
+        PeerAddress hint = endpoint.addressHints().of(peer);
+        return hint == null || !addresses.isKnown() || addresses.contains(hint) ? null : hint;
+    }
+
+    /** Returns the hint if {@code attempt} went elsewhere, or null. */
+    private @Nullable PeerAddress untriedHint(OutboundHandshake attempt) {
+        PeerAddress hint = hint();
+        return hint == null || attempt.wentTo(hint) ? null : hint;
+    }
+
+    /** Tries a new hint without waiting for the backoff, or for the timeout at an address that no host has any more. */
+    void onNewHint() {
+        if (link != null || hint() == null) {
+            return;
+        }
+        if (outbound == null) {
+            hintIsNext = true;
+            dialNow();
+        } else {
+            outbound.hurry();
         }
     }
 
@@ -90,17 +131,46 @@ final class PeerConnector {
     }
 
     private void dialLater() {
+        dialLater(0);
+    }
+
+    /** Schedules the next attempt after the backoff, of which {@code spentMillis} have passed already. */
+    private void dialLater(long spentMillis) {
         if (!addresses.isKnown()) {
             endpoint.releaseLater(this);
         } else if (redial == null && !endpoint.isClosed()) {
-            redial = endpoint.schedule(this::dial, backoff.next(), TimeUnit.MILLISECONDS);
+            redial = endpoint.schedule(this::dial, Math.max(0, backoff.next() - spentMillis), TimeUnit.MILLISECONDS);
         }
     }
 
     void onOutboundEnded(OutboundHandshake ended) {
-        if (outbound == ended) {
-            outbound = null;
-            dialLater();
+        if (outbound != ended) {
+            return;
+        }
+        outbound = null;
+        if (ended.isToHint() && ended.hasConnected()) {
+            endpoint.addressHints().discard(peer);
+        }
+        hintIsNext = untriedHint(ended) != null;
+        if (hintIsNext) {
+            endpoint.execute(this::dialNow);
+        } else {
+            // A useless hint must not make the ordinary attempts rarer.
+            dialLater(ended.isToHint() ? ended.elapsedMillis() : 0);
+        }
+        if (refusalDeferred && ended.isToHint() && !ended.hasConnected()) {
+            refusalDeferred = false;
+            endpoint.connectionRefused(peer);
+        }
+    }
+
+    /** Reports that the peer's process has ended, unless it may listen at another address. */
+    void onRefused(OutboundHandshake ended) {
+        if (!ended.isToHint() && addresses.onRefused(ended.address())) {
+            refusalDeferred = hintIsNext;
+            if (!refusalDeferred) {
+                endpoint.connectionRefused(peer);
+            }
         }
     }
 
@@ -201,6 +271,8 @@ final class PeerConnector {
             redial = null;
         }
         addresses.onLinkUp(outbound == null ? null : outbound.address());
+        hintIsNext = outbound != null && outbound.isToHint();
+        refusalDeferred = false;
         // Its connection has become the link or is no longer needed.
         outbound = null;
         link = up;
@@ -221,6 +293,12 @@ final class PeerConnector {
 
     void announced(Link from, Wire.Addresses frame) throws MalformedFrameException {
         endpoint.addressBook().onAnnouncement(from, frame);
+    }
+
+    void hinted(Link from, Wire.Addresses hints) throws MalformedFrameException {
+        endpoint.addressHints().onHints(from, hints);
+        // The hints may complete an announcement that lacks the sender's own address.
+        endpoint.addressBook().refreshLater();
     }
 
     void linkDown(Link down, LinkLoss loss, String reason) {

@@ -5,51 +5,108 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Promise;
+import io.zab.PeerAddress;
 import io.zab.PeerId;
 import io.zab.StartException;
 import io.zab.transport.Waiting;
+import io.zab.transport.netty.codec.AddressCodec;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Binds an endpoint's port while its node starts. */
+/**
+ * Binds an endpoint's port while its node starts. It waits for what often comes late: the DNS record of a new host, and
+ * the port of a process that is still stopping. A failure of the network has an {@link IOException} as its cause.
+ */
 final class PortBinder {
-    private PortBinder() {}
+    private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
+    private static final long RETRY_MILLIS = 100;
+    private static final String BIND_HOST =
+            "set the listen address with NettyTransport.builder().bindHost(\"0.0.0.0\")";
 
-    /** Looks up the address to listen on, or throws a {@link StartException} that says what to correct. */
-    static InetSocketAddress resolve(PeerId self, String host, int port, NameLookup names, long millis) {
-        try {
-            InetAddress[] found = names.lookup(host).get(millis, TimeUnit.MILLISECONDS);
-            return new InetSocketAddress(found[0], port);
-        } catch (TimeoutException e) {
-            throw new StartException(
-                    "Peer " + self + " cannot listen on " + host + ":" + port
-                            + ": the host name was not found within "
-                            + millis + " ms. Check this host's DNS, or set the listen address with "
-                            + "NettyTransport.builder().bindHost(\"0.0.0.0\")",
-                    e);
-        } catch (ExecutionException e) {
-            throw new StartException(
-                    "Peer " + self + " cannot listen on " + host + ":" + port
-                            + ": the host name could not be looked up. Correct peers(...), or set the listen address"
-                            + " with NettyTransport.builder().bindHost(\"0.0.0.0\")",
-                    e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new StartException("Interrupted while looking up " + host, e);
-        }
-    }
+    private final ServerBootstrap bootstrap;
+    private final NettyEndpoint endpoint;
+    private final NettyTransport transport;
+    private final EventLoop loop;
+    private final PeerId self;
+    private final PeerAddress address;
+    private final long nameMillis;
+    private final long portMillis;
+    private final long beganNanos = System.nanoTime();
+    private String loggedWait = "";
 
-    /** Returns the listening channel, or throws a {@link StartException} that says what to correct. */
-    static Channel bind(
+    PortBinder(
             ServerBootstrap bootstrap,
-            InetSocketAddress bind,
+            PeerAddress address,
             NettyEndpoint endpoint,
             NettyTransport transport,
             EventLoop loop) {
-        PeerId self = endpoint.self();
+        this.bootstrap = bootstrap;
+        this.endpoint = endpoint;
+        this.transport = transport;
+        this.loop = loop;
+        this.self = endpoint.self();
+        this.address = address;
+        this.nameMillis = transport.ownNameMillis();
+        this.portMillis = transport.bindMillis();
+    }
+
+    /** Returns the listening channel, or throws a {@link StartException} that says what to correct. */
+    Channel bind() {
+        try {
+            while (true) {
+                InetSocketAddress bind = new InetSocketAddress(resolve(), address.port());
+                Promise<Channel> bound = tryToBind(bind);
+                if (bound.isSuccess()) {
+                    return bound.getNow();
+                }
+                awaitRetry(bind, bound.cause());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StartException("Interrupted while waiting to listen on " + address.hostAndPort(), e);
+        }
+    }
+
+    /** Of several addresses, prefers one of this host that other hosts can reach. */
+    private InetAddress resolve() throws InterruptedException {
+        while (true) {
+            try {
+                InetAddress[] found = endpoint.lookup(address.host()).get(nameMillis, TimeUnit.MILLISECONDS);
+                return Arrays.stream(found)
+                        .min(Comparator.comparing((InetAddress ip) -> found.length > 1 && !isLocal(ip))
+                                .thenComparing(ip -> ip.isLoopbackAddress() || ip.isLinkLocalAddress()))
+                        .orElseThrow();
+            } catch (TimeoutException e) {
+                throw nameNotFound(e);
+            } catch (ExecutionException e) {
+                if (!pause(nameMillis, "its host name " + address.host() + " is unknown")) {
+                    throw nameNotFound(e);
+                }
+            }
+        }
+    }
+
+    private StartException nameNotFound(Exception failure) {
+        UnknownHostException cause = new UnknownHostException(address.host());
+        cause.initCause(failure);
+        return new StartException(
+                "Peer " + self + " cannot listen on " + address.hostAndPort() + ": the host name was not found within "
+                        + nameMillis + " ms. Check this host's DNS, correct peers(...), or " + BIND_HOST,
+                cause);
+    }
+
+    private Promise<Channel> tryToBind(InetSocketAddress bind) {
         // Bind on the event loop. Netty leaves thread-local state on the binding thread, and the caller's thread may
         // outlive the application.
         Promise<Channel> bound = loop.newPromise();
@@ -75,7 +132,7 @@ final class PortBinder {
                 }
             });
         });
-        long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(transport.bindMillis());
+        long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(portMillis);
         if (!Waiting.uninterruptibly(until, left -> bound.await(left, TimeUnit.NANOSECONDS))) {
             bound.addListener(late -> {
                 if (late.isSuccess()) {
@@ -84,31 +141,62 @@ final class PortBinder {
             });
             throw new StartException("Peer " + self + " cannot listen on port " + bind.getPort() + " of "
                     + bind.getAddress() + ": the threads of its transport did not respond within "
-                    + transport.bindMillis() + " ms; "
+                    + portMillis + " ms; "
                     + transport.loops().stackTraces());
         }
-        if (bound.cause() != null) {
-            throw cannotListen(self, bind, bound.cause());
-        }
-        return bound.getNow();
+        return bound;
     }
 
-    private static StartException cannotListen(PeerId self, InetSocketAddress bind, Throwable cause) {
+    /** Returns when the next attempt is due, or throws if waiting cannot help or has taken too long. */
+    private void awaitRetry(InetSocketAddress bind, Throwable cause) throws InterruptedException {
         if (cause instanceof LinkageError || cause.getCause() instanceof LinkageError) {
-            return Libraries.unusableNetty(cause);
+            throw Libraries.unusableNetty(cause);
         }
-        String at = "Peer " + self + " cannot listen on port " + bind.getPort() + " of " + bind.getAddress();
+        String at = "Peer " + self + " cannot listen on port " + bind.getPort() + " of " + bind.getAddress() + ": ";
         String message = String.valueOf(cause.getMessage());
-        if (message.contains("in use")) {
-            return new StartException(
-                    at + ": port " + bind.getPort() + " is in use. Stop the process that uses it, or give peer " + self
-                            + " another port in peers(...)",
+        // The operating system may translate the text, but the epoll transport adds the number of EADDRINUSE.
+        if (message.contains("in use") || message.contains("error(-98)")) {
+            String inUse = "port " + bind.getPort() + " is in use";
+            if (!pause(portMillis, inUse)) {
+                throw new StartException(
+                        at + inUse + ". Stop the process that uses it, or give peer " + self
+                                + " another port in peers(...)",
+                        cause);
+            }
+        } else if (AddressCodec.dependsOnDns(address) && !isLocal(bind.getAddress())) {
+            String foreign = "its host name " + address.host() + " resolves to "
+                    + bind.getAddress().getHostAddress() + ", which is not an address of this host";
+            if (!pause(nameMillis, foreign)) {
+                throw new StartException(at + foreign + ". Correct DNS or peers(...), or " + BIND_HOST, cause);
+            }
+        } else {
+            throw new StartException(
+                    at + message + ". If the other peers reach this host at an address that is not local, " + BIND_HOST,
                     cause);
         }
-        return new StartException(
-                at + ": " + message
-                        + ". If the other peers reach this host at an address that is not local, set the listen address"
-                        + " with NettyTransport.builder().bindHost(\"0.0.0.0\")",
-                cause);
+    }
+
+    /** Waits before a retry. Returns false at once if {@code limitMillis} have passed since the first attempt. */
+    private boolean pause(long limitMillis, String reason) throws InterruptedException {
+        if (TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos) >= limitMillis) {
+            return false;
+        }
+        if (!reason.equals(loggedWait)) {
+            loggedWait = reason;
+            LOG.warn("Peer {}: cannot listen yet, because {}. Retrying for up to {} ms", self, reason, limitMillis);
+        }
+        if (endpoint.awaitClosed(RETRY_MILLIS)) {
+            throw new StartException(
+                    "The transport of peer " + self + " was closed while it waited to listen, because " + reason);
+        }
+        return true;
+    }
+
+    private static boolean isLocal(InetAddress ip) {
+        try {
+            return ip.isAnyLocalAddress() || ip.isLoopbackAddress() || NetworkInterface.getByInetAddress(ip) != null;
+        } catch (SocketException e) {
+            return false;
+        }
     }
 }

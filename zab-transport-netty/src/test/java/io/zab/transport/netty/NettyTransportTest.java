@@ -49,7 +49,7 @@ class NettyTransportTest {
         PeerAddress own = addresses.get(PeerId.of(2));
         try (ServerSocket taken = new ServerSocket()) {
             taken.bind(new InetSocketAddress(own.host(), own.port()));
-            NettyTransport transport = NettyTransport.plaintext();
+            NettyTransport transport = NettyTransport.builder().bindMillis(300).build();
 
             assertThatThrownBy(() -> new TestPeer(transport, hello(2), addresses))
                     .isInstanceOf(StartException.class)

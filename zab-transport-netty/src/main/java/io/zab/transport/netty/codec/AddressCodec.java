@@ -32,8 +32,34 @@ public final class AddressCodec {
         return literal == null ? address.host().equalsIgnoreCase("localhost") : literal.isLoopbackAddress();
     }
 
+    /** Returns whether the host of {@code address} is an IP address. */
+    public static boolean isLiteral(PeerAddress address) {
+        return NetUtil.createInetAddressFromIpAddressString(address.host()) != null;
+    }
+
+    /** Returns whether the host of {@code address} is a name that peers may resolve differently. */
+    public static boolean dependsOnDns(PeerAddress address) {
+        return !isLiteral(address) && !isLoopback(address);
+    }
+
+    /** Returns an address whose host is {@code ip} in its canonical form. */
+    public static PeerAddress literal(PeerId peer, InetAddress ip, int port) {
+        return new PeerAddress(peer, NetUtil.toAddressString(ip), port);
+    }
+
     /** Encodes the first {@link #ADDRESSES_MAX} addresses. */
     public static Wire.Frame encode(Collection<PeerAddress> addresses) {
+        return Wire.Frame.newBuilder().setAddresses(list(addresses)).build();
+    }
+
+    /** Encodes the first {@link #ADDRESSES_MAX} hints in a frame that every version accepts. */
+    public static Wire.Frame encodeHints(Collection<PeerAddress> hints) {
+        return Wire.Frame.newBuilder()
+                .setPong(Wire.Pong.newBuilder().setHints(list(hints)))
+                .build();
+    }
+
+    private static Wire.Addresses list(Collection<PeerAddress> addresses) {
         Wire.Addresses.Builder out = Wire.Addresses.newBuilder();
         addresses.stream()
                 .limit(ADDRESSES_MAX)
@@ -41,7 +67,7 @@ public final class AddressCodec {
                         .setPeer(address.peer().value())
                         .setHost(address.host())
                         .setPort(address.port())));
-        return Wire.Frame.newBuilder().setAddresses(out).build();
+        return out.build();
     }
 
     public static SortedMap<PeerId, PeerAddress> decode(Wire.Addresses in) throws MalformedFrameException {

@@ -1,0 +1,33 @@
+# A new volume for the first voter, and a pod in which to restore a backup to it. ../kubernetes.md has the steps.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: restored-billing-1
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests:
+      storage: 5Gi
+---
+apiVersion: v1
+kind: Pod
+metadata:
+  name: billing-restore
+spec:
+  restartPolicy: Never
+  terminationGracePeriodSeconds: 1
+  securityContext:
+    runAsUser: 1000 # the user of your application's image, which must own the restored files
+    fsGroup: 1000
+  containers:
+    - name: restore
+      image: eclipse-temurin:17-jre
+      command: [sleep, infinity]
+      workingDir: /tmp
+      volumeMounts:
+        - name: data
+          mountPath: /data
+  volumes:
+    - name: data
+      persistentVolumeClaim:
+        claimName: restored-billing-1
