@@ -9,7 +9,7 @@ try {
   // The browser blocks storage, so the token lasts until the page is reloaded.
 }
 
-byId('sign-in').onsubmit = event => {
+function submit(event) {
   event.preventDefault();
   // A header cannot hold the invisible characters that come with pasted text.
   token = byId('token').value.replace(/[^!-~]|["']/g, '');
@@ -19,17 +19,19 @@ byId('sign-in').onsubmit = event => {
   } catch {
     // As above.
   }
-};
+}
 
 export const authorization = () => token ? {Authorization: `Bearer ${token}`} : {};
 
+/** The form exists only while it is needed, so that password managers ignore a page without tokens. */
 export function showSignIn(shown) {
-  const form = byId('sign-in');
-  if (form.hidden === shown) {
-    form.hidden = !shown;
-    if (shown) {
-      byId('token').focus();
-    }
+  if (!shown) {
+    byId('sign-in')?.remove();
+  } else if (byId('sign-in') === null) {
+    const template = byId('sign-in-template');
+    template.after(template.content.cloneNode(true));
+    byId('sign-in').onsubmit = submit;
+    byId('token').focus();
   }
 }
 
