@@ -9,8 +9,6 @@ import io.zab.recipes.CoordinationOptions;
 import io.zab.transport.Transport;
 import io.zab.transport.netty.NettyTransport;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -112,15 +110,12 @@ class PropertiesTest {
     }
 
     @Test
-    void occupiedPortNamesThePropertyThatChoseIt() throws IOException {
-        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            int port = taken.getLocalPort();
-
-            assertThat(failureOf(Contexts.node(1, "1=127.0.0.1:" + port, directory)))
-                    .contains("is in use", "zab.peers");
-            assertThat(failureOf(singleNode(directory).withPropertyValues("zab.transport.bind-port=" + port)))
-                    .contains("is in use", "zab.transport.bind-port");
-        }
+    void addressThatCannotBeBoundNamesThePropertyThatChoseIt() {
+        // No machine has this address, which is reserved for documentation.
+        assertThat(failureOf(Contexts.node(1, "1=192.0.2.1:7400", directory)))
+                .contains("cannot listen on", "zab.peers");
+        assertThat(failureOf(singleNode(directory).withPropertyValues("zab.transport.bind-host=192.0.2.1")))
+                .contains("cannot listen on", "zab.transport.bind-host");
     }
 
     @Test

@@ -15,6 +15,7 @@ import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +64,7 @@ public final class MembersRoute implements Routes {
         // A 200 would look like a successful change.
         return request.query().containsKey("add") || request.query().containsKey("remove")
                 ? Response.error(400, "GET only lists the members. Use POST to change the voters")
-                : view(node.admin().members());
+                : Response.json(200, view(node.admin().members()));
     }
 
     private CompletableFuture<Response> change(Request request) {
@@ -80,7 +81,11 @@ public final class MembersRoute implements Routes {
             return CompletableFuture.completedFuture(Response.refusedWrite(400, String.valueOf(e.getMessage())));
         }
         NodeStatus before = node.status();
-        return node.admin().change(change, timeout).thenApply(this::view).exceptionally(e -> failure(e, before));
+        Members earlier = node.admin().members();
+        return node.admin()
+                .change(change, timeout)
+                .thenApply(after -> changed(change, earlier, after))
+                .exceptionally(e -> failure(e, before));
     }
 
     private static VoterChange parse(Request request) {
@@ -141,10 +146,12 @@ public final class MembersRoute implements Routes {
         NodeStatus now = node.status();
         PeerId leader = now.leader();
         int status;
-        if (!dynamic || leads(before) && leads(now) && before.epoch() == now.epoch()) {
-            status = 409;
+        if (String.valueOf(cause.getMessage()).contains("send the request to peer ")) {
+            status = 421; // The leader runs a version to which no change can be passed.
+        } else if (!dynamic || hasLeader(before) && hasLeader(now) && before.epoch() == now.epoch()) {
+            status = String.valueOf(cause.getMessage()).contains("at the next leader") ? 503 : 409;
         } else {
-            status = leader == null || leader.equals(now.id()) ? 503 : 421;
+            status = 503;
         }
         return Response.json(
                 status,
@@ -156,11 +163,28 @@ public final class MembersRoute implements Routes {
     }
 
     /** A leader that has removed itself is about to transfer its leadership. */
-    private static boolean leads(NodeStatus status) {
-        return status.role() == Role.LEADING && status.ready() && status.voter();
+    private static boolean hasLeader(NodeStatus status) {
+        return status.ready() && (status.role() != Role.LEADING || status.voter());
     }
 
-    private Response view(Members members) {
+    /** Also names the ids for which there was nothing to do, because a mistyped id would otherwise look like a success. */
+    private Response changed(VoterChange change, Members before, Members after) {
+        Map<String, @Nullable Object> view = view(after);
+        view.put(
+                "alreadyVoters",
+                numbers(change.added().stream()
+                        .filter(before.voters()::contains)
+                        .toList()));
+        view.put(
+                "notVoters",
+                numbers(change.removed().stream()
+                        .filter(id -> !before.voters().contains(id)
+                                && !before.pendingVoters().contains(id))
+                        .toList()));
+        return Response.json(200, view);
+    }
+
+    private Map<String, @Nullable Object> view(Members members) {
         NodeStatus status = node.status();
         Map<String, @Nullable Object> view = Json.object(
                 "cluster", status.cluster(),
@@ -168,7 +192,11 @@ public final class MembersRoute implements Routes {
                 "ready", status.ready(),
                 "leader", StatusJson.number(status.leader()));
         view.putAll(json(members));
-        return Response.json(200, view);
+        Map<String, @Nullable Object> addresses = new LinkedHashMap<>();
+        node.admin().addresses().forEach((id, address) -> addresses.put(id.toString(), address.hostAndPort()));
+        view.put("clusterId", node.admin().clusterId());
+        view.put("addresses", addresses);
+        return view;
     }
 
     static Map<String, @Nullable Object> json(Members members) {

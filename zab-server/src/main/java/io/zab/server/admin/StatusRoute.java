@@ -23,6 +23,7 @@ public final class StatusRoute {
             ZabNode node, Supplier<SecurityStatus> security, Supplier<Map<String, @Nullable Object>> api) {
         return Routes.get("/status", request -> {
             Map<String, @Nullable Object> status = StatusJson.of(node.status());
+            status.put("clusterId", node.admin().clusterId());
             status.put("security", json(security.get()));
             status.put("api", api.get());
             status.put("members", MembersRoute.json(node.admin().members()));

@@ -21,7 +21,7 @@ import picocli.CommandLine;
 @CommandLine.Command(
         name = "members",
         description = "List the voters and observers as one node sees them, or change the voters."
-                + " Without a token, run a change on the leader's machine. It is safe to repeat.",
+                + " Without a token, run a change on a node's machine. It is safe to repeat.",
         footer = {"", "Example (replace node 1 with node 4):", "  members --add 4 --remove 1 --server 8081,8082,8083"},
         defaultValueProvider = ClientCommand.LongerTimeout.class)
 final class MembersCommand extends LeaderCommand {
@@ -92,7 +92,7 @@ final class MembersCommand extends LeaderCommand {
                 + parameter("remove", change.removed());
         return postToLeader(
                 path,
-                "The voters were not changed: only the leader can change them",
+                "The voters were not changed: the leader runs a version to which other nodes cannot pass a change",
                 "Keep the old and the new voters running. Repeat the command, which is safe");
     }
 
@@ -101,26 +101,41 @@ final class MembersCommand extends LeaderCommand {
     }
 
     private static void print(PrintStream out, Map<String, @Nullable Object> view, VoterChange change) {
+        List<?> alreadyVoters = view.get("alreadyVoters") instanceof List<?> ids ? ids : List.of();
+        List<?> notVoters = view.get("notVoters") instanceof List<?> ids ? ids : List.of();
+        int added = change.added().size() - alreadyVoters.size();
+        int removed = change.removed().size() - notVoters.size();
         if (change.added().isEmpty() && change.removed().isEmpty()) {
             out.println("cluster " + view.get("cluster") + ", as node " + view.get("id") + " sees it"
                     + (Boolean.TRUE.equals(view.get("ready"))
                             ? ""
                             : " (the node is not ready, so this may be outdated)"));
         } else {
-            out.println("cluster " + view.get("cluster") + ": the change is complete");
+            out.println("cluster " + view.get("cluster")
+                    + (added + removed == 0 ? ": nothing was changed" : ": the change is complete"));
         }
-        // Only the leader answers a change, so it has removed itself if its id is among the removed ones.
-        String self = String.valueOf(view.get("id"));
-        boolean leaves = change.removed().stream().anyMatch(id -> id.toString().equals(self));
+        notVoters.forEach(
+                id -> out.println("Node " + id + " is not a voter, so there was nothing to remove. Check the id."));
+        alreadyVoters.forEach(id -> out.println("Node " + id + " was a voter already."));
+        if (view.get("clusterId") != null) {
+            out.println("cluster id " + view.get("clusterId"));
+        }
+        // A leader that has removed itself may answer when it knows no leader any more.
+        String leader = String.valueOf(view.get("leader") == null ? view.get("id") : view.get("leader"));
+        boolean leaves = change.removed().stream().anyMatch(id -> id.toString().equals(leader));
         out.println("leader     "
                 + (leaves
-                        ? "node " + self + " is transferring its leadership to a voter"
+                        ? "node " + leader + " is transferring its leadership to a voter"
                         : Objects.toString(view.get("leader"), "unknown")));
         printMembers(out, view, view.get("id"));
-        if (!change.added().isEmpty() || !change.removed().isEmpty()) {
+        if (view.get("addresses") instanceof Map<?, ?> addresses) {
+            addresses.forEach(
+                    (id, address) -> out.printf("node %-5s %s%n", id, Terminal.escape(String.valueOf(address))));
+        }
+        if (added + removed > 0) {
             out.println("List the voters in --cluster for the next start of every node.");
         }
-        if (!change.removed().isEmpty()) {
+        if (removed > 0) {
             out.println(
                     "Stop each removed node for good, or restart it with --observer, that list and an empty directory.");
         }

@@ -2,6 +2,7 @@ package io.zab.server.cli;
 
 import io.zab.ZabNodeBuilder;
 import io.zab.server.program.Command;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
@@ -32,6 +33,25 @@ final class MembershipOptions {
                     + " The voters must run with --dynamic.")
     private boolean observer;
 
+    @CommandLine.Option(
+            names = "--join-only",
+            description =
+                    "Never create a cluster: with an empty --data, wait for an existing one. Set it after the cluster's first start.")
+    private boolean joinOnly;
+
+    @CommandLine.Option(
+            names = "--cluster-id",
+            paramLabel = "UUID",
+            description = "Join only the cluster with this id, which the status command prints. Implies --join-only.")
+    private @Nullable String clusterId;
+
+    @CommandLine.Option(
+            names = "--bootstrap-wait",
+            paramLabel = "MS",
+            description =
+                    "With --dynamic and an empty --data, how long to wait for an existing cluster to connect before creating one. Default: 2500")
+    private @Nullable Long bootstrapWaitMillis;
+
     /** Reports a usage error of {@code command} if the options are incomplete. */
     void check(Command command) {
         if (id == null && !observer) {
@@ -60,6 +80,15 @@ final class MembershipOptions {
         }
         if (observer) {
             builder.observer();
+        }
+        if (joinOnly) {
+            builder.joinOnly();
+        }
+        if (clusterId != null) {
+            builder.clusterId(clusterId);
+        }
+        if (bootstrapWaitMillis != null) {
+            builder.bootstrapWait(Duration.ofMillis(bootstrapWaitMillis));
         }
         return builder.peers(cluster);
     }

@@ -111,6 +111,9 @@ final class NodeCommand extends Command {
     private @Nullable Path ownershipLog;
 
     @CommandLine.Mixin
+    private final BindOption bind = new BindOption();
+
+    @CommandLine.Mixin
     private final TlsOptions tls = new TlsOptions();
 
     @CommandLine.Mixin
@@ -133,7 +136,7 @@ final class NodeCommand extends Command {
             throw misused("--data is empty; specify a directory");
         }
         InetSocketAddress address = address(http);
-        NettyTransport transport = tls.transport(this);
+        NettyTransport transport = tls.transport(this, bind.applyTo(NettyTransport.builder(), this));
         Coordination zab = Coordination.create(coordinationOptions());
         AtomicInteger id = new AtomicInteger();
         try (ApiSecurity security = api.load(this, address);

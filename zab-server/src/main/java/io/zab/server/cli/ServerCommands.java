@@ -10,7 +10,7 @@ public final class ServerCommands implements CommandSet {
     public List<Section> sections() {
         return List.of(
                 new Section("Run a cluster", List.of("node", "keygen", "status", "members", "transfer")),
-                new Section("Back up and recover", List.of("backup", "verify", "salvage", "restore")),
+                new Section("Back up and recover", List.of("backup", "check-backup", "verify", "salvage", "restore")),
                 new Section("Use the key-value store", List.of("put", "get", "delete")),
                 new Section("Use the recipes", List.of("lock", "queue", "config", "work")));
     }
@@ -32,6 +32,7 @@ public final class ServerCommands implements CommandSet {
             case "work" -> WorkCommand.create(terminal);
             case "verify" -> new VerifyCommand(terminal);
             case "backup" -> new BackupCommand(terminal);
+            case "check-backup" -> new CheckBackupCommand(terminal);
             case "salvage" -> new SalvageCommand(terminal);
             case "restore" -> new RestoreCommand(terminal);
             default -> throw new IllegalArgumentException("There is no command " + name);

@@ -35,6 +35,7 @@ final class StatusCommand extends ClientCommand {
         out.printf("node %s of cluster %s: %s", status.get("id"), status.get("cluster"), status.get("role"));
         Object leader = status.get("leader");
         out.println(leader == null ? ", no leader known" : ", leader " + leader + ", epoch " + status.get("epoch"));
+        printIfPresent(out, "cluster id ", status.get("clusterId"), System.lineSeparator());
         String missing = OptionNames.translate(String.valueOf(status.get("missing")));
         out.println("ready      " + (Boolean.TRUE.equals(status.get("ready")) ? "yes" : "no: " + missing));
         out.printf(

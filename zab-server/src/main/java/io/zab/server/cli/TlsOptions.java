@@ -38,19 +38,16 @@ final class TlsOptions {
     private boolean allowPlaintext;
 
     /** Returns the transport that the options describe, or reports a usage error of {@code command}. */
-    NettyTransport transport(Command command) {
+    NettyTransport transport(Command command, NettyTransport.Builder builder) {
         Tls tls = tls(command);
         if (tls != null) {
-            return NettyTransport.builder()
-                    .tls(tls)
-                    .allowPlaintext(allowPlaintext)
-                    .build();
+            return builder.tls(tls).allowPlaintext(allowPlaintext).build();
         }
         if (allowPlaintext) {
             throw command.misused(
                     "--allow-plaintext needs --shared-key or --tls-cert. Without them, all links are plaintext");
         }
-        return NettyTransport.builder().build();
+        return builder.build();
     }
 
     private @Nullable Tls tls(Command command) {

@@ -21,13 +21,15 @@ import org.jspecify.annotations.Nullable;
  * @param observers the observers that are connected to the reporting node, and that node if it is one
  * @param level the feature level
  * @param spare in the demo, the id that the next observer gets; null if none can be added now
+ * @param clusterId the cluster id, or null if it is not known
  */
 public record MemberReport(
         List<Integer> voters,
         List<Integer> pendingVoters,
         List<Observer> observers,
         int level,
-        @Nullable Integer spare) {
+        @Nullable Integer spare,
+        @Nullable String clusterId) {
     /** The path at which a node or the demo serves the report. */
     public static final String PATH = "/live/members";
 
@@ -51,7 +53,8 @@ public record MemberReport(
                         .map(id -> new Observer(id.value(), lags.get(id)))
                         .toList(),
                 members.level(),
-                null);
+                null,
+                node.admin().clusterId());
     }
 
     private static List<Integer> values(Collection<PeerId> ids) {

@@ -40,6 +40,7 @@ function chip({id, lag}, self) {
 
 export function showMembers(state, members, act) {
   update(byId('voters'), [members.voters, members.pendingVoters], () => describeVoters(members));
+  setText(byId('cluster-id'), members.clusterId ? `Cluster id ${members.clusterId}` : '');
   setText(byId('observers-hint'), describeObservers(state, members));
   update(byId('observers'), members.observers, () => members.observers.map(each => chip(each, state.self)));
   const add = byId('add-observer');

@@ -46,20 +46,28 @@ class MembersCommandTest {
     }
 
     @Test
-    void changeNamesTheLeaderOrFindsItAndGivesAdviceInOptions() throws Exception {
+    void anyNodeTakesAChangeAndGivesAdviceInOptions() throws Exception {
         shell.node("--dynamic --id 1 --data n1 --http 8081" + ONE);
         shell.json("put a 1 --server 8081");
         shell.node("--dynamic --id 2 --data n2 --http 8082" + TWO);
         shell.json("get a --server 8082");
 
-        assertThat(shell.run(1, "members --add 2 --server 8082").err()).contains("the leader is node 1", "--server");
+        assertThat(shell.run(1, "members --add 2 --server 8082").err()).contains("--settings-updated");
+        assertThat(shell.run(0, "members --remove 7 --server 8082").out())
+                .contains("nothing was changed", "Node 7 is not a voter")
+                .doesNotContain("complete");
         assertThat(shell.run(1, "members --add 2 --server 8081").err())
                 .contains("--settings-updated", "--cluster")
                 .doesNotContain("()");
         assertThat(shell.run(1, "members --remove 1 --server 8081").err()).contains("0 voters");
         assertThat(refusalAtDeadline("members --add 7 --remove 1 --server 8081 --settings-updated"))
                 .contains("peer 7 is not connected", "--dynamic");
-        assertThat(shell.run(0, "members --server 8081").out()).contains("voters     1\n", "observers  2\n");
+        assertThat(shell.run(0, "members --server 8081").out())
+                .contains(
+                        "voters     1\n",
+                        "observers  2\n",
+                        "node 2     127.0.0.1:",
+                        "cluster id " + shell.json("status --server 8082").get("clusterId"));
 
         // Nothing listens at the first server, and the second is not the leader.
         CommandRun change = shell.runOnce("members --add 2 --remove 1 --server 8083,8082,8081 --json --timeout 60000");
@@ -73,6 +81,20 @@ class MembersCommandTest {
         assertThat(shell.run(0, "status --server 8081 --timeout 60000").out())
                 .contains("the node is an observer", "voters     2\n")
                 .doesNotContain("learner");
+    }
+
+    @Test
+    void joinOnlyNodeWaitsAndInvalidIdentityOrBindOptionsAreNamed() throws Exception {
+        assertThat(shell.run(2, "node --id 1 --data n1 --http 8081 --bind a:b:c" + ONE)
+                        .err())
+                .contains("--bind");
+        assertThat(shell.runOnce("node --id 1 --data n1 --http 8081 --cluster-id orders" + ONE)
+                        .err())
+                .contains("--cluster-id orders is not a cluster id");
+
+        shell.node("--id 1 --data n1 --http 8081 --join-only --bind 0.0.0.0" + ONE);
+
+        assertThat(shell.run(0, "status --server 8081 --timeout 60000").out()).contains("without --join-only");
     }
 
     @Test

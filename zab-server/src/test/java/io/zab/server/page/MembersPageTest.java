@@ -119,7 +119,7 @@ class MembersPageTest {
 
     /** A real change ends between two polls, so this serves a real node's state with other members. */
     private void showsAChangeInProgress(URI leaderPage) throws Exception {
-        MemberReport changing = new MemberReport(List.of(1, 2), List.of(2, 3), List.of(), 2, null);
+        MemberReport changing = new MemberReport(List.of(1, 2), List.of(2, 3), List.of(), 2, null, null);
         PageState state = PageRoutes.Mapper.RECORDS.beanFrom(
                 PageState.class,
                 new NodeClient()

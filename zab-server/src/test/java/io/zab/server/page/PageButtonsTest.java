@@ -71,6 +71,6 @@ class PageButtonsTest {
     }
 
     private static MemberReport members() {
-        return new MemberReport(List.of(1), List.of(), List.of(), 2, 3);
+        return new MemberReport(List.of(1), List.of(), List.of(), 2, 3, null);
     }
 }

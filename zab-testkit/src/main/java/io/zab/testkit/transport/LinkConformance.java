@@ -98,10 +98,10 @@ abstract class LinkConformance extends TransportFixture {
 
         two.next(
                 LinkEvent.Unreachable.class,
-                event -> String.valueOf(event.why()).contains("formation"));
+                event -> String.valueOf(event.why()).contains("cluster id"));
         one.next(
                 LinkEvent.Unreachable.class,
-                event -> String.valueOf(event.why()).contains("formation"));
+                event -> String.valueOf(event.why()).contains("cluster id"));
         assertFalse(one.linked(2));
     }
 

@@ -22,7 +22,7 @@ final class InboundHandshake implements Phase {
     private @Nullable PeerConnector connector;
     private @Nullable Hello mine;
     private @Nullable Hello theirs;
-    private long helloNumber;
+    private Wire.Hello encoded = Wire.Hello.getDefaultInstance();
     private boolean answered;
     private boolean ended;
 
@@ -64,7 +64,7 @@ final class InboundHandshake implements Phase {
 
     /** Returns the sequence number of the remote hello. */
     long helloNumber() {
-        return helloNumber;
+        return encoded.getNumber();
     }
 
     @Override
@@ -100,18 +100,19 @@ final class InboundHandshake implements Phase {
         String impostor = tls == null ? null : tls.identify(received);
         if (impostor != null) {
             open().send(HelloCodec.refusal(Wire.Refusal.Kind.MISMATCH, TlsFailures.IDENTITY_REFUSAL));
+            endpoint.listener().refused(received.peer(), impostor);
             fail(impostor);
             return;
         }
         Hello own = endpoint.hello();
         theirs = received;
         mine = own;
-        helloNumber = in.getNumber();
-        admit(own, received, in);
+        encoded = in;
+        admit(own, received);
     }
 
     /** Refuses the hello or passes it to its connector. A refused hello leaves no state and disturbs no link. */
-    private void admit(Hello own, Hello received, Wire.Hello encoded) {
+    private void admit(Hello own, Hello received) {
         PeerId peer = received.peer();
         int level = open().level();
         PeerConnector known = endpoint.connectors().get(peer);
@@ -134,6 +135,7 @@ final class InboundHandshake implements Phase {
             reason = endpoint.connectors().whyFull(received);
         }
         if (reason != null) {
+            endpoint.listener().refused(peer, reason);
             endpoint.reportIfForeign(own, received, encoded);
             refuse(Wire.Refusal.Kind.MISMATCH, reason, own.isForeignTo(received) ? own : null);
             return;
@@ -165,7 +167,7 @@ final class InboundHandshake implements Phase {
         end();
         if (connector != null && mine != null && theirs != null) {
             connector.onInboundEnded(this);
-            endpoint.linkUp(connector, mine, theirs, helloNumber, open());
+            endpoint.linkUp(connector, mine, theirs, encoded, open());
         }
     }
 

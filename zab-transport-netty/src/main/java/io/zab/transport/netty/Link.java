@@ -15,6 +15,7 @@ import io.zab.transport.netty.codec.ValueCodec;
 import io.zab.transport.netty.wire.Wire;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
  * remote event loop runs, not that its protocol thread does.
  */
 final class Link implements Phase {
+    private static final int NOTES_MAX = 64;
     private static final Logger LOG = LoggerFactory.getLogger(NettyTransport.class);
 
     /** The minimum idle timeout, so that a process pause does not break links when the follower timeout is short. */
@@ -63,6 +65,9 @@ final class Link implements Phase {
     /** The number of the hello that created this link. A lower number from the same process marks a stale hello. */
     final long helloNumber;
 
+    /** Whether the other side reads notes. Set before the link is published. */
+    boolean takesNotes;
+
     final long upSinceNanos = System.nanoTime();
 
     private final Connection connection;
@@ -83,6 +88,7 @@ final class Link implements Phase {
     private final OutboundLanes lanes = new OutboundLanes();
     private final List<PingCallback> pendingPings = new ArrayList<>();
     private List<Message> received = new ArrayList<>();
+    private final ArrayDeque<Wire.Frame> notesOwed = new ArrayDeque<>();
     private boolean draining;
     private boolean awaitingTurn;
     private boolean pongOwed;
@@ -149,6 +155,16 @@ final class Link implements Phase {
         writable();
     }
 
+    /** Sends a note, or drops it if too many wait for a stalled link. Thread-safe. */
+    void sendNote(Wire.Frame note) {
+        execute(() -> {
+            if (notesOwed.size() < NOTES_MAX) {
+                notesOwed.add(note);
+                writable();
+            }
+        });
+    }
+
     /** Sends a message. Thread-safe. */
     void send(Message message) {
         if (overflowed.get()) {
@@ -211,6 +227,9 @@ final class Link implements Phase {
                 if (hints != null) {
                     hintsOwed = null;
                     connection.send(hints);
+                }
+                while (!down && !notesOwed.isEmpty()) {
+                    connection.send(notesOwed.remove());
                 }
                 // Flush after each buffer, so that the socket takes its bytes and it can be filled again.
                 if (!down && takeInbox()) {
@@ -294,6 +313,8 @@ final class Link implements Phase {
             case PONG -> {
                 if (frame.getPong().hasHints()) {
                     connector.hinted(this, frame.getPong().getHints());
+                } else if (frame.getPong().hasNote()) {
+                    connector.note(this, frame.getPong().getNote().toByteArray());
                 } else {
                     completePings(true);
                 }

@@ -335,11 +335,12 @@ final class NettyEndpoint implements Endpoint {
 
     // ---- Links
 
-    void linkUp(PeerConnector connector, Hello mine, Hello theirs, long helloNumber, Connection connection) {
+    void linkUp(PeerConnector connector, Hello mine, Hello theirs, Wire.Hello encoded, Connection connection) {
         long queueBytes = theirs.listens()
                 ? transport.queueBytesMax()
                 : Math.max(DIAL_ONLY_QUEUE_BYTES_MIN, transport.queueBytesMax() / DIAL_ONLY_QUEUE_DIVISOR);
-        Link link = new Link(connector, ++linkNumbers, mine, theirs, helloNumber, connection, queueBytes);
+        Link link = new Link(connector, ++linkNumbers, mine, theirs, encoded.getNumber(), connection, queueBytes);
+        link.takesNotes = encoded.getNotes();
         connection.become(link, (int) Math.min(1 << 30, RAW_BYTES_MAX + 2L * mine.payloadBytesMax()));
         connector.linkUp(link);
         links.put(connector.peer, link);
@@ -372,6 +373,16 @@ final class NettyEndpoint implements Endpoint {
         if (link != null && link.number == number) {
             link.send(message);
         }
+    }
+
+    @Override
+    public boolean sendNote(PeerId to, long number, byte[] note) {
+        Link link = links.get(to);
+        if (link == null || link.number != number || !link.takesNotes) {
+            return false;
+        }
+        link.sendNote(HelloCodec.note(note));
+        return true;
     }
 
     @Override

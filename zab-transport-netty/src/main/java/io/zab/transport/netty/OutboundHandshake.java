@@ -232,7 +232,7 @@ final class OutboundHandshake implements Phase {
             return; // Sending the frame failed and closed the connection.
         }
         end();
-        endpoint.linkUp(connector, own, theirs, frame.getHello().getNumber(), open);
+        endpoint.linkUp(connector, own, theirs, frame.getHello(), open);
     }
 
     /** Learns from a refusal which process listens at the address. */

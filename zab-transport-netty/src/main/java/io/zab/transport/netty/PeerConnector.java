@@ -291,6 +291,10 @@ final class PeerConnector {
         endpoint.listener().messages(peer, from.number, messages);
     }
 
+    void note(Link from, byte[] note) {
+        endpoint.listener().note(peer, from.number, note);
+    }
+
     void announced(Link from, Wire.Addresses frame) throws MalformedFrameException {
         endpoint.addressBook().onAnnouncement(from, frame);
     }

@@ -32,8 +32,8 @@ final class DemoMembers {
         this.nodes = nodes;
         this.client = client;
         this.awaitReport = awaitReport;
-        this.last =
-                new MemberReport(IntStream.rangeClosed(1, founders).boxed().toList(), List.of(), List.of(), 2, null);
+        this.last = new MemberReport(
+                IntStream.rangeClosed(1, founders).boxed().toList(), List.of(), List.of(), 2, null, null);
     }
 
     /** Returns the nodes that are on the page. */
@@ -58,7 +58,13 @@ final class DemoMembers {
                         .findFirst()
                         .orElse(new MemberReport.Observer(view.id(), null)))
                 .toList();
-        return new MemberReport(last.voters(), last.pendingVoters(), observers, last.level(), started ? spare() : null);
+        return new MemberReport(
+                last.voters(),
+                last.pendingVoters(),
+                observers,
+                last.level(),
+                started ? spare() : null,
+                last.clusterId());
     }
 
     private @Nullable Integer spare() {

@@ -61,7 +61,7 @@ class DemoMembersTest {
 
     /** Polls the leader until it has reported these members. A poll times out on an overloaded machine. */
     private void poll(List<Integer> voters, List<Integer> pending) throws InterruptedException {
-        reported.set(new MemberReport(voters, pending, List.of(), 2, null));
+        reported.set(new MemberReport(voters, pending, List.of(), 2, null, null));
         do {
             leader.poll();
         } while (!leader.view().serves());

@@ -1,5 +1,6 @@
 package io.zab.transport.netty.codec;
 
+import com.google.protobuf.ByteString;
 import io.zab.message.BootId;
 import io.zab.message.ClusterClaim;
 import io.zab.message.FormationId;
@@ -58,7 +59,8 @@ public final class HelloCodec {
      * @param address the sender's entry in its own list, or an empty string
      */
     public static Wire.Frame encode(Hello hello, long number, String address, @Nullable ClusterClaim claim) {
-        Wire.Hello.Builder out = encode(hello, number).getHello().toBuilder().setAddress(address);
+        Wire.Hello.Builder out =
+                encode(hello, number).getHello().toBuilder().setAddress(address).setNotes(true);
         if (claim != null) {
             out.setClaim(Wire.Claim.newBuilder()
                     .setServing(claim.serving())
@@ -68,6 +70,12 @@ public final class HelloCodec {
                     .setEpoch(claim.epoch()));
         }
         return Wire.Frame.newBuilder().setHello(out).build();
+    }
+
+    public static Wire.Frame note(byte[] note) {
+        return Wire.Frame.newBuilder()
+                .setPong(Wire.Pong.newBuilder().setNote(ByteString.copyFrom(note)))
+                .build();
     }
 
     public static @Nullable ClusterClaim claim(Wire.Hello in) {
