@@ -59,6 +59,18 @@ public interface MountHost {
     int activeVersion();
 
     /**
+     * Asks for the activation of this node's version, if that is above {@link MountListener#automaticVersionMax}. It
+     * becomes active once every voter and every connected observer runs it. The request lapses after three seconds, so
+     * repeat it while it is needed.
+     */
+    default void requestVersion() {}
+
+    /** Returns a clause that names the nodes which hold the requested version back. */
+    default String describeInactiveVersion() {
+        return "the version is not active yet";
+    }
+
+    /**
      * Returns whether this node leads, and the given voter or observer follows it and was heard from within a follower
      * timeout. The default knows only the voters.
      */

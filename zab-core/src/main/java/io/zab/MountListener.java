@@ -9,6 +9,14 @@ package io.zab;
  * must not take a lock that can be held for long. An exception is logged.
  */
 public interface MountListener extends NodeListener {
+    /**
+     * Returns the highest version of the mount that becomes active by itself. A higher one waits for {@link
+     * MountHost#requestVersion}, so that upgrading the library alone changes nothing that older nodes depend on.
+     */
+    default int automaticVersionMax() {
+        return Integer.MAX_VALUE;
+    }
+
     /** Called once by {@link ZabNodeBuilder#start()}, before any command is applied and before any other event. */
     default void onStart(MountHost host) {}
 

@@ -8,9 +8,11 @@ import io.zab.protocol.Outcome;
 import io.zab.protocol.Peer;
 import io.zab.protocol.PeerMembers;
 import io.zab.runtime.apply.ApplyThread;
+import io.zab.runtime.mount.Announcement;
 import io.zab.runtime.mount.MountActivation;
 import io.zab.runtime.mount.MountSpec;
 import io.zab.runtime.mount.MountVersion;
+import io.zab.runtime.mount.RequestedActivation;
 import io.zab.runtime.mount.VoterCandidates;
 import io.zab.runtime.request.PendingProposal;
 import io.zab.runtime.request.RequestExceptions;
@@ -46,6 +48,8 @@ final class MountGate implements ApplyThread.Announcements {
 
     private final MountActivation activation;
     private final VoterCandidates candidates;
+    private final VersionRequests requests;
+    private final int payloadBytesMax;
     private final boolean canBeAdded;
     private final Mailbox<Input> mailbox;
     private final Permits permits;
@@ -67,8 +71,13 @@ final class MountGate implements ApplyThread.Announcements {
     MountGate(NodeConfig config, Mailbox<Input> mailbox, Permits permits, StatusBoard board, NodeLog log) {
         List<MountVersion> own =
                 config.mounts().stream().map(MountSpec::descriptor).toList();
-        this.activation = new MountActivation(config.addresses().keySet(), own);
+        this.activation = new MountActivation(
+                config.addresses().keySet(),
+                config.mounts().stream().map(MountSpec::automatic).toList());
+        this.requests = new VersionRequests(config, board);
+        this.payloadBytesMax = config.payloadBytesMax();
         this.candidates = new VoterCandidates(config.self(), own, config.stateMachine() != null);
+        config.mounts().forEach(mount -> candidates.require(mount.automatic()));
         this.canBeAdded = config.level() > 1 && config.addresses().containsKey(config.self());
         this.mailbox = mailbox;
         this.permits = permits;
@@ -84,7 +93,11 @@ final class MountGate implements ApplyThread.Announcements {
      * that they wait for.
      */
     static int reservedPermits(NodeConfig config) {
-        return 2 * config.mounts().size() + (config.level() > 1 ? 1 : 0);
+        return 2 * config.mounts().size() + VersionRequests.permits(config) + (config.level() > 1 ? 1 : 0);
+    }
+
+    VersionRequests requests() {
+        return requests;
     }
 
     VoterCandidates candidates() {
@@ -96,8 +109,10 @@ final class MountGate implements ApplyThread.Announcements {
     @Override
     public void onAnnouncement(PeerId peer, ByteBuffer payload) {
         try {
-            MountVersion announced = MountVersion.decode(payload);
+            Announcement announcement = Announcement.decode(payload);
+            MountVersion announced = announcement.mount();
             update(state -> {
+                requests.forEach(each -> each.onAnnouncement(peer, announcement));
                 state.onAnnouncement(peer, announced);
                 candidates.onAnnouncement(peer, announced);
             });
@@ -111,17 +126,25 @@ final class MountGate implements ApplyThread.Announcements {
         update(state -> {
             state.onRegistration(peer);
             candidates.forget(peer);
+            requests.forEach(each -> each.onRegistration(peer));
         });
     }
 
     @Override
     public void onRestore() {
-        update(MountActivation::onRestore);
+        update(state -> {
+            state.onRestore();
+            requests.forEach(RequestedActivation::onRestore);
+        });
     }
 
     void onActive(MountVersion active) {
         activeVersions.put(active.id(), active.version());
-        update(state -> state.onActive(active));
+        update(state -> {
+            state.onActive(active);
+            candidates.require(active);
+            requests.forEach(each -> each.onActive(active));
+        });
     }
 
     private void update(Consumer<MountActivation> change) {
@@ -149,9 +172,10 @@ final class MountGate implements ApplyThread.Announcements {
     void advance(Peer peer, NodeEffects effects, long now) {
         if (canBeAdded) {
             for (MountVersion machine : candidates.poll(board.peer().ready() && board.isObserver(), now)) {
-                propose(new MountActivation.Proposal(machine, true), now);
+                announce(Announcement.plain(machine), now);
             }
         }
+        requests.advance(now, announcement -> announce(announcement, now), mount -> activate(mount, now));
         if (!allActive) {
             followVoters(board.peer().members());
         }
@@ -196,6 +220,10 @@ final class MountGate implements ApplyThread.Announcements {
             while (!queue.isEmpty() && isActive(queue.getFirst())) {
                 peer.submit(queue.removeFirst());
             }
+            if (!queue.isEmpty()) {
+                requests.requestIfNeededFor(
+                        queue.getFirst().mount(), queue.getFirst().since());
+            }
         }
         held.values().removeIf(ArrayDeque::isEmpty);
     }
@@ -214,16 +242,28 @@ final class MountGate implements ApplyThread.Announcements {
         return true;
     }
 
-    /** If no permit is free, or the record is lost, it is proposed again a second later. */
     private void propose(MountActivation.Proposal record, long now) {
-        Duration deadline = Duration.ofNanos(MountActivation.REPEAT_NANOS);
-        PendingProposal proposal = new PendingProposal(record.mount().encode(), deadline, now + deadline.toNanos());
-        proposal.useLane(MountHost.Lane.CONTROL);
         if (record.announcement()) {
-            proposal.markAnnouncement();
+            announce(Announcement.plain(record.mount()), now);
         } else {
-            proposal.target(MountVersion.ACTIVATION_MOUNT, 0);
+            activate(record.mount(), now);
         }
+    }
+
+    private void announce(Announcement announcement, long now) {
+        propose(announcement.encode(payloadBytesMax), PendingProposal::markAnnouncement, now);
+    }
+
+    private void activate(MountVersion mount, long now) {
+        propose(mount.encode(), proposal -> proposal.target(MountVersion.ACTIVATION_MOUNT, 0), now);
+    }
+
+    /** If no permit is free, or the record is lost, it is proposed again a second later. */
+    private void propose(byte[] payload, Consumer<PendingProposal> kind, long now) {
+        Duration deadline = Duration.ofNanos(MountActivation.REPEAT_NANOS);
+        PendingProposal proposal = new PendingProposal(payload, deadline, now + deadline.toNanos());
+        proposal.useLane(MountHost.Lane.CONTROL);
+        kind.accept(proposal);
         if (permits.tryTakeControl(reservedPermits) && !mailbox.put(proposal)) {
             permits.releaseControl(1);
         }

@@ -65,6 +65,16 @@ final class NodeMountHost implements MountHost {
     }
 
     @Override
+    public void requestVersion() {
+        gate.requests().request(id);
+    }
+
+    @Override
+    public String describeInactiveVersion() {
+        return gate.requests().describeMissing(id);
+    }
+
+    @Override
     public boolean isFollowedBy(PeerId peer) {
         return board.isFollowedBy(peer, config.timeouts().followerTimeout());
     }

@@ -26,6 +26,11 @@ public record MountSpec(
         return new MountVersion(id, name, version);
     }
 
+    /** Returns the highest version that becomes active without a request. */
+    public MountVersion automatic() {
+        return new MountVersion(id, name, Math.max(1, Math.min(version, listener.automaticVersionMax())));
+    }
+
     Object decode(Transaction transaction) throws IOException {
         byte[] bytes = new byte[transaction.payload().remaining()];
         transaction.payload().duplicate().get(bytes);

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A listening observer announces its state machines each time it becomes ready, that is, once it has applied the
  * leader's log. The leader adds it only if it has announced all of the leader's own, in at least the same version. That
- * covers every version that the current voters have activated or may still activate.
+ * covers every version that the current voters have activated or may still activate. A version that needs a request is
+ * required only once it is active, because a connected observer without it prevents its activation.
  *
  * <p>This class has no clock, thread or I/O. Confined to the protocol thread.
  */
@@ -22,6 +23,9 @@ public final class VoterCandidates {
     private final List<MountVersion> own;
     /** What each peer has announced, by mount id. Only the ids in {@link #own} are kept. */
     private final Map<PeerId, Map<Integer, MountVersion>> announced = new HashMap<>();
+
+    /** The version that suffices, by mount id, where that is lower than this node's own. */
+    private final Map<Integer, Integer> sufficient = new HashMap<>();
 
     private boolean announcing;
     private long announcedAt;
@@ -32,6 +36,11 @@ public final class VoterCandidates {
         if (hasStateMachine) {
             own.add(MountTable.APPLICATION);
         }
+    }
+
+    /** Lets a lower version of a mount suffice. Of several calls, the highest version counts. */
+    public void require(MountVersion mount) {
+        sufficient.merge(mount.id(), mount.version(), Math::max);
     }
 
     public void onAnnouncement(PeerId peer, MountVersion machine) {
@@ -85,6 +94,9 @@ public final class VoterCandidates {
     private List<MountVersion> missingAt(PeerId peer) {
         Map<Integer, MountVersion> theirs = announced.getOrDefault(peer, Map.of());
         return own.stream()
+                .map(mine -> peer.equals(self)
+                        ? mine
+                        : new MountVersion(mine.id(), mine.name(), sufficient.getOrDefault(mine.id(), mine.version())))
                 .filter(mine -> {
                     MountVersion other = theirs.get(mine.id());
                     return other == null || !other.name().equals(mine.name()) || other.version() < mine.version();

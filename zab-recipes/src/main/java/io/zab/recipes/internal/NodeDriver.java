@@ -17,6 +17,7 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.transport.Waiting;
 import java.io.DataInput;
 import java.io.DataInputStream;
@@ -91,7 +92,7 @@ public final class NodeDriver implements RecipeHost, MountListener, TypedStateMa
 
     /** Creates the mount. To be called once. */
     public Mount<?, ?, ?> mount() {
-        return Mount.withListener(MOUNT_ID, "recipes", 1, RAW, this, this);
+        return Mount.withListener(MOUNT_ID, "recipes", ReplicatedState.VERSION, RAW, this, this);
     }
 
     private MountHost host() {
@@ -130,7 +131,7 @@ public final class NodeDriver implements RecipeHost, MountListener, TypedStateMa
 
     @Override
     public void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion) {
-        forward(host().propose(record, 1, deadline, lane), completion);
+        forward(host().propose(record, ReplicatedState.versionOf(record), deadline, lane), completion);
     }
 
     @Override
@@ -139,7 +140,8 @@ public final class NodeDriver implements RecipeHost, MountListener, TypedStateMa
         if (waits && !host().hasRoom(record.length)) {
             return false;
         }
-        CompletableFuture<?> future = host().propose(record, 1, deadline, MountHost.Lane.DIRECT);
+        CompletableFuture<?> future =
+                host().propose(record, ReplicatedState.versionOf(record), deadline, MountHost.Lane.DIRECT);
         // Another thread may have taken the last permit. Such a rejection is reported before propose returns.
         if (waits
                 && future.handle((result, failure) -> failure instanceof OverloadedException)
@@ -193,6 +195,21 @@ public final class NodeDriver implements RecipeHost, MountListener, TypedStateMa
     @Override
     public boolean isActive() {
         return host().activeVersion() > 0;
+    }
+
+    @Override
+    public int activeVersion() {
+        return host().activeVersion();
+    }
+
+    @Override
+    public void requestVersion() {
+        host().requestVersion();
+    }
+
+    @Override
+    public String describeInactiveVersion() {
+        return host().describeInactiveVersion();
     }
 
     @Override
@@ -252,6 +269,11 @@ public final class NodeDriver implements RecipeHost, MountListener, TypedStateMa
     }
 
     // ---- Events of the node
+
+    @Override
+    public int automaticVersionMax() {
+        return 1;
+    }
 
     @Override
     public void onStart(MountHost started) {

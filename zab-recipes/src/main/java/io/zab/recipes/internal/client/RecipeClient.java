@@ -45,6 +45,7 @@ public final class RecipeClient {
     private final Scheduler scheduler;
     private final SessionKeeper session = new SessionKeeper(this);
     private final Claims claims = new Claims(this);
+    private final VersionGate versions = new VersionGate(this);
     private final Outbox outbox = new Outbox(this);
     private final ExpiredWaits expiredWaits = new ExpiredWaits(this);
     private final LeaderDuties leader = new LeaderDuties(this);
@@ -124,6 +125,7 @@ public final class RecipeClient {
             closedBecause = because;
             session.stop();
             NodeClosedException closed = closedException();
+            versions.failAll(closed);
             claims.failAll(closed);
             outbox.failWaiters(closed);
             observers.forEach(observer -> observer.onClose(closed));
@@ -237,10 +239,21 @@ public final class RecipeClient {
     }
 
     /**
-     * Proposes a write of the application. At the node's request limit, it waits or fails as the node is configured.
+     * Proposes a write of the application. At the node's request limit, it waits or fails as the node is configured. A
+     * record of version 2 first passes the {@link VersionGate}.
      */
     public void proposeOrWait(byte[] record, RecipeHost.Completion completion) {
-        host.propose(record, MountHost.Lane.DIRECT_WAITING, settings().proposeTimeout(), completion);
+        if (ReplicatedState.versionOf(record) == 1 || versions.isOpen()) {
+            host.propose(record, MountHost.Lane.DIRECT_WAITING, settings().proposeTimeout(), completion);
+            return;
+        }
+        runLocked(() -> versions.whenOpen(failure -> {
+            if (failure == null) {
+                host.propose(record, MountHost.Lane.DIRECT, settings().proposeTimeout(), completion);
+            } else {
+                completion.complete(null, failure);
+            }
+        }));
     }
 
     /** Counts an operation whose future has not completed; returns the failure instead if there are too many. */
@@ -331,6 +344,10 @@ public final class RecipeClient {
 
     public Claims claims() {
         return claims;
+    }
+
+    public VersionGate versions() {
+        return versions;
     }
 
     public Outbox outbox() {

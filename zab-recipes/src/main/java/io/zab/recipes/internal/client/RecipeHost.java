@@ -4,6 +4,7 @@ import io.zab.MountHost;
 import io.zab.PeerId;
 import io.zab.Timeouts;
 import io.zab.concurrent.StageExecutor;
+import io.zab.recipes.internal.state.ReplicatedState;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -75,6 +76,19 @@ public interface RecipeHost {
 
     /** Returns whether the mount is active. */
     boolean isActive();
+
+    /** Returns the active version of the mount. The default suits a host whose nodes all run this code. */
+    default int activeVersion() {
+        return ReplicatedState.VERSION;
+    }
+
+    /** See {@link MountHost#requestVersion}. */
+    default void requestVersion() {}
+
+    /** See {@link MountHost#describeInactiveVersion}. */
+    default String describeInactiveVersion() {
+        return "the version is not active yet";
+    }
 
     /** On the leader: returns whether the peer follows this node and was heard from within a follower timeout. */
     boolean isReachable(int peer);

@@ -62,6 +62,14 @@ public abstract class RecipeState<C> {
     /** Returns its tables, in snapshot order. */
     protected abstract List<Table<?, ?>> tables();
 
+    /**
+     * Returns the part that holds what mount version 2 adds to this recipe, or null. The commands and rows of a part of
+     * version 1 never change.
+     */
+    protected @Nullable RecipeState<?> extension() {
+        return null;
+    }
+
     /** Rebuilds the indexes from the tables, and registers the claims again. */
     protected void reindex() {}
 

@@ -6,9 +6,11 @@ import io.zab.recipes.Limits;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,13 +20,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicatedState {
     static final Refusal MALFORMED = Refusal.invalid("the command is malformed");
-    private static final int SNAPSHOT_VERSION = 1;
+    /** The newest version of the mount. */
+    public static final int VERSION = 2;
 
+    /** The parts of mount version 2 have this code or a higher one. */
+    public static final int FIRST_CODE_OF_VERSION_2 = 16;
+
+    /** In the order of their codes. */
     private final List<RecipeState<?>> parts = new ArrayList<>();
+
+    private final @Nullable RecipeState<?>[] byCode = new RecipeState<?>[Byte.MAX_VALUE + 1];
     private final Timers timers = new Timers(this);
     private final Sessions sessions = new Sessions(this);
     private final Map<Long, TreeMap<ClaimId, RecipeState<?>>> claimsBySession = new HashMap<>();
     private final List<ClaimId> changedClaims = new ArrayList<>();
+    /** The snapshot's version. It stays 1, which 0.2.0 reads, until a record of version 2 has been applied. */
+    private int version = 1;
+
     private long zxid;
     private int proposer;
     private long leaderTimeMillis;
@@ -34,12 +46,18 @@ public final class ReplicatedState {
         add(sessions);
     }
 
-    /** Adds a part. Parts must be added in the order of their codes, from 0. */
+    /** Adds a part and its extension. */
     public <P extends RecipeState<?>> P add(P part) {
-        if (part.code() != parts.size()) {
-            throw new IllegalArgumentException("Part " + part.code() + " was added at position " + parts.size());
+        if (byCode[part.code()] != null) {
+            throw new IllegalArgumentException("Two parts have the code " + part.code());
         }
+        byCode[part.code()] = part;
         parts.add(part);
+        parts.sort(Comparator.comparingInt(RecipeState::code));
+        RecipeState<?> extension = part.extension();
+        if (extension != null) {
+            add(extension);
+        }
         return part;
     }
 
@@ -49,6 +67,15 @@ public final class ReplicatedState {
 
     public Sessions sessions() {
         return sessions;
+    }
+
+    /** Returns the mount version that a record needs. */
+    public static int versionOf(byte[] record) {
+        return record.length > 0 && record[0] >= FIRST_CODE_OF_VERSION_2 ? 2 : 1;
+    }
+
+    RecipeState<?> part(int code) {
+        return Objects.requireNonNull(byCode[code]);
     }
 
     List<RecipeState<?>> parts() {
@@ -62,10 +89,14 @@ public final class ReplicatedState {
         proposer = transaction.proposer().value();
         leaderTimeMillis = transaction.leaderTime().toEpochMilli();
         changedClaims.clear();
-        if (record.length == 0 || record[0] < 0 || record[0] >= parts.size()) {
+        RecipeState<?> part = record.length == 0 || record[0] < 0 ? null : byCode[record[0]];
+        if (part == null) {
             return MALFORMED;
         }
-        Object result = parts.get(record[0]).decodeAndApply(record);
+        Object result = part.decodeAndApply(record);
+        if (!(result instanceof Refusal)) {
+            version = Math.max(version, versionOf(record));
+        }
         parts.forEach(RecipeState::finishRecord);
         return result;
     }
@@ -189,9 +220,10 @@ public final class ReplicatedState {
     /** Returns a view of the state. It copies one reference per table. */
     public Snapshot snapshot() {
         long at = zxid;
-        List<Snapshot> views = tables().stream().map(Table::snapshot).toList();
+        int written = version;
+        List<Snapshot> views = tables(written).stream().map(Table::snapshot).toList();
         return out -> {
-            out.writeInt(SNAPSHOT_VERSION);
+            out.writeInt(written);
             out.writeLong(at);
             for (Snapshot view : views) {
                 view.writeTo(out);
@@ -201,18 +233,20 @@ public final class ReplicatedState {
 
     /** Reads a snapshot without touching the state, so it needs no lock. Returns the action that installs it. */
     public Runnable read(DataInput in) throws IOException {
-        int version = in.readInt();
-        if (version != SNAPSHOT_VERSION) {
-            throw new IOException("the recipes' snapshot has version " + version + ", and this node reads only version "
-                    + SNAPSHOT_VERSION + ". Upgrade zab-recipes");
+        int stored = in.readInt();
+        if (stored < 1 || stored > VERSION) {
+            throw new IOException("the recipes' snapshot has version " + stored
+                    + ", and this node reads only up to version " + VERSION + ". Upgrade zab-recipes");
         }
         long at = in.readLong();
         List<Runnable> installs = new ArrayList<>();
-        for (Table<?, ?> table : tables()) {
-            installs.add(table.read(in));
+        List<Table<?, ?>> present = tables(stored);
+        for (Table<?, ?> table : tables(VERSION)) {
+            installs.add(present.contains(table) ? table.read(in) : table::clear);
         }
         return () -> {
             zxid = at;
+            version = stored;
             installs.forEach(Runnable::run);
             claimsBySession.clear();
             changedClaims.clear();
@@ -220,7 +254,10 @@ public final class ReplicatedState {
         };
     }
 
-    private List<Table<?, ?>> tables() {
-        return parts.stream().flatMap(part -> part.tables().stream()).toList();
+    private List<Table<?, ?>> tables(int ofVersion) {
+        return parts.stream()
+                .filter(part -> ofVersion > 1 || part.code() < FIRST_CODE_OF_VERSION_2)
+                .flatMap(part -> part.tables().stream())
+                .toList();
     }
 }

@@ -70,6 +70,11 @@ public final class Table<K extends Comparable<K>, V> {
         return bytes;
     }
 
+    void clear() {
+        rows = PersistentMap.empty();
+        bytes = 0;
+    }
+
     Snapshot snapshot() {
         PersistentMap<K, V> view = rows;
         return out -> {

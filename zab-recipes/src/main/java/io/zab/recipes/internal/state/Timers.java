@@ -109,7 +109,7 @@ public final class Timers extends RecipeState<Timers.Tick> {
         while (!running.isEmpty() && running.first().position() <= time) {
             Key key = running.first().key();
             remove(key);
-            state.parts().get(key.part()).onTimer(key.id());
+            state.part(key.part()).onTimer(key.id());
         }
         return true;
     }

@@ -1,0 +1,103 @@
+package io.zab.runtime;
+
+import io.zab.PeerId;
+import io.zab.protocol.PeerMembers;
+import io.zab.runtime.mount.Announcement;
+import io.zab.runtime.mount.MountSpec;
+import io.zab.runtime.mount.MountVersion;
+import io.zab.runtime.mount.RequestedActivation;
+import io.zab.runtime.status.StatusBoard;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** Runs a {@link RequestedActivation} for each mount whose version needs a request. */
+final class VersionRequests {
+    /** A request, a reply and an activation. */
+    private static final int PERMITS_PER_MOUNT = 3;
+
+    private static final class Entry {
+        final RequestedActivation activation;
+        final int automatic;
+        final AtomicBoolean requested = new AtomicBoolean();
+        volatile String missing = "its activation has only just been requested";
+
+        Entry(PeerId self, MountSpec mount) {
+            activation = new RequestedActivation(self, mount.descriptor());
+            automatic = mount.automatic().version();
+        }
+    }
+
+    private final Map<Integer, Entry> entries = new HashMap<>();
+    private final StatusBoard board;
+
+    VersionRequests(NodeConfig config, StatusBoard board) {
+        this.board = board;
+        config.mounts().stream()
+                .filter(VersionRequests::needsRequest)
+                .forEach(mount -> entries.put(mount.id(), new Entry(config.self(), mount)));
+    }
+
+    private static boolean needsRequest(MountSpec mount) {
+        return mount.automatic().version() < mount.version();
+    }
+
+    static int permits(NodeConfig config) {
+        return PERMITS_PER_MOUNT
+                * (int) config.mounts().stream()
+                        .filter(VersionRequests::needsRequest)
+                        .count();
+    }
+
+    // ---- Any thread
+
+    void request(int mount) {
+        requestIfNeededFor(mount, Integer.MAX_VALUE);
+    }
+
+    void requestIfNeededFor(int mount, int version) {
+        Entry entry = entries.get(mount);
+        if (entry != null && version > entry.automatic) {
+            entry.requested.set(true);
+        }
+    }
+
+    String describeMissing(int mount) {
+        String notReady = board.notReadyReason();
+        if (notReady != null) {
+            return board.nodeLabel() + " is not ready: " + notReady;
+        }
+        Entry entry = entries.get(mount);
+        return entry == null ? "not every voter has announced the version yet" : entry.missing;
+    }
+
+    // ---- Protocol thread
+
+    void forEach(Consumer<RequestedActivation> action) {
+        entries.values().forEach(entry -> action.accept(entry.activation));
+    }
+
+    void advance(long now, Consumer<Announcement> announce, Consumer<MountVersion> activate) {
+        for (Entry entry : entries.values()) {
+            RequestedActivation activation = entry.activation;
+            if (entry.requested.get()) {
+                entry.requested.set(false);
+                activation.request(now);
+            }
+            if (activation.isIdle() || !board.peer().ready()) {
+                continue;
+            }
+            PeerMembers members = board.peer().members();
+            Set<PeerId> voters = new TreeSet<>(members.voters());
+            voters.addAll(members.pendingVoters());
+            activation.poll(members.observers(), now).forEach(announce);
+            if (activation.takeActivation(voters)) {
+                activate.accept(activation.own());
+            }
+            entry.missing = activation.describeMissing(voters);
+        }
+    }
+}

@@ -1,0 +1,136 @@
+package io.zab.runtime.mount;
+
+import io.zab.PeerId;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Activates a version of one mount only when a node asks for it, and only if no running node would stop.
+ *
+ * <p>The requesting node announces a request once a second. Each node that applies it replies with its own version and
+ * its connected observers. The requesting node proposes the activation once all voters, and all observers that they
+ * name, have replied with that version. Nodes of 0.2.0 never reply. Without a request, nothing is written.
+ *
+ * <p>This class has no clock, thread or I/O. Confined to the protocol thread.
+ */
+public final class RequestedActivation {
+    /** A request lapses unless it is repeated within this time. */
+    public static final long REQUEST_NANOS = 3 * MountActivation.REPEAT_NANOS;
+
+    private final PeerId self;
+    private final MountVersion own;
+    private final Map<PeerId, Announcement> replies = new HashMap<>();
+    private int active;
+    private boolean requesting;
+    private long requestedAt;
+    private long announceAt;
+    private boolean replyDue;
+    private boolean activationProposed;
+
+    public RequestedActivation(PeerId self, MountVersion own) {
+        this.self = self;
+        this.own = own;
+    }
+
+    public MountVersion own() {
+        return own;
+    }
+
+    public void request(long nowNanos) {
+        if (!requesting) {
+            requesting = true;
+            announceAt = nowNanos;
+        }
+        requestedAt = nowNanos;
+    }
+
+    public void onAnnouncement(PeerId peer, Announcement announcement) {
+        MountVersion theirs = announcement.mount();
+        if (theirs.id() != own.id() || !theirs.name().equals(own.name())) {
+            return;
+        }
+        if (announcement.kind() == Announcement.Kind.REQUEST && theirs.version() > active) {
+            replyDue = true;
+        } else if (announcement.kind() == Announcement.Kind.REPLY && requesting) {
+            replies.put(peer, announcement);
+        }
+    }
+
+    /** Forgets a peer's reply, because its new process may run other code. */
+    public void onRegistration(PeerId peer) {
+        replies.remove(peer);
+    }
+
+    /** Forgets all replies, because the snapshot may cover registration records. */
+    public void onRestore() {
+        replies.clear();
+    }
+
+    public void onActive(MountVersion activated) {
+        if (activated.id() == own.id()) {
+            active = Math.max(active, activated.version());
+        }
+    }
+
+    public boolean isIdle() {
+        return !requesting && !replyDue;
+    }
+
+    /** Returns what to announce now. Call it only while the node is ready. */
+    public List<Announcement> poll(Collection<PeerId> observers, long nowNanos) {
+        List<Announcement> due = new ArrayList<>();
+        if (requesting && (active >= own.version() || nowNanos - requestedAt > REQUEST_NANOS)) {
+            requesting = false;
+            replies.clear();
+        }
+        if (requesting && nowNanos - announceAt >= 0) {
+            announceAt = nowNanos + MountActivation.REPEAT_NANOS;
+            activationProposed = false;
+            due.add(new Announcement(own, Announcement.Kind.REQUEST, List.of()));
+        }
+        if (replyDue) {
+            replyDue = false;
+            due.add(new Announcement(own, Announcement.Kind.REPLY, List.copyOf(observers)));
+        }
+        return due;
+    }
+
+    /** Returns whether to propose the activation now. Call it after {@link #poll}. */
+    public boolean takeActivation(Collection<PeerId> voters) {
+        boolean due = requesting && !activationProposed && missing(voters).isEmpty();
+        activationProposed |= due;
+        return due;
+    }
+
+    /** Explains why the requested version is not active, for an error message. */
+    public String describeMissing(Collection<PeerId> voters) {
+        SortedSet<PeerId> missing = missing(voters);
+        return "version " + own.version() + " of " + own.label() + " is not active yet: "
+                + (missing.isEmpty()
+                        ? "its activation has not been committed"
+                        : "peers " + missing + " have not confirmed that they run it. Every voter must be running, and"
+                                + " every voter and connected observer must be upgraded");
+    }
+
+    private SortedSet<PeerId> missing(Collection<PeerId> voters) {
+        SortedSet<PeerId> needed = new TreeSet<>(voters);
+        needed.add(self);
+        for (PeerId voter : voters) {
+            Announcement reply = replies.get(voter);
+            if (reply != null) {
+                needed.addAll(reply.observers());
+            }
+        }
+        replies.forEach((peer, reply) -> {
+            if (reply.mount().version() >= own.version()) {
+                needed.remove(peer);
+            }
+        });
+        return needed;
+    }
+}

@@ -1,0 +1,82 @@
+package io.zab.recipes.internal.client;
+
+import io.zab.DeadlinePassedException;
+import io.zab.OverloadedException;
+import io.zab.recipes.Limits;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.ReplicatedState;
+import java.util.ArrayDeque;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Holds operations back until version 2 of the mount is active, and asks for its activation meanwhile. The node itself
+ * would hold all later records back behind such a record, including those that keep the session alive. All methods but
+ * {@link #isOpen} run under the client's monitor.
+ */
+public final class VersionGate {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    private record Waiting(Outbox.Waiter waiter, long untilNanos) {}
+
+    private final RecipeClient client;
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+    private volatile boolean open;
+    private boolean polling;
+
+    VersionGate(RecipeClient client) {
+        this.client = client;
+    }
+
+    /** Returns whether a record of version 2 may be proposed at once. Any thread. */
+    public boolean isOpen() {
+        return open;
+    }
+
+    /**
+     * Calls the waiter with null once version 2 is active, possibly before this method returns. After the propose timeout
+     * it gets an exception that names the nodes which hold the version back. Waiters are called in order.
+     */
+    public void whenOpen(Outbox.Waiter waiter) {
+        if (client.isClosed()) {
+            waiter.done(client.closedException());
+        } else if (open) {
+            waiter.done(null);
+        } else if (waiting.size() >= Limits.CLAIMS_PER_SESSION) {
+            waiter.done(new OverloadedException("Not applied: " + waiting.size() + " operations already wait, because "
+                    + client.host().describeInactiveVersion()));
+        } else {
+            waiting.add(new Waiting(
+                    waiter,
+                    client.scheduler().now() + Checks.nanos(client.settings().proposeTimeout())));
+            if (!polling) {
+                polling = true;
+                poll();
+            }
+        }
+    }
+
+    private void poll() {
+        boolean active = client.host().activeVersion() >= ReplicatedState.VERSION;
+        long now = client.scheduler().now();
+        while (!waiting.isEmpty() && (active || now - waiting.getFirst().untilNanos() >= 0)) {
+            waiting.removeFirst().waiter().done(active ? null : inactive());
+        }
+        open = active;
+        polling = !waiting.isEmpty();
+        if (polling) {
+            client.host().requestVersion();
+            client.scheduler().after(POLL_NANOS, this::poll);
+        }
+    }
+
+    private DeadlinePassedException inactive() {
+        return new DeadlinePassedException("Not applied: this feature needs zab 0.3.0 on every node, and "
+                + client.host().describeInactiveVersion());
+    }
+
+    void failAll(RuntimeException failure) {
+        while (!waiting.isEmpty()) {
+            waiting.removeFirst().waiter().done(failure);
+        }
+    }
+}
