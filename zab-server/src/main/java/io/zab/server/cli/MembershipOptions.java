@@ -1,5 +1,8 @@
 package io.zab.server.cli;
 
+import java.util.regex.Pattern;
+import java.util.List;
+import java.util.Set;
 import io.zab.ZabNodeBuilder;
 import io.zab.server.program.Command;
 import java.time.Duration;
@@ -8,6 +11,17 @@ import picocli.CommandLine;
 
 /** The options that define a node's place in the cluster. */
 final class MembershipOptions {
+    /** The options that say nothing about the node. */
+    private static final Set<String> NEUTRAL = Set.of("--json", "--log", "--until-stdin-closes");
+
+    private static final Pattern FOR_CLUSTERS = Pattern.compile(
+            "--(id|cluster|dynamic|observer|join-only|cluster-id|bootstrap-wait|bind|shared-key|tls-.*|allow-plaintext)");
+
+    @CommandLine.Option(
+            names = "--standalone",
+            description = "Run one node without peers. This is the default only if no other option is given.")
+    private boolean standalone;
+
     @CommandLine.Option(
             names = "--id",
             paramLabel = "N",
@@ -16,11 +30,9 @@ final class MembershipOptions {
 
     @CommandLine.Option(
             names = "--cluster",
-            required = true,
             paramLabel = "ID=HOST:PORT,...",
             description = "The id and peer address of every voter. A new cluster needs the same list on all nodes.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private String cluster;
+    private @Nullable String cluster;
 
     @CommandLine.Option(
             names = "--dynamic",
@@ -54,7 +66,19 @@ final class MembershipOptions {
 
     /** Reports a usage error of {@code command} if the options are incomplete. */
     void check(Command command) {
-        if (id == null && !observer) {
+        List<String> given = command.givenOptions();
+        // A start script that has lost --cluster must fail, or each of its nodes would grant the same lock.
+        standalone |= NEUTRAL.containsAll(given);
+        if (standalone) {
+            for (String option : given) {
+                if (FOR_CLUSTERS.matcher(option).matches()) {
+                    throw command.misused("--standalone cannot be combined with " + option + "; remove one of them");
+                }
+            }
+            id = 1;
+        } else if (cluster == null) {
+            throw command.misused("--cluster is missing; list the voters, or use --standalone for a single node");
+        } else if (id == null && !observer) {
             throw command.misused(
                     "--id is missing; give one of the ids in --cluster, or use --observer for a node that does not vote");
         }
@@ -64,6 +88,11 @@ final class MembershipOptions {
     @Nullable
     Integer id() {
         return id;
+    }
+
+    /** Returns whether the node runs without peers. Call {@link #check} first. */
+    boolean isStandalone() {
+        return standalone;
     }
 
     /** Returns whether the node runs at feature level 2. */
@@ -90,6 +119,6 @@ final class MembershipOptions {
         if (bootstrapWaitMillis != null) {
             builder.bootstrapWait(Duration.ofMillis(bootstrapWaitMillis));
         }
-        return builder.peers(cluster);
+        return builder.peers(cluster == null ? "1=standalone:1" : cluster);
     }
 }

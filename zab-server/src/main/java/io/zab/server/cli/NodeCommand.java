@@ -1,5 +1,7 @@
 package io.zab.server.cli;
 
+import io.zab.transport.InMemoryNetwork;
+import java.util.List;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.micrometer.TlsMetrics;
@@ -44,6 +46,8 @@ import picocli.CommandLine;
         description = "Run one node of the key-value store and the recipes until Ctrl-C. Prints each role change.",
         footer = {
             "",
+            "Without options, the node runs standalone at 127.0.0.1:8081, with its data in zab-data.",
+            "",
             "Example (node 1 of 3):",
             "  node --id 1 --data DIR --http 8081 \\",
             "       --cluster 1=127.0.0.1:7401,2=127.0.0.1:7402,3=127.0.0.1:7403",
@@ -61,19 +65,15 @@ final class NodeCommand extends Command {
 
     @CommandLine.Option(
             names = "--data",
-            required = true,
             paramLabel = "DIR",
-            description = "This node's data directory. Created if it does not exist.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private Path data;
+            description = "This node's data directory. Created if it does not exist. Required in a cluster; otherwise zab-data.")
+    private Path data = Path.of("zab-data");
 
     @CommandLine.Option(
             names = "--http",
-            required = true,
             paramLabel = "[HOST:]PORT",
-            description = "HTTP listen address. The host defaults to 127.0.0.1.")
-    @SuppressWarnings("NullAway.Init") // picocli sets it
-    private String http;
+            description = "HTTP listen address. The host defaults to 127.0.0.1. Required in a cluster; otherwise 8081.")
+    private String http = "8081";
 
     @CommandLine.Option(
             names = "--name",
@@ -132,6 +132,11 @@ final class NodeCommand extends Command {
     @Override
     protected int run() throws Exception {
         membership.check(this);
+        for (String required : List.of("--data", "--http")) {
+            if (!membership.isStandalone() && !givenOptions().contains(required)) {
+                throw misused(required + " is missing; a node of a cluster needs --data and --http");
+            }
+        }
         if (data.toString().isEmpty()) {
             throw misused("--data is empty; specify a directory");
         }
@@ -152,7 +157,7 @@ final class NodeCommand extends Command {
                     .applyTo(ZabNode.builder())
                     .cluster(name)
                     .dataDir(data)
-                    .transport(transport)
+                    .transport(membership.isStandalone() ? new InMemoryNetwork().transport() : transport)
                     .stateMachine(store)
                     .mount(zab.mount())
                     .priority(priority)
@@ -180,6 +185,10 @@ final class NodeCommand extends Command {
             String warning = api.warning(address);
             if (warning != null) {
                 LOG.warn("{}", warning);
+            }
+            if (membership.isStandalone()) {
+                terminal.err().println("This node runs standalone: it has no peers, and only "
+                        + Terminal.escape(data.toAbsolutePath()) + " holds its data. For a cluster, see: help node");
             }
             events.listening(name, server.address(), api.isHttps());
             if (untilStdinCloses) {

@@ -83,6 +83,13 @@ public abstract class Command implements Callable<Integer> {
         return spec.commandLine().getParseResult().originalArgs();
     }
 
+    /** Returns the long names of the options that were given. */
+    public final List<String> givenOptions() {
+        return spec.commandLine().getParseResult().matchedOptions().stream()
+                .map(CommandLine.Model.OptionSpec::longestName)
+                .toList();
+    }
+
     protected static void removeHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);

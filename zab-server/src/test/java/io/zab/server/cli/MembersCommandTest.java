@@ -98,6 +98,23 @@ class MembersCommandTest {
     }
 
     @Test
+    void nodeRunsStandaloneOnlyOnRequestAndCanThenGrow() throws Exception {
+        assertThat(shell.run(2, "node --data n1 --http 8081").err()).contains("--cluster is missing");
+        assertThat(shell.run(2, "node --standalone" + ONE).err()).contains("cannot be combined with --cluster");
+        assertThat(shell.run(2, "node --id 1 --http 8081" + ONE).err()).contains("--data is missing");
+        CommandRun standalone = shell.node("--standalone --data n1 --http 8081");
+        shell.json("put a 1 --server 8081");
+        assertThat(standalone.err()).contains("runs standalone");
+        standalone.stop();
+
+        shell.node("--dynamic --id 1 --data n1 --http 8083" + TWO);
+        shell.node("--dynamic --id 2 --data n2 --http 8082" + TWO);
+
+        assertThat(shell.json("members --add 2 --server 8083")).containsEntry("voters", List.of(1L, 2L));
+        assertThat(shell.run(0, "get a --server 8082 --timeout 60000").out()).startsWith("1");
+    }
+
+    @Test
     void observerChoosesItsIdAndServesEveryRouteOverTls() throws Exception {
         shell.run(0, "keygen --out key");
         shell.node("--dynamic --id 1 --data n1 --http 8081 --shared-key key" + ONE);
