@@ -1,39 +1,33 @@
 package io.zab.protocol;
 
 import io.zab.PeerId;
-import io.zab.message.BootId;
+import io.zab.message.StorageId;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps an empty peer out of a bootstrap while a cluster may already exist (rules B11.1 to B11.3). */
 final class BootstrapGuard {
-    /** A foreign node is forgotten after this time without contact. A running one connects far more often. */
-    private static final long MEMORY_NANOS = 10_000_000_000L;
-
     private static final int FOREIGN_MAX = 64;
 
-    private record Seen(ForeignNode node, long atNanos) {}
-
     private final PeerContext context;
-    private final TreeMap<PeerId, Seen> foreign = new TreeMap<>();
+
+    /** Kept until the process ends, so that a partition does not erase the proof that a cluster exists. */
+    private final TreeMap<PeerId, ForeignNode> foreign = new TreeMap<>();
 
     BootstrapGuard(PeerContext context) {
         this.context = context;
     }
 
     void onForeignNode(ForeignNode node) {
-        if (context.membership().isUnconfigured()) {
-            foreign.values().removeIf(this::isExpired);
-            if (foreign.size() < FOREIGN_MAX || foreign.containsKey(node.peer())) {
-                foreign.put(node.peer(), new Seen(node, context.protocolNanos));
-            }
+        if (context.membership().isUnconfigured() && foreign.size() < FOREIGN_MAX) {
+            foreign.put(node.peer(), node);
         }
     }
 
-    /** A process that is linked after all is no longer foreign, and rule B3.7 covers it. */
-    void onLinkUp(PeerId peer, BootId boot) {
-        Seen seen = foreign.get(peer);
-        if (seen != null && seen.node().boot().equals(boot)) {
+    /** A directory that is linked after all is no longer foreign, and rule B3.7 covers it. */
+    void onLinkUp(PeerId peer, StorageId storage) {
+        ForeignNode seen = foreign.get(peer);
+        if (seen != null && seen.storage().equals(storage)) {
             foreign.remove(peer);
         }
     }
@@ -54,10 +48,8 @@ final class BootstrapGuard {
             return "this node is empty and pinned to cluster id " + settings.pinned()
                     + ", so it waits for that cluster's leader. To create a new cluster, remove clusterId(...)";
         }
-        for (Seen seen : foreign.values()) {
-            if (!isExpired(seen)) {
-                return describe(seen.node());
-            }
+        if (!foreign.isEmpty()) {
+            return describe(foreign.firstEntry().getValue());
         }
         if (settings.joinOnly()) {
             return "this node is empty and join-only, so it waits for the leader of an existing cluster. To create a"
@@ -71,14 +63,11 @@ final class BootstrapGuard {
         return null;
     }
 
-    private boolean isExpired(Seen seen) {
-        return context.protocolNanos - seen.atNanos() > MEMORY_NANOS;
-    }
-
     private static String describe(ForeignNode node) {
         return "this node is empty, and peer " + node.peer() + " of an existing cluster with the same name and the id "
-                + node.formation() + " connects to it, so it creates no new cluster. To join that cluster, list its"
+                + node.formation()
+                + " has connected to it, so it creates no new cluster. To join that cluster, list its"
                 + " voters in peers(...). If it is another cluster, remove this node's address from its peer list, or"
-                + " give the two clusters different names";
+                + " give the two clusters different names. Then restart this node";
     }
 }

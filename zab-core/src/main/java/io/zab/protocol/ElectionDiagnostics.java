@@ -27,6 +27,9 @@ final class ElectionDiagnostics {
         if (guard != null && (obstacle == null || obstacle.equals(guard))) {
             return guard + describeUnlinkedLeader(context) + rejection;
         }
+        if (obstacle != null && membership.ids().size() == 1) {
+            return "this peer cannot form a cluster: " + obstacle + describeUnlinkedLeader(context) + rejection;
+        }
         String here = describeLinks(context);
         String suspensionReason = context.election.suspensionReason();
         if (refused == null && suspensionReason != null) {

@@ -1,9 +1,9 @@
 package io.zab.protocol;
 
 import io.zab.PeerId;
-import io.zab.message.BootId;
 import io.zab.message.ClusterClaim;
 import io.zab.message.FormationId;
+import io.zab.message.StorageId;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ForeignNode(
         PeerId peer,
-        BootId boot,
+        StorageId storage,
         FormationId formation,
         SortedSet<PeerId> listed,
         @Nullable ClusterClaim claim) {}

@@ -153,7 +153,7 @@ public final class Peer {
         }
         Links.Link added = new Links.Link(peer, link, theirs, level, listed, context.protocolNanos);
         context.links.add(added);
-        context.bootstrapGuard.onLinkUp(peer, theirs.boot());
+        context.bootstrapGuard.onLinkUp(peer, theirs.storage());
         if (added.listens) {
             checkForRollback(peer, theirs);
         }

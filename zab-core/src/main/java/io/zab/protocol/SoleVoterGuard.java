@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
  * is a quorum by itself, so no election can do that. A peer of a larger cluster ignores foreign nodes.
  */
 final class SoleVoterGuard {
+    /** How long after its start a single peer at level 1 may give way, however long the start wait is. */
+    private static final long HASTY_NANOS_MAX = 3_000_000_000L;
+
     private final PeerContext context;
     private final boolean startedEmpty;
 
@@ -35,7 +38,7 @@ final class SoleVoterGuard {
         if (conflict != null || !isSoleVoter() || node.formation().equals(context.formation())) {
             return false;
         }
-        if (isHastyBootstrap()) {
+        if (isHastyBootstrap(node)) {
             conflict = "this node created a new, empty cluster just before peer " + node.peer()
                     + " of an existing cluster with the same name and the id " + node.formation()
                     + " connected to it. Stop this node and delete its data directory. To join that cluster, start it"
@@ -44,18 +47,22 @@ final class SoleVoterGuard {
             conflict = "peer " + node.peer() + " runs another cluster with the same name: its cluster id is "
                     + node.formation() + ", and this node's is " + context.formation()
                     + ". Only one of them may serve. This happens when a backup is restored on more than one node."
-                    + " To keep the other, stop this node, delete its data directory, start it again and add it with a"
-                    + " voter change. To keep this node's data, stop the other cluster and restart this node";
+                    + " Decide which has the data to keep. If it is this node, stop the other cluster and restart this node."
+                    + " Otherwise stop this node, move its data directory aside, start it again and add it with a voter change";
         }
         return conflict != null;
     }
 
     /** A single peer at level 1 bootstraps without a wait, so it can only step down if a cluster turns out to exist. */
-    private boolean isHastyBootstrap() {
+    private boolean isHastyBootstrap(ForeignNode node) {
+        ClusterClaim theirs = node.claim();
+        long window = Math.min(
+                HASTY_NANOS_MAX, context.settings.identity().startWait().toNanos());
         return startedEmpty
                 && context.settings.level() == 1
-                && context.protocolNanos
-                        < context.settings.identity().startWait().toNanos();
+                && context.protocolNanos < window
+                && node.listed().contains(context.self)
+                && (theirs == null || theirs.epoch() > 0);
     }
 
     private boolean givesWay(ClusterClaim mine, ForeignNode node) {
@@ -67,16 +74,29 @@ final class SoleVoterGuard {
                 ? theirs.epoch() > mine.epoch()
                 : node.peer().compareTo(context.self) < 0;
         if (!mine.used()) {
-            return theirs.serving() || theirs.soleVoter() && (theirs.used() || outranked);
+            return theirs.serving() || (theirs.soleVoter() ? theirs.used() || outranked : isGrownRestore(theirs));
         }
-        if (!theirs.soleVoter() || !theirs.used() || !node.listed().contains(context.self)) {
+        if (!theirs.used() || !node.listed().contains(context.self)) {
             return false;
+        }
+        if (!theirs.soleVoter()) {
+            return theirs.serving() && isGrownRestore(theirs);
         }
         if (!mine.serving()) {
             return theirs.serving() || outranked;
         }
         // A restore starts above the old cluster's epochs, so a stray node of that cluster never outranks this one.
         return theirs.serving() && mine.restored() && theirs.restored() && outranked;
+    }
+
+    /**
+     * Whether a node that is no sole voter belongs to another restore, and not to the cluster of this peer's backup. A
+     * restore takes its epoch from the clock, so another one is far closer to this peer's epoch than to the backup's.
+     */
+    private boolean isGrownRestore(ClusterClaim theirs) {
+        return isRestored()
+                && theirs.used()
+                && theirs.epoch() > (newest().zxid().epoch() + context.promise().epoch()) / 2;
     }
 
     /** Why this peer must not lead at present, or null. */

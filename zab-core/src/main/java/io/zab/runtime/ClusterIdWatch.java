@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Logs the cluster id, publishes the peer's claim to the transport, and breaks the links to other clusters that a node
- * made while it was empty. Confined to the protocol thread, except for {@link #claim}.
+ * made while it was empty. Confined to the protocol thread, except where noted.
  */
 final class ClusterIdWatch {
     private record Linked(long link, FormationId formation) {}
@@ -27,7 +27,11 @@ final class ClusterIdWatch {
     private @Nullable FormationId logged;
     private volatile @Nullable ClusterClaim claim;
 
-    ClusterIdWatch(NodeLog log) {
+    private volatile boolean undecided;
+
+    /** @param undecided whether the node is neither pinned nor part of a bootstrapped cluster */
+    ClusterIdWatch(NodeLog log, boolean undecided) {
+        this.undecided = undecided;
         this.log = log;
     }
 
@@ -35,6 +39,11 @@ final class ClusterIdWatch {
     @Nullable
     ClusterClaim claim() {
         return claim;
+    }
+
+    /** Any thread. */
+    boolean isUndecided() {
+        return undecided;
     }
 
     void onLinkUp(long link, Hello hello) {
@@ -56,6 +65,7 @@ final class ClusterIdWatch {
         }
         if (!own.equals(logged)) {
             logged = own;
+            undecided = false;
             log.info("clusterId=" + own);
         }
         unchecked.forEach((other, linked) -> {

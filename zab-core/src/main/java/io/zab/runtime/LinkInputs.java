@@ -135,7 +135,7 @@ final class LinkInputs implements LinkListener {
         FormationId formation = theirs.formation();
         if (formation != null) {
             ForeignNode node =
-                    new ForeignNode(theirs.peer(), theirs.opening().boot(), formation, theirs.voters(), claim);
+                    new ForeignNode(theirs.peer(), theirs.opening().storage(), formation, theirs.voters(), claim);
             rounds.deliver(peer -> peer.foreignNode(node));
         }
     }
@@ -147,7 +147,7 @@ final class LinkInputs implements LinkListener {
 
     @Override
     public boolean confirmsCallers() {
-        return true;
+        return clusterId.isUndecided();
     }
 
     @Override

@@ -103,7 +103,8 @@ public final class NodeStarter {
         this.inflight = new InflightProposals(config.outstandingRequestsMax() + controlPermits);
         this.mounts = new MountGate(config, mailbox, permits, board, log);
         this.mountEvents = new MountEvents(config.mounts(), log);
-        this.clusterId = new ClusterIdWatch(log);
+        this.clusterId = new ClusterIdWatch(
+                log, config.identity().clusterId() == null && !board.peer().bootstrapped());
         this.relay = new ChangeRelay(new ChangeObstacles(mounts.candidates(), board.peerErrors()), log);
     }
 

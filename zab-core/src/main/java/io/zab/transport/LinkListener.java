@@ -95,7 +95,8 @@ public interface LinkListener {
     }
 
     /**
-     * Returns whether, while this peer's hello has no cluster identity, the transport must accept connections only from
+     * Returns whether this peer has joined no cluster yet. While its hello has no cluster identity, the transport must then
+     * accept connections only from
      * processes and clusters that it has found by connecting to an address itself. A transport whose addresses cannot
      * pass from one cluster to another may ignore this.
      */

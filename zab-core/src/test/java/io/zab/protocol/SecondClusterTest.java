@@ -25,7 +25,7 @@ class SecondClusterTest {
     private static final long EPOCH = 100;
 
     private static ForeignNode foreign(ClusterClaim claim, int... listed) {
-        return new ForeignNode(PeerId.of(2), OnePeer.boot(2), new FormationId(new UUID(5, 5)), ids(listed), claim);
+        return new ForeignNode(PeerId.of(2), OnePeer.storage(2), new FormationId(new UUID(5, 5)), ids(listed), claim);
     }
 
     private static OnePeer start(int listed, int level, Recovered recovered) {
@@ -59,7 +59,8 @@ class SecondClusterTest {
     @CsvSource(delimiter = '|', textBlock = """
             # case | own origin | serves | other serves | is sole voter | restored | used | epoch | lists 1 | gives way
             unused beside a serving cluster       | unused       | false | true  | false | false | true  | 5   | false | true
-            unused beside a stray old node        | unused       | false | false | false | false | true  | 500 | true  | false
+            unused beside a stray old node        | unused       | false | false | false | false | true  | 5   | true  | false
+            unused beside a grown restore         | unused       | false | false | false | false | true  | 99  | true  | true
             unused beside a later restore         | unused       | false | false | true  | true  | false | 101 | true  | true
             unused beside an earlier restore      | unused       | false | false | true  | true  | false | 99  | true  | false
             unused beside an equal restore        | unused       | false | false | true  | true  | false | 100 | true  | false
@@ -67,7 +68,9 @@ class SecondClusterTest {
             restarting beside an unused restore   | restored     | false | false | true  | true  | false | 500 | true  | false
             restarting beside a serving one       | restored     | false | true  | true  | true  | true  | 5   | true  | true
             restarting beside one with other list | restored     | false | true  | true  | true  | true  | 500 | false | false
-            restarting beside a larger cluster    | restored     | false | true  | false | false | true  | 500 | true  | false
+            restarting beside the old cluster     | restored     | false | true  | false | false | true  | 5   | true  | false
+            serving beside a grown restore        | restored     | true  | true  | false | false | true  | 99  | true  | true
+            serving beside one node of a restore  | restored     | true  | false | false | false | true  | 500 | true  | false
             serving beside a later restore        | restored     | true  | true  | true  | true  | true  | 500 | true  | true
             serving beside an earlier restore     | restored     | true  | true  | true  | true  | true  | 5   | true  | false
             serving beside a starting one         | restored     | true  | false | true  | true  | true  | 500 | true  | false
@@ -107,16 +110,13 @@ class SecondClusterTest {
     }
 
     @Test
-    void emptyPeerDoesNotBootstrapUntilAForeignNodeHasLongBeenSilent() {
+    void emptyPeerNeverBootstrapsAfterItHasSeenAForeignNode() {
         OnePeer one = run(start(1, 2, empty()), 1000);
 
-        for (int i = 0; i < 30; i++) {
-            one.peer.foreignNode(foreign(null, 1, 2));
-            assertThat(run(one, 1000).role()).isEqualTo(Role.LOOKING);
-        }
+        one.peer.foreignNode(foreign(null, 1, 2));
 
+        assertThat(run(one, 60_000).role()).isEqualTo(Role.LOOKING);
         assertThat(one.peer.status().notReadyReason()).contains("peer 2 of an existing cluster");
-        assertThat(run(one, 11_000).role()).isEqualTo(Role.LEADING);
     }
 
     @ParameterizedTest

@@ -29,6 +29,8 @@ public final class MembersRoute implements Routes {
 
     private static final List<String> PARAMETERS = List.of("add", "remove", "settingsUpdated", "timeout");
 
+    private static final Duration CATCH_UP_MAX = Duration.ofSeconds(1);
+
     private final ZabNode node;
     private final boolean dynamic;
 
@@ -81,11 +83,19 @@ public final class MembersRoute implements Routes {
             return CompletableFuture.completedFuture(Response.refusedWrite(400, String.valueOf(e.getMessage())));
         }
         NodeStatus before = node.status();
-        Members earlier = node.admin().members();
-        return node.admin()
-                .change(change, timeout)
-                .thenApply(after -> changed(change, earlier, after))
+        return currentMembers(before, timeout)
+                .thenCompose(earlier ->
+                        node.admin().change(change, timeout).thenApply(after -> changed(change, earlier, after)))
                 .exceptionally(e -> failure(e, before));
+    }
+
+    /** A follower first catches up, or it might report a voter that was just added as no voter. */
+    private CompletableFuture<Members> currentMembers(NodeStatus status, Duration timeout) {
+        if (!status.ready() || status.role() != Role.FOLLOWING) {
+            return CompletableFuture.completedFuture(node.admin().members());
+        }
+        return node.readBarrier(timeout.compareTo(CATCH_UP_MAX) < 0 ? timeout : CATCH_UP_MAX)
+                .handle((reached, failure) -> node.admin().members());
     }
 
     private static VoterChange parse(Request request) {

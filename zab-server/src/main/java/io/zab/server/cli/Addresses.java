@@ -1,5 +1,7 @@
 package io.zab.server.cli;
 
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -83,7 +85,10 @@ final class Addresses {
         int port = port("--http", entry, authority.substring(colon + 1), 0);
         InetSocketAddress address = new InetSocketAddress(authority.substring(0, colon), port);
         if (address.isUnresolved()) {
-            throw invalid("--http", entry, "has a host that cannot be resolved; use a name or address of this machine");
+            throw new CommandFailed(
+                    ExitStatus.FAILED,
+                    "--http: \"" + Terminal.escape(authority)
+                            + "\" has a host that cannot be resolved. Check DNS, or listen at 0.0.0.0");
         }
         return address;
     }

@@ -1,11 +1,11 @@
 package io.zab.server.cli;
 
-import java.util.regex.Pattern;
-import java.util.List;
-import java.util.Set;
 import io.zab.ZabNodeBuilder;
 import io.zab.server.program.Command;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 

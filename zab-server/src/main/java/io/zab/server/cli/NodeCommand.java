@@ -1,7 +1,5 @@
 package io.zab.server.cli;
 
-import io.zab.transport.InMemoryNetwork;
-import java.util.List;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.micrometer.TlsMetrics;
@@ -26,11 +24,13 @@ import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import io.zab.server.recipes.OwnershipLog;
 import io.zab.server.recipes.RecipeRoutes;
+import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.netty.NettyTransport;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -66,7 +66,8 @@ final class NodeCommand extends Command {
     @CommandLine.Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "This node's data directory. Created if it does not exist. Required in a cluster; otherwise zab-data.")
+            description =
+                    "This node's data directory. Created if it does not exist. Required in a cluster; otherwise zab-data.")
     private Path data = Path.of("zab-data");
 
     @CommandLine.Option(
@@ -187,8 +188,10 @@ final class NodeCommand extends Command {
                 LOG.warn("{}", warning);
             }
             if (membership.isStandalone()) {
-                terminal.err().println("This node runs standalone: it has no peers, and only "
-                        + Terminal.escape(data.toAbsolutePath()) + " holds its data. For a cluster, see: help node");
+                terminal.err()
+                        .println("This node runs standalone: it has no peers, and only "
+                                + Terminal.escape(data.toAbsolutePath())
+                                + " holds its data. For a cluster, see: help node");
             }
             events.listening(name, server.address(), api.isHttps());
             if (untilStdinCloses) {

@@ -88,7 +88,7 @@ class MembersCommandTest {
         assertThat(shell.run(2, "node --id 1 --data n1 --http 8081 --bind a:b:c" + ONE)
                         .err())
                 .contains("--bind");
-        assertThat(shell.runOnce("node --id 1 --data n1 --http 8081 --cluster-id orders" + ONE)
+        assertThat(shell.run(2, "node --id 1 --data n1 --http 8081 --cluster-id orders" + ONE)
                         .err())
                 .contains("--cluster-id orders is not a cluster id");
 

@@ -41,7 +41,7 @@ final class CallerCheck {
     /**
      * Returns why the caller is refused for now, or null.
      *
-     * @param address the caller's entry in its own list, or an empty string
+     * @param address the caller's entry in its own list; empty once its cluster is bootstrapped
      */
     @Nullable
     String whyUnconfirmed(Hello own, Hello caller, String address) {
@@ -51,7 +51,7 @@ final class CallerCheck {
         }
         String expected = listedAddress(caller.peer());
         // Founders with equal lists need no connection in the other direction, which a firewall may block.
-        if (caller.formation() == null && !expected.isEmpty() && expected.equals(address)) {
+        if (!expected.isEmpty() && expected.equals(address)) {
             return null;
         }
         String start = "peer " + own.peer() + " is empty, so it accepts only a cluster that it finds at the addresses"

@@ -205,7 +205,7 @@ final class NettyEndpoint implements Endpoint {
 
     /** Encodes this peer's hello under the next number. */
     Wire.Frame encode(Hello own) {
-        String address = own.formation() == null && listener.confirmsCallers() ? callers.listedAddress(self) : "";
+        String address = listener.confirmsCallers() ? callers.listedAddress(self) : "";
         return HelloCodec.encode(own, ++helloNumbers, address, listener.claim());
     }
 
