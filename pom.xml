@@ -25,6 +25,7 @@
     <module>zab-testkit</module>
     <module>zab-recipes</module>
     <module>zab-micrometer</module>
+    <module>zab-embedded</module>
     <module>zab-server</module>
     <module>zab-examples</module>
     <module>zab-spring-boot-starter</module>
@@ -41,6 +42,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <netty.version>4.2.18.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
     <!-- The oldest versions that an application may use. The wire classes are generated and compiled for this protobuf. -->
     <netty.oldest.version>4.1.100.Final</netty.oldest.version>
     <protobuf.oldest.version>3.25.8</protobuf.oldest.version>
@@ -102,6 +104,11 @@
       </dependency>
       <dependency>
         <groupId>io.zab</groupId>
+        <artifactId>zab-embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.zab</groupId>
         <artifactId>zab-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -126,6 +133,11 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>${protobuf.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.cronutils</groupId>
+        <artifactId>cron-utils</artifactId>
+        <version>${cron-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

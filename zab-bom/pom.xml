@@ -33,6 +33,11 @@
       </dependency>
       <dependency>
         <groupId>io.zab</groupId>
+        <artifactId>zab-embedded</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.zab</groupId>
         <artifactId>zab-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -211,6 +211,7 @@ class DocumentsTest {
                 "zab-testkit",
                 "zab-recipes",
                 "zab-micrometer",
+                "zab-embedded",
                 "zab-spring-boot-starter",
                 "zab-server",
                 "zab-examples",

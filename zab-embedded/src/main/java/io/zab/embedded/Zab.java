@@ -1,0 +1,228 @@
+package io.zab.embedded;
+
+import io.zab.Codec;
+import io.zab.StartException;
+import io.zab.Storage;
+import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Overview;
+import io.zab.recipes.barrier.Barrier;
+import io.zab.recipes.config.ConfigStore;
+import io.zab.recipes.counter.Counter;
+import io.zab.recipes.election.Election;
+import io.zab.recipes.latch.Latch;
+import io.zab.recipes.lock.FencedLock;
+import io.zab.recipes.lock.FencedReadWriteLock;
+import io.zab.recipes.lock.FencedSemaphore;
+import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.WorkQueue;
+import io.zab.recipes.work.WorkGroup;
+import io.zab.recipes.work.WorkOptions;
+import io.zab.transport.Transport;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A running node with its transport and its recipes. Thread-safe.
+ *
+ * <pre>{@code
+ * try (Zab zab = Zab.fromEnvironment();
+ *         Hold hold = zab.lock("billing").acquireBlocking()) {
+ *     ledger.write(entry, hold.token());
+ * }
+ * }</pre>
+ *
+ * <p>The recipes' methods are those of {@link Coordination}. Each way to start has a variant that passes the node's
+ * builder to a function just before the start, to add mounts, a state machine or a listener. A start that fails throws
+ * {@link StartException} and leaves nothing running.
+ */
+public final class Zab implements AutoCloseable {
+    private final ZabNode node;
+    private final Coordination recipes;
+    private final @Nullable Transport transport;
+
+    Zab(ZabNode node, Coordination recipes, @Nullable Transport transport) {
+        this.node = node;
+        this.recipes = recipes;
+        this.transport = transport;
+    }
+
+    /**
+     * Starts one durable node without a network, and returns when it is ready. It coordinates only the threads of this
+     * process. Its data can later grow into a cluster.
+     *
+     * @param directory created if it is missing. The directory of a cluster with several voters is refused
+     */
+    public static Zab standalone(Path directory) {
+        return standalone(directory, builder -> {});
+    }
+
+    /** Like {@link #standalone(Path)}, and lets {@code setup} add to the node. */
+    public static Zab standalone(Path directory, Consumer<ZabNodeBuilder> setup) {
+        return standalone(ZabNode.builder().dataDir(directory), setup);
+    }
+
+    /** Starts a standalone node for a test. It needs no directory, and loses its data when it is closed. */
+    public static Zab inMemory() {
+        return inMemory(builder -> {});
+    }
+
+    /** Like {@link #inMemory()}, and lets {@code setup} add to the node. */
+    public static Zab inMemory(Consumer<ZabNodeBuilder> setup) {
+        return standalone(ZabNode.builder().storage(Storage.inMemory()), setup);
+    }
+
+    private static Zab standalone(ZabNodeBuilder builder, Consumer<ZabNodeBuilder> setup) {
+        Coordination recipes = Coordination.create();
+        setup.accept(builder.mount(recipes.mount()));
+        return of(Standalone.start(builder), recipes);
+    }
+
+    /**
+     * Starts a node from the {@code zab.*} keys of the Spring Boot starter, and ignores all others. It needs
+     * {@code zab.peers}, {@code zab.data-dir}, and {@code zab.tls.shared-key} or {@code zab.tls.enabled=false}. Without
+     * {@code zab.id}, the node {@linkplain OwnId finds its own entry}. Only {@code zab.standalone=true} gives a
+     * standalone node.
+     *
+     * <p>The call waits for the other nodes only if {@code zab.startup-timeout} is set.
+     *
+     * @throws StartException if a key is missing, unknown or invalid; the message names it
+     */
+    public static Zab start(Properties properties) {
+        return start(properties, builder -> {});
+    }
+
+    /** Like {@link #start(Properties)}, and lets {@code setup} add to the node. */
+    public static Zab start(Properties properties, Consumer<ZabNodeBuilder> setup) {
+        Map<String, String> values = new HashMap<>();
+        properties.stringPropertyNames().forEach(name -> values.put(name, properties.getProperty(name)));
+        // The names above include the defaults, but leave out values that are not strings, such as a number or a path.
+        properties.forEach((name, value) -> values.put(name.toString(), value.toString()));
+        return Launcher.start(values, setup);
+    }
+
+    /**
+     * Like {@link #start(Properties)}, with environment variables such as {@code ZAB_PEERS} and {@code ZAB_DATA_DIR}.
+     * It ignores the variables of zab's commands and those that Kubernetes sets for services.
+     */
+    public static Zab fromEnvironment() {
+        return fromEnvironment(builder -> {});
+    }
+
+    /** Like {@link #fromEnvironment()}, and lets {@code setup} add to the node. */
+    public static Zab fromEnvironment(Consumer<ZabNodeBuilder> setup) {
+        return Launcher.start(System.getenv(), setup);
+    }
+
+    /**
+     * Wraps a node that is already running, such as one of a test cluster. {@link #close()} closes the node, but not its
+     * transport.
+     *
+     * @param recipes the recipes that are mounted on this node
+     */
+    public static Zab of(ZabNode node, Coordination recipes) {
+        return new Zab(Objects.requireNonNull(node, "node"), Objects.requireNonNull(recipes, "recipes"), null);
+    }
+
+    /** Returns the node, for its status, health and administration. */
+    public ZabNode node() {
+        return node;
+    }
+
+    /** Returns the recipes, for code that takes a {@link Coordination}. */
+    public Coordination coordination() {
+        return recipes;
+    }
+
+    /** See {@link Coordination#lock(String)}. */
+    public FencedLock lock(String name) {
+        return recipes.lock(name);
+    }
+
+    /** See {@link Coordination#readWriteLock(String)}. */
+    public FencedReadWriteLock readWriteLock(String name) {
+        return recipes.readWriteLock(name);
+    }
+
+    /** See {@link Coordination#semaphore(String, int)}. */
+    public FencedSemaphore semaphore(String name, int permits) {
+        return recipes.semaphore(name, permits);
+    }
+
+    /** See {@link Coordination#election(String)}. */
+    public Election election(String name) {
+        return recipes.election(name);
+    }
+
+    /** See {@link Coordination#queue(String, Codec)}. */
+    public <T> WorkQueue<T> queue(String name, Codec<T> codec) {
+        return recipes.queue(name, codec);
+    }
+
+    /** See {@link Coordination#queue(String, Codec, QueueOptions)}. */
+    public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
+        return recipes.queue(name, codec, options);
+    }
+
+    /** See {@link Coordination#config()}. */
+    public ConfigStore config() {
+        return recipes.config();
+    }
+
+    /** See {@link Coordination#workGroup(String)}. */
+    public WorkGroup workGroup(String name) {
+        return recipes.workGroup(name);
+    }
+
+    /** See {@link Coordination#workGroup(String, WorkOptions)}. */
+    public WorkGroup workGroup(String name, WorkOptions options) {
+        return recipes.workGroup(name, options);
+    }
+
+    /** See {@link Coordination#counter(String)}. */
+    public Counter counter(String name) {
+        return recipes.counter(name);
+    }
+
+    /** See {@link Coordination#latch(String, int)}. */
+    public Latch latch(String name, int count) {
+        return recipes.latch(name, count);
+    }
+
+    /** See {@link Coordination#barrier(String, int)}. */
+    public Barrier barrier(String name, int parties) {
+        return recipes.barrier(name, parties);
+    }
+
+    /** See {@link Coordination#overview()}. */
+    public Overview overview() {
+        return recipes.overview();
+    }
+
+    /** See {@link Coordination#overview(Set)}. */
+    public Overview overview(Set<String> names) {
+        return recipes.overview(names);
+    }
+
+    /**
+     * Stops the recipes and gives up their holds, closes the node {@linkplain ZabNode#close() gracefully}, and then closes
+     * the transport. Idempotent.
+     */
+    @Override
+    public void close() {
+        try {
+            node.close();
+        } finally {
+            if (transport != null) {
+                transport.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,11 @@
+/** A node with its transport and the recipes in one object. Start with {@link io.zab.embedded.Zab}. */
+@SuppressWarnings("requires-automatic") // cron-utils is not a named module
+module io.zab.embedded {
+    requires transitive io.zab.recipes;
+    requires com.cronutils;
+    requires io.zab.transport.netty;
+    requires org.slf4j;
+    requires static org.jspecify;
+
+    exports io.zab.embedded;
+}

@@ -1,0 +1,89 @@
+package io.zab.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.VoterChange;
+import io.zab.transport.netty.Tls;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Properties;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("integration")
+@Timeout(120)
+class GrowthTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void standaloneDirectoryGrowsIntoAClusterAndThenRefusesToStartStandalone() throws Exception {
+        try (Zab alone = Zab.standalone(directory.resolve("1"))) {
+            alone.counter("orders").addAndGet(5).get();
+        }
+        Tls.createSharedKey(directory.resolve("key"));
+        String peers = freePeers();
+
+        try (Zab two = Zab.start(settings(2, peers));
+                Zab three = Zab.start(settings(3, peers))) {
+            try (Zab one = Zab.start(settings(1, peers))) {
+                one.node().awaitReady(Duration.ofMinutes(1));
+                one.node()
+                        .admin()
+                        .change(VoterChange.create().add(2, 3), Duration.ofMinutes(1))
+                        .get();
+            }
+            two.counter("orders").addAndGet(1).get();
+            assertThat(three.counter("orders").get().get()).isEqualTo(6);
+        }
+
+        assertThatThrownBy(() -> Zab.standalone(directory.resolve("1"))).hasMessageContaining("zab.peers");
+    }
+
+    @Test
+    void nodeFindsItsIdAndReleasesItsPortAndDirectoryAfterAStartupTimeout() throws Exception {
+        String peers = freePeers();
+        Properties properties = settings(1, peers);
+        properties.setProperty("zab.tls.enabled", "false");
+        properties.setProperty("zab.startup-timeout", "50ms");
+        assertThatThrownBy(() -> Zab.start(properties)).hasMessageContaining("zab.startup-timeout of 50 ms");
+
+        properties.remove("zab.id");
+        properties.remove("zab.join-only");
+        properties.setProperty("zab.peers", peers.split(",")[0]);
+        properties.setProperty("zab.bootstrap-wait", "0");
+        properties.setProperty("zab.startup-timeout", "1m");
+        try (Zab zab = Zab.start(properties)) {
+            assertThat(zab.node().status().id().value()).isEqualTo(1);
+            assertThat(zab.node().status().ready()).isTrue();
+        }
+    }
+
+    private Properties settings(int id, String peers) {
+        Properties properties = new Properties();
+        properties.put("zab.id", id);
+        properties.put("zab.peers", peers);
+        properties.put("zab.data-dir", directory.resolve(String.valueOf(id)));
+        properties.put("zab.tls.shared-key", directory.resolve("key"));
+        properties.put("zab.dynamic-membership", true);
+        properties.put("zab.join-only", true);
+        properties.put("zab.propose-timeout", "1m");
+        return properties;
+    }
+
+    private static String freePeers() throws IOException {
+        InetAddress loopback = InetAddress.getByName("127.0.0.1");
+        try (ServerSocket one = new ServerSocket(0, 1, loopback);
+                ServerSocket two = new ServerSocket(0, 1, loopback);
+                ServerSocket three = new ServerSocket(0, 1, loopback)) {
+            return "1=127.0.0.1:%s,2=127.0.0.1:%s,3=127.0.0.1:%s"
+                    .formatted(one.getLocalPort(), two.getLocalPort(), three.getLocalPort());
+        }
+    }
+}

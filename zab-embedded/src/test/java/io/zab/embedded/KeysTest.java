@@ -1,0 +1,133 @@
+package io.zab.embedded;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.StartException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class KeysTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void everyPropertyOfTheReleasedStarterIsAKey() throws IOException {
+        List<String> names = Files.readAllLines(Path.of("../compatibility/names/properties.txt")).stream()
+                .filter(line -> line.startsWith("zab."))
+                .map(line -> line.split("\\s")[0])
+                .toList();
+        assertThat(names).isNotEmpty().allMatch(name -> Key.named(name) != null);
+    }
+
+    @Test
+    void emptySettingsNameEveryMissingKey() {
+        assertThatThrownBy(() -> Zab.start(new Properties()))
+                .isInstanceOf(StartException.class)
+                .hasMessageContainingAll(
+                        "zab.peers is missing", "zab.data-dir is missing", "zab.tls.shared-key is missing");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            zab.peers=                            | zab.peers is missing
+            zab.peers=${PEERS}                    | unexpanded variable
+            zab.id=                               | several entries of zab.peers
+            zab.id=one                            | zab.id is "one"
+            zab.id=3                              | zab.id=3 is not in zab.peers
+            zab.standalone=true                   | zab.standalone is true, but zab.peers
+            zab.standalone=ture                   | zab.standalone is "ture"
+            zab.peer=1                            | zab.peer is not a setting
+            ZAB_CLUSTR=a                          | ZAB_CLUSTR is not a setting
+            ZAB_PORT=7400                         | ZAB_PORT is not a setting
+            ZAB_ID=2                              | zab.id is set twice
+            zab.peers[1]=2=127.0.0.1:2            | without gaps
+            zab.tls.enabled=                      | zab.tls.shared-key is missing
+            zab.tls.bundle=nodes                  | zab.tls.bundle works only in Spring Boot
+            zab.enabled=false                     | zab.enabled=false works only in Spring Boot
+            zab.metrics.recipe-names[0]=a         | zab.metrics.recipe-names works only in Spring Boot
+            zab.data-dir=${DATA}/zab              | zab.data-dir is
+            zab.cluster=                          | zab.cluster=""
+            zab.payload-max=4GB                   | zab.payload-max is invalid
+            zab.segment-size=1KB                  | zab.segment-size is 1024
+            zab.memory-budget=9999999999TB        | zab.memory-budget is
+            zab.propose-timeout=soon              | zab.propose-timeout is "soon"
+            zab.startup-timeout=-1s               | zab.startup-timeout is
+            zab.timeouts.follower=1ms             | zab.timeouts.follower
+            zab.recipes.lease=0                   | zab.recipes.lease is invalid
+            zab.transport.threads=0               | zab.transport.threads is invalid
+            zab.outstanding-max.requests=1        | Set both
+            """)
+    void badSettingIsNamedBeforeTheDirectoryIsUsed(String line, String message) throws IOException {
+        Properties defaults = new Properties();
+        defaults.setProperty("zab.id", "1");
+        defaults.setProperty("zab.peers", "1=127.0.0.1:1,2=127.0.0.1:2");
+        defaults.setProperty("zab.data-dir", directory.toString());
+        defaults.setProperty("zab.tls.enabled", "false");
+        Properties properties = new Properties(defaults);
+        properties.load(new StringReader(line));
+
+        assertThatThrownBy(() -> Zab.start(properties))
+                .isInstanceOf(StartException.class)
+                .hasMessageContaining(message);
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"zab.data-dir", "zab.dataDir", "zab.data_dir", "ZAB_DATADIR", "ZAB_DATA_DIR"})
+    void keyIsFoundInEverySpelling(String name) {
+        assertThat(new Values(Map.of(name, "data ")).text(Key.DATA_DIR)).contains("data");
+    }
+
+    @Test
+    void valuesHaveSpringBootsForms() {
+        Values values = new Values(Map.of(
+                "zab.peers[0]", "1=a:1",
+                "ZAB_PEERS_1_", "2=b:1",
+                "ZAB_PEERS_2", "3=c:1",
+                "zab.timeouts.leader", "900",
+                "zab.timeouts.follower", "2s",
+                "zab.recipes.lease", "PT1M",
+                "zab.payload-max", "2MB",
+                "zab.disk-reserve", "10",
+                "zab.observer", "ON"));
+
+        assertThat(values.text(Key.PEERS)).contains("1=a:1,2=b:1,3=c:1");
+        assertThat(values.duration(Key.LEADER_TIMEOUT)).contains(Duration.ofMillis(900));
+        assertThat(values.duration(Key.FOLLOWER_TIMEOUT)).contains(Duration.ofSeconds(2));
+        assertThat(values.duration(Key.LEASE)).contains(Duration.ofMinutes(1));
+        assertThat(values.bytes(Key.PAYLOAD_MAX)).contains(2L << 20);
+        assertThat(values.bytes(Key.DISK_RESERVE)).contains(10L);
+        assertThat(values.flag(Key.OBSERVER, false)).isTrue();
+        values.requireValid();
+    }
+
+    @Test
+    void variablesOfKubernetesAndOfTheCommandsAreIgnored() {
+        Map<String, String> environment = Map.of(
+                "ZAB_STANDALONE", "true",
+                "ZAB_DATA_DIR", directory.toString(),
+                "ZAB_SERVICE_HOST", "127.0.0.1",
+                "ZAB_SERVICE_PORT_HTTP", "80",
+                "ZAB_PORT", "tcp://127.0.0.1:80",
+                "ZAB_PEERS_PORT_7400_TCP_ADDR", "127.0.0.1",
+                "ZAB_API_TOKEN", "secret",
+                "ZAB_LOCK_TOKEN", "5",
+                "ZABBIX_HOST", "monitor");
+
+        try (Zab zab = Launcher.start(environment, builder -> {})) {
+            assertThat(zab.node().status().ready()).isTrue();
+        }
+    }
+}
