@@ -26,6 +26,14 @@ public interface Delivery<T> {
     /** Returns the fencing token, which is higher than that of every earlier delivery of this message. */
     long token();
 
+    /**
+     * Returns false once this node knows that the delivery has ended, or that its session is lost. It contacts no other
+     * node, so a resource that must reject a stale consumer needs the {@link #token}.
+     */
+    default boolean isValid() {
+        return true;
+    }
+
     /** Removes the message from the queue. At most one acknowledgement of a message completes with true. */
     CompletableFuture<Boolean> ack();
 

@@ -1,34 +1,36 @@
 package io.zab.recipes.queue;
 
 import io.zab.recipes.Limits;
-import io.zab.recipes.NameConflictException;
 
 /**
  * The bounds of a queue. Immutable: each setter returns a changed copy.
  *
- * <p>The options are fixed while the queue has a message or a waiting consumer; other options then give a {@link
- * NameConflictException}. The bounds include delayed, leased and dead messages.
+ * <p>Options apply to the requests of the handle that names them: the size bounds to its offers, and {@code
+ * maxAttempts} to the messages that it takes. So they can change while the queue holds messages, one instance at a time.
+ * The bounds include delayed, leased and dead messages.
  */
 public final class QueueOptions {
     private final int maxMessages;
     private final long maxBytes;
     private final int maxAttempts;
+    private final int maxKeys;
 
-    private QueueOptions(int maxMessages, long maxBytes, int maxAttempts) {
+    private QueueOptions(int maxMessages, long maxBytes, int maxAttempts, int maxKeys) {
         this.maxMessages = maxMessages;
         this.maxBytes = maxBytes;
         this.maxAttempts = maxAttempts;
+        this.maxKeys = maxKeys;
     }
 
-    /** Returns the defaults: 100,000 messages, 64 MiB and 10 attempts. */
+    /** Returns the defaults: 100,000 messages, 64 MiB, 10 attempts and 100,000 offer keys. */
     public static QueueOptions defaults() {
-        return new QueueOptions(100_000, 64L << 20, 10);
+        return new QueueOptions(100_000, 64L << 20, 10, 100_000);
     }
 
     /** Sets the most messages that the queue holds; at least 1. */
     public QueueOptions maxMessages(int messages) {
         requirePositive("maxMessages", messages);
-        return new QueueOptions(messages, maxBytes, maxAttempts);
+        return new QueueOptions(messages, maxBytes, maxAttempts, maxKeys);
     }
 
     /** Returns the most messages that the queue holds. */
@@ -41,7 +43,7 @@ public final class QueueOptions {
      */
     public QueueOptions maxBytes(long bytes) {
         requirePositive("maxBytes", bytes);
-        return new QueueOptions(maxMessages, bytes, maxAttempts);
+        return new QueueOptions(maxMessages, bytes, maxAttempts, maxKeys);
     }
 
     /** Returns the most bytes of encoded messages that the queue holds. */
@@ -52,12 +54,23 @@ public final class QueueOptions {
     /** Sets how often a message is delivered before it becomes a dead letter; at least 1. */
     public QueueOptions maxAttempts(int attempts) {
         requirePositive("maxAttempts", attempts);
-        return new QueueOptions(maxMessages, maxBytes, attempts);
+        return new QueueOptions(maxMessages, maxBytes, attempts, maxKeys);
     }
 
     /** Returns how often a message is delivered before it becomes a dead letter. */
     public int maxAttempts() {
         return maxAttempts;
+    }
+
+    /** Sets the most {@linkplain OfferOptions#key(String) offer keys} that the queue remembers; at least 1. */
+    public QueueOptions maxKeys(int keys) {
+        requirePositive("maxKeys", keys);
+        return new QueueOptions(maxMessages, maxBytes, maxAttempts, keys);
+    }
+
+    /** Returns the most offer keys that the queue remembers. */
+    public int maxKeys() {
+        return maxKeys;
     }
 
     private static void requirePositive(String option, long value) {

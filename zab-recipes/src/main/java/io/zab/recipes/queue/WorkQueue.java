@@ -31,9 +31,51 @@ public interface WorkQueue<T> {
      * @param delay the minimum time between the commit and the first delivery
      * @return completes with the message's id. Fails with {@link LimitExceededException} if the queue is full or the
      *     value too large, or like {@link ZabNode#propose}. Repeating an offer with an unknown outcome may duplicate
-     *     the message
+     *     the message, unless it has a {@linkplain OfferOptions#key(String) key}
      */
     CompletableFuture<Long> offer(T value, int priority, Duration delay);
+
+    /**
+     * Like {@link #offer(Object, int, Duration)}, and the offer may have a key that makes it safe to repeat. A key needs
+     * zab 0.3.0 on every node.
+     *
+     * @return completes with the message's id, or with the first message's id if the queue remembers the key
+     */
+    default CompletableFuture<Long> offer(T value, OfferOptions options) {
+        if (options.key().isPresent()) {
+            throw new UnsupportedOperationException(getClass().getName() + " does not implement offer keys");
+        }
+        return offer(value, options.priority(), options.delay());
+    }
+
+    /**
+     * Removes a message that is delayed or ready. It needs zab 0.3.0 on every node.
+     *
+     * @return completes with true if the message was removed, so that it is never delivered afterwards; with false if it
+     *     is leased, is a dead letter or is not in this queue. Fails like {@link ZabNode#propose}
+     */
+    default CompletableFuture<Boolean> cancel(long id) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement cancel");
+    }
+
+    /** Like {@link #consume(int, ConsumerOptions, MessageHandler)}, with the default options. */
+    default QueueConsumer consume(int concurrency, MessageHandler<T> handler) {
+        return consume(concurrency, ConsumerOptions.defaults(), handler);
+    }
+
+    /**
+     * Passes messages to the handler until the consumer or the node is closed. The consumer acknowledges a message when
+     * the handler returns, retries it with a back-off when the handler throws, and extends its lease meanwhile. It waits
+     * for a quorum, and continues by itself after a lost session.
+     *
+     * @param concurrency the most handlers that run at once; 1 to half of {@link Limits#CLAIMS_PER_SESSION}
+     * @throws IllegalArgumentException if the concurrency is out of range
+     * @throws IllegalStateException if the node has not been started
+     * @throws io.zab.NodeClosedException if the node is closed
+     */
+    default QueueConsumer consume(int concurrency, ConsumerOptions options, MessageHandler<T> handler) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement consume");
+    }
 
     /**
      * Takes the next message. Cancelling the future, or an interrupt in its {@code get}, withdraws the request and

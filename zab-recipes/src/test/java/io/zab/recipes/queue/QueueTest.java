@@ -220,15 +220,14 @@ class QueueTest {
     }
 
     @Test
-    void optionsAreFixedWhileTheQueueIsInUse() {
-        WorkQueue<String> other = queue(2, "fixed", QueueOptions.defaults().maxAttempts(2));
-        queue(1, "fixed").offer("job").join();
+    void handlesWithDifferentOptionsShareAQueueThatHoldsMessages() {
+        WorkQueue<String> other = queue(2, "changed", QueueOptions.defaults().maxAttempts(2));
+        queue(1, "changed").offer("old").join();
 
-        assertFails(other.offer("x"), NameConflictException.class, "same QueueOptions");
-        assertFails(other.take(LONG, LONG), NameConflictException.class, "same QueueOptions");
+        other.offer("new").join();
 
-        next(queue(1, "fixed")).ack().join();
-        assertThat(other.offer("x").join()).isPositive();
+        assertThat(next(other).value()).isEqualTo("old");
+        assertThat(next(queue(1, "changed")).value()).isEqualTo("new");
     }
 
     @Test

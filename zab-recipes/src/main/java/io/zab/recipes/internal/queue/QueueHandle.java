@@ -13,8 +13,12 @@ import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.DeadLetter;
 import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.MessageHandler;
+import io.zab.recipes.queue.OfferOptions;
+import io.zab.recipes.queue.QueueConsumer;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.queue.WorkQueue;
@@ -25,7 +29,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,13 +39,14 @@ public final class QueueHandle<T> implements WorkQueue<T> {
      * The redelivery delay of an undecodable message. It gives a consumer with a newer codec time to take the message
      * before its attempts are used up.
      */
-    private static final Duration UNDECODABLE_DELAY = Duration.ofSeconds(1);
+    static final Duration UNDECODABLE_DELAY = Duration.ofSeconds(1);
 
     private final RecipeClient client;
     private final QueueState queues;
     private final String name;
     private final Codec<T> codec;
-    private final QueueCommand.Bounds bounds;
+    private final QueueRequests requests;
+    private final int maxKeys;
 
     public QueueHandle(RecipeClient client, QueueState queues, String name, Codec<T> codec, QueueOptions options) {
         Checks.require(Checks.name("name", name));
@@ -50,7 +54,8 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         this.queues = queues;
         this.name = name;
         this.codec = Objects.requireNonNull(codec, "codec");
-        this.bounds = new QueueCommand.Bounds(options.maxMessages(), options.maxBytes(), options.maxAttempts());
+        this.requests = new QueueRequests(client, queues, name, options);
+        this.maxKeys = options.maxKeys();
     }
 
     @Override
@@ -60,8 +65,13 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public CompletableFuture<Long> offer(T value, int priority, Duration delay) {
+        return offer(value, OfferOptions.defaults().priority(priority).delay(delay));
+    }
+
+    @Override
+    public CompletableFuture<Long> offer(T value, OfferOptions options) {
         Objects.requireNonNull(value, "value");
-        long delayNanos = Checks.nanos(delay);
+        long delayNanos = Checks.nanos(options.delay());
         byte[] bytes;
         try {
             bytes = codec.encode(value);
@@ -71,8 +81,30 @@ public final class QueueHandle<T> implements WorkQueue<T> {
                     .initCause(e));
         }
         Refusal refusal = Checks.first(Checks.value(bytes), Checks.delay("delay", delayNanos));
+        if (refusal != null) {
+            return ZabFuture.failed(refusal.toException());
+        }
+        QueueCommand.Offer offer = requests.offerCommand(options.priority(), delayNanos, bytes);
+        String key = options.key().orElse(null);
+        if (key == null) {
+            return requests.offer(offer);
+        }
+        long retentionNanos = Checks.nanos(options.keyRetention());
         return client.submit(
-                refusal, queues, new QueueCommand.Offer(name, bounds, priority, delayNanos, bytes), Long.class::cast);
+                QueueExtension.checkKey(key, retentionNanos),
+                queues.extension(),
+                new ExtendedCommand.KeyedOffer(offer, key, retentionNanos, maxKeys),
+                Long.class::cast);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> cancel(long id) {
+        return client.submit(null, queues.extension(), new ExtendedCommand.Cancel(name, id), Boolean.class::cast);
+    }
+
+    @Override
+    public QueueConsumer consume(int concurrency, ConsumerOptions options, MessageHandler<T> handler) {
+        return new ConsumerLoop<>(requests, codec, concurrency, options, handler).start();
     }
 
     @Override
@@ -98,12 +130,12 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
     @Override
     public CompletableFuture<Boolean> redrive(long id) {
-        return submit(null, new QueueCommand.Redrive(name, id));
+        return submit(new QueueCommand.Redrive(name, id));
     }
 
     @Override
     public CompletableFuture<Boolean> discard(long id) {
-        return submit(null, new QueueCommand.Discard(name, id));
+        return submit(new QueueCommand.Discard(name, id));
     }
 
     @Override
@@ -111,8 +143,8 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         return client.read(Kind.QUEUE, name, () -> queues.stats(name));
     }
 
-    private CompletableFuture<Boolean> submit(@Nullable Refusal refusal, QueueCommand command) {
-        return client.submit(refusal, queues, command, Boolean.class::cast);
+    private CompletableFuture<Boolean> submit(QueueCommand command) {
+        return client.submit(null, queues, command, Boolean.class::cast);
     }
 
     private final class Take extends Wait<Optional<Delivery<T>>> {
@@ -125,7 +157,16 @@ public final class QueueHandle<T> implements WorkQueue<T> {
 
         @Override
         protected byte[] command(ClaimId claim) {
-            return queues.encode(new QueueCommand.Take(claim, name, bounds, leaseNanos, queues()));
+            return requests.take(claim, leaseNanos, queues());
+        }
+
+        @Override
+        protected void fail(Throwable failure) {
+            if (!QueueState.isBoundsConflict(failure)) {
+                super.fail(failure);
+            } else if (decide()) {
+                requests.afterConflict(this::continueWaiting);
+            }
         }
 
         @Override
@@ -164,7 +205,7 @@ public final class QueueHandle<T> implements WorkQueue<T> {
             }
             if (!lease.isValid()) {
                 future.completeExceptionally(lostBeforeDelivery());
-            } else if (future.complete(Optional.of(new Leased(id, message.attempts(), message.token(), value)))) {
+            } else if (future.complete(Optional.of(new Leased<>(requests, lease, id, message, value)))) {
                 return;
             }
             giveBack(claim);
@@ -183,62 +224,6 @@ public final class QueueHandle<T> implements WorkQueue<T> {
         @Override
         protected Optional<Delivery<T>> timedOut() {
             return Optional.empty();
-        }
-    }
-
-    private final class Leased implements Delivery<T> {
-        private final long id;
-        private final int attempt;
-        private final long token;
-        private final T value;
-
-        Leased(long id, int attempt, long token, T value) {
-            this.id = id;
-            this.attempt = attempt;
-            this.token = token;
-            this.value = value;
-        }
-
-        @Override
-        public T value() {
-            return value;
-        }
-
-        @Override
-        public long id() {
-            return id;
-        }
-
-        @Override
-        public int attempt() {
-            return attempt;
-        }
-
-        @Override
-        public long token() {
-            return token;
-        }
-
-        @Override
-        public CompletableFuture<Boolean> ack() {
-            return submit(null, new QueueCommand.Ack(id, token));
-        }
-
-        @Override
-        public CompletableFuture<Boolean> nack(Duration delay) {
-            long nanos = Checks.nanos(delay);
-            return submit(Checks.delay("delay", nanos), new QueueCommand.Nack(id, token, nanos));
-        }
-
-        @Override
-        public CompletableFuture<Boolean> extend(Duration lease) {
-            long nanos = Checks.nanos(lease);
-            return submit(Checks.lease(nanos), new QueueCommand.Extend(id, token, nanos));
-        }
-
-        @Override
-        public String toString() {
-            return "Delivery[id=" + id + ", attempt=" + attempt + "]";
         }
     }
 

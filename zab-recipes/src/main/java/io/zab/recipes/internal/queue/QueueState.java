@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.queue;
 
 import io.zab.Codec;
+import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.queue.Message.Status;
 import io.zab.recipes.internal.queue.QueueCommand.Bounds;
 import io.zab.recipes.internal.state.Checks;
@@ -34,8 +35,13 @@ public final class QueueState extends RecipeState<QueueCommand> {
      */
     record Taker(String queue, long order, long leaseNanos, long message) {}
 
+    private static final String BOUNDS_ADVICE = ". Use the same QueueOptions on every node";
+
+    private final QueueExtension extension;
+    /** The bounds that each queue was created with. Records of mount version 1 must name them. */
     private final Table<String, Bounds> queues =
             new Table<>(Codec.strings(), Codec.records(Bounds.class), (name, bounds) -> Table.charge(name));
+
     private final Table<Long, Message> messages = new Table<>(
             Codec.longs(),
             Codec.records(Message.class),
@@ -49,6 +55,23 @@ public final class QueueState extends RecipeState<QueueCommand> {
 
     public QueueState(ReplicatedState state) {
         super(state, 3, Codec.records(QueueCommand.class));
+        extension = new QueueExtension(state, this);
+    }
+
+    @Override
+    protected RecipeState<ExtendedCommand> extension() {
+        return extension;
+    }
+
+    /** Encodes a record of mount version 2. Any thread. */
+    public byte[] encodeExtended(ExtendedCommand command) {
+        return extension.encode(command);
+    }
+
+    /** Returns whether a request failed only because the queue was created with other bounds. */
+    static boolean isBoundsConflict(Throwable failure) {
+        return failure instanceof NameConflictException
+                && String.valueOf(failure.getMessage()).endsWith(BOUNDS_ADVICE);
     }
 
     // ---- Queries
@@ -61,6 +84,17 @@ public final class QueueState extends RecipeState<QueueCommand> {
     /** Returns the id of the message that an existing take holds; 0 while it waits. */
     long messageOf(ClaimId claim) {
         return takers.require(claim).message();
+    }
+
+    /** Returns the bounds that the queue was created with. Without the monitor, the answer may be out of date. */
+    @Nullable
+    Bounds boundsOf(String queue) {
+        return queues.get(queue);
+    }
+
+    boolean isLeased(long id, long token) {
+        Message message = messages.get(id);
+        return message != null && message.status() == Status.LEASED && message.token() == token;
     }
 
     QueueStats stats(String queue) {
@@ -94,9 +128,9 @@ public final class QueueState extends RecipeState<QueueCommand> {
     @Override
     protected Object apply(QueueCommand command) {
         if (command instanceof QueueCommand.Offer offer) {
-            return offer(offer);
+            return offer(offer, true, 0);
         } else if (command instanceof QueueCommand.Take take) {
-            return take(take);
+            return take(take, true);
         } else if (command instanceof QueueCommand.Ack ack) {
             return ifLeased(ack.id(), ack.token(), null, message -> replace(ack.id(), null));
         } else if (command instanceof QueueCommand.Nack nack) {
@@ -104,7 +138,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
                     nack.id(),
                     nack.token(),
                     Checks.delay("delay", nack.delayNanos()),
-                    message -> requeue(nack.id(), message.attempts(), nack.delayNanos()));
+                    message -> endAttempt(nack.id(), nack.delayNanos()));
         } else if (command instanceof QueueCommand.Extend extend) {
             return ifLeased(
                     extend.id(),
@@ -118,14 +152,15 @@ public final class QueueState extends RecipeState<QueueCommand> {
         return ifDead(discard.queue(), discard.id(), () -> replace(discard.id(), null));
     }
 
-    private Object offer(QueueCommand.Offer offer) {
+    /** @param sameBounds whether the offer must name the bounds that the queue was created with */
+    Object offer(QueueCommand.Offer offer, boolean sameBounds, long keyBytes) {
         Refusal refusal = Checks.first(
                 state.checkName(Kind.QUEUE, offer.queue()),
-                checkBounds(offer.queue(), offer.bounds()),
+                checkBounds(offer.queue(), offer.bounds(), sameBounds),
                 Checks.value(offer.value()),
                 Checks.delay("delay", offer.delayNanos()),
                 checkCapacity(offer),
-                state.checkMemory(2 * Table.charge(offer.queue()) + offer.value().length));
+                state.checkMemory(2 * Table.charge(offer.queue()) + offer.value().length + keyBytes));
         if (refusal != null) {
             return refusal;
         }
@@ -139,11 +174,11 @@ public final class QueueState extends RecipeState<QueueCommand> {
         return id;
     }
 
-    private @Nullable Refusal checkBounds(String queue, Bounds bounds) {
+    private @Nullable Refusal checkBounds(String queue, Bounds bounds, boolean sameBounds) {
         Bounds fixed = queues.get(queue);
-        if (fixed != null && !fixed.equals(bounds)) {
+        if (sameBounds && fixed != null && !fixed.equals(bounds)) {
             return Refusal.conflict(Kind.QUEUE.named(queue) + " is in use with " + fixed.describe() + ", not "
-                    + bounds.describe() + ". Use the same QueueOptions on every node");
+                    + bounds.describe() + BOUNDS_ADVICE);
         }
         return Checks.first(
                 Checks.range("maxMessages", bounds.maxMessages(), 1, Integer.MAX_VALUE),
@@ -165,7 +200,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
                         + offer.value().length + " bytes. Wait for the consumers, or discard dead letters");
     }
 
-    private Object take(QueueCommand.Take take) {
+    Object take(QueueCommand.Take take, boolean sameBounds) {
         QueueIndex index = indexes.get(take.queue());
         boolean available = index != null && index.hasReady();
         // A full cluster must still hand out its messages, also delayed and leased ones, or it could never free their
@@ -173,7 +208,7 @@ public final class QueueState extends RecipeState<QueueCommand> {
         boolean needsMemory = take.queues() && (index == null || index.messages() == 0);
         Refusal refusal = Checks.first(
                 state.checkClaim(take.claim(), Kind.QUEUE, take.queue(), needsMemory),
-                checkBounds(take.queue(), take.bounds()),
+                checkBounds(take.queue(), take.bounds(), sameBounds),
                 Checks.lease(take.leaseNanos()));
         if (refusal != null) {
             return refusal;
@@ -188,9 +223,23 @@ public final class QueueState extends RecipeState<QueueCommand> {
                 .waiters
                 .add(state.zxid(), take.claim(), state.sessions().isEligible(take.claim()));
         takers.put(take.claim(), new Taker(take.queue(), state.zxid(), take.leaseNanos(), 0));
+        if (take.bounds().maxAttempts() != queues.require(take.queue()).maxAttempts()) {
+            extension.setAttemptLimit(take.claim(), take.bounds().maxAttempts());
+        }
         state.registerClaim(take.claim(), this);
         changed.add(take.queue());
         return true;
+    }
+
+    boolean cancel(String queue, long id) {
+        Message message = messages.get(id);
+        boolean waits = message != null
+                && message.queue().equals(queue)
+                && (message.status() == Status.DELAYED || message.status() == Status.READY);
+        if (waits) {
+            replace(id, null);
+        }
+        return waits;
     }
 
     private Object ifLeased(long id, long token, @Nullable Refusal refusal, Consumer<Message> action) {
@@ -237,11 +286,13 @@ public final class QueueState extends RecipeState<QueueCommand> {
             changed.add(old.queue());
             state.timers().cancel(this, id);
             if (takers.remove(old.taker()) != null) {
+                extension.onTakeEnded(old.taker());
                 state.unregisterClaim(old.taker());
             }
         }
         if (next == null) {
             messages.remove(id);
+            extension.onMessageRemoved(id);
         } else {
             messages.put(id, next);
             index(next.queue()).add(id, next);
@@ -249,11 +300,20 @@ public final class QueueState extends RecipeState<QueueCommand> {
         }
     }
 
+    /** Ends a lease without an acknowledgement. The take's maxAttempts decides whether the message is retried. */
+    private void endAttempt(long id, long delayNanos) {
+        Message message = messages.require(id);
+        int ofQueue = queues.require(message.queue()).maxAttempts();
+        if (message.attempts() >= extension.attemptLimit(message.taker(), ofQueue)) {
+            replace(id, message.unleased(Status.DEAD, message.attempts()));
+        } else {
+            requeue(id, message.attempts(), delayNanos);
+        }
+    }
+
     private void requeue(long id, int attempts, long delayNanos) {
         Message message = messages.require(id);
-        Status status = attempts >= queues.require(message.queue()).maxAttempts()
-                ? Status.DEAD
-                : delayNanos > 0 ? Status.DELAYED : Status.READY;
+        Status status = delayNanos > 0 ? Status.DELAYED : Status.READY;
         replace(id, message.unleased(status, attempts));
         if (status == Status.DELAYED) {
             state.timers().start(this, id, delayNanos);
@@ -263,7 +323,12 @@ public final class QueueState extends RecipeState<QueueCommand> {
     /** A delay or a lease has run out. */
     @Override
     protected void onTimer(long id) {
-        requeue(id, messages.require(id).attempts(), 0);
+        Message message = messages.require(id);
+        if (message.status() == Status.LEASED) {
+            endAttempt(id, 0);
+        } else {
+            requeue(id, message.attempts(), 0);
+        }
     }
 
     @Override
@@ -271,12 +336,15 @@ public final class QueueState extends RecipeState<QueueCommand> {
         Taker taker = takers.require(claim);
         if (taker.message() == 0) {
             takers.remove(claim);
+            extension.onTakeEnded(claim);
             index(taker.queue()).waiters.remove(taker.order());
             changed.add(taker.queue());
             state.unregisterClaim(claim);
+        } else if (sessionEnded) {
+            endAttempt(taker.message(), 0);
         } else {
             // A client withdraws only a take whose message its consumer never saw.
-            requeue(taker.message(), messages.require(taker.message()).attempts() - (sessionEnded ? 0 : 1), 0);
+            requeue(taker.message(), messages.require(taker.message()).attempts() - 1, 0);
         }
     }
 

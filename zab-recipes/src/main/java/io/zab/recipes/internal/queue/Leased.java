@@ -1,0 +1,79 @@
+package io.zab.recipes.internal.queue;
+
+import io.zab.recipes.internal.client.Lease;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.queue.Delivery;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** A decoded message with the token of its lease. Any thread. */
+class Leased<T> implements Delivery<T> {
+    private final QueueRequests queue;
+    private final Lease session;
+    private final long id;
+    private final int attempt;
+    private final long token;
+    private final T value;
+
+    Leased(QueueRequests queue, Lease session, long id, Message message, T value) {
+        this.queue = queue;
+        this.session = session;
+        this.id = id;
+        this.attempt = message.attempts();
+        this.token = message.token();
+        this.value = value;
+    }
+
+    @Override
+    public T value() {
+        return value;
+    }
+
+    @Override
+    public long id() {
+        return id;
+    }
+
+    @Override
+    public int attempt() {
+        return attempt;
+    }
+
+    @Override
+    public long token() {
+        return token;
+    }
+
+    @Override
+    public boolean isValid() {
+        return session.isValid() && queue.client.callLocked(() -> queue.queues.isLeased(id, token));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> ack() {
+        return submit(null, new QueueCommand.Ack(id, token));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> nack(Duration delay) {
+        long nanos = Checks.nanos(delay);
+        return submit(Checks.delay("delay", nanos), new QueueCommand.Nack(id, token, nanos));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> extend(Duration lease) {
+        long nanos = Checks.nanos(lease);
+        return submit(Checks.lease(nanos), new QueueCommand.Extend(id, token, nanos));
+    }
+
+    private CompletableFuture<Boolean> submit(@Nullable Refusal refusal, QueueCommand command) {
+        return queue.client.submit(refusal, queue.queues, command, Boolean.class::cast);
+    }
+
+    @Override
+    public String toString() {
+        return "Delivery[id=" + id + ", attempt=" + attempt + "]";
+    }
+}

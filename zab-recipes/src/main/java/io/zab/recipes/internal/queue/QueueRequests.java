@@ -1,0 +1,163 @@
+package io.zab.recipes.internal.queue;
+
+import io.zab.MountHost;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.queue.QueueCommand.Bounds;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.Kind;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.queue.QueueOptions;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses the records for one handle's offers and takes.
+ *
+ * <p>A record of mount version 1 must name the bounds that the queue was created with. If the handle's bounds differ,
+ * it asks for version 2, whose records may name any. While a node holds that version back, the handle uses the queue's
+ * bounds, so that a rolling deploy keeps working.
+ */
+final class QueueRequests {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    /** How long requests wait for version 2 before they use the queue's bounds. */
+    private static final long ACTIVATION_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    final RecipeClient client;
+    final QueueState queues;
+    final String name;
+    private final Bounds bounds;
+    /** Bounded by the limits on operations and claims. */
+    private final Queue<Runnable> waiting = new ArrayDeque<>(0);
+
+    private volatile boolean activated;
+    private volatile boolean heldBack;
+    private volatile boolean asking;
+    private boolean warned;
+
+    QueueRequests(RecipeClient client, QueueState queues, String name, QueueOptions options) {
+        this.client = client;
+        this.queues = queues;
+        this.name = name;
+        this.bounds = new Bounds(options.maxMessages(), options.maxBytes(), options.maxAttempts());
+    }
+
+    String label() {
+        return Kind.QUEUE.named(name);
+    }
+
+    private boolean hasVersion2() {
+        return activated || client.versions().isOpen();
+    }
+
+    private Bounds boundsInUse() {
+        Bounds created = queues.boundsOf(name);
+        return created == null ? bounds : created;
+    }
+
+    /** Returns the record of a take. The caller holds the monitor. */
+    byte[] take(ClaimId claim, long leaseNanos, boolean waits) {
+        if (hasVersion2()) {
+            return queues.encodeExtended(
+                    new ExtendedCommand.Take(new QueueCommand.Take(claim, name, bounds, leaseNanos, waits)));
+        }
+        Bounds named = heldBack ? boundsInUse() : bounds;
+        if (!named.equals(bounds)) {
+            ask();
+        }
+        return queues.encode(new QueueCommand.Take(claim, name, named, leaseNanos, waits));
+    }
+
+    QueueCommand.Offer offerCommand(int priority, long delayNanos, byte[] value) {
+        return new QueueCommand.Offer(name, bounds, priority, delayNanos, value);
+    }
+
+    /** Proposes an offer without a key. The caller must not hold the monitor. */
+    CompletableFuture<Long> offer(QueueCommand.Offer offer) {
+        return client.operation(
+                completion -> {
+                    boolean differs = !hasVersion2() && !boundsInUse().equals(bounds);
+                    if (!heldBack && (differs || asking)) {
+                        client.runLocked(() -> offerLater(offer, completion));
+                        return;
+                    }
+                    if (differs && !asking) {
+                        client.runLocked(this::ask);
+                    }
+                    propose(offer, MountHost.Lane.DIRECT_WAITING, completion);
+                },
+                Long.class::cast);
+    }
+
+    private void offerLater(QueueCommand.Offer offer, RecipeHost.Completion completion) {
+        afterConflict(() -> {
+            if (client.isClosed()) {
+                completion.complete(null, client.closedException());
+            } else {
+                propose(offer, MountHost.Lane.DIRECT, completion);
+            }
+        });
+    }
+
+    private void propose(QueueCommand.Offer offer, MountHost.Lane lane, RecipeHost.Completion completion) {
+        byte[] record = hasVersion2()
+                ? queues.encodeExtended(new ExtendedCommand.Offer(offer))
+                : queues.encode(new QueueCommand.Offer(
+                        name, heldBack ? boundsInUse() : bounds, offer.priority(), offer.delayNanos(), offer.value()));
+        client.host().propose(record, lane, client.settings().proposeTimeout(), (result, failure) -> {
+            if (result instanceof Refusal refusal && QueueState.isBoundsConflict(refusal.toException())) {
+                offerLater(offer, completion);
+            } else {
+                completion.complete(result, failure);
+            }
+        });
+    }
+
+    /** Runs the action once a request can succeed although the bounds differ. The caller holds the monitor. */
+    void afterConflict(Runnable action) {
+        waiting.add(action);
+        if (hasVersion2() || heldBack) {
+            release();
+        } else {
+            ask();
+        }
+    }
+
+    private void ask() {
+        if (asking) {
+            return;
+        }
+        asking = true;
+        var alarm = client.scheduler().after(ACTIVATION_NANOS, () -> {
+            heldBack = true;
+            release();
+        });
+        client.versions().whenOpen(failure -> {
+            alarm.cancel();
+            onAnswer(failure);
+        });
+    }
+
+    private void onAnswer(@Nullable RuntimeException failure) {
+        if (failure != null && !warned && !client.isClosed()) {
+            warned = true;
+            LOG.warn("The new options of {} do not apply yet: {}", label(), failure.getMessage());
+        }
+        activated = failure == null;
+        heldBack = failure != null;
+        release();
+        asking = false;
+    }
+
+    private void release() {
+        for (Runnable action = waiting.poll(); action != null; action = waiting.poll()) {
+            action.run();
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.zab.recipes.queue;
+
+import io.zab.recipes.Limits;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The options of one consumer. Immutable: each setter returns a changed copy. Consumers of one queue may use different
+ * options. No duration may exceed {@link Limits#DELAY}.
+ */
+public final class ConsumerOptions {
+    private static final Duration LEASE_MIN = Duration.ofMillis(100);
+
+    private final Duration lease;
+    private final Duration firstBackoff;
+    private final Duration maxBackoff;
+    private final Duration closeTimeout;
+    private final @Nullable Duration handlerTimeout;
+    private final @Nullable Executor executor;
+
+    private ConsumerOptions(
+            Duration lease,
+            Duration firstBackoff,
+            Duration maxBackoff,
+            Duration closeTimeout,
+            @Nullable Duration handlerTimeout,
+            @Nullable Executor executor) {
+        this.lease = lease;
+        this.firstBackoff = firstBackoff;
+        this.maxBackoff = maxBackoff;
+        this.closeTimeout = closeTimeout;
+        this.handlerTimeout = handlerTimeout;
+        this.executor = executor;
+    }
+
+    /** Returns the defaults: a lease of a minute, a back-off from 1 s to 5 minutes, and a close timeout of 20 s. */
+    public static ConsumerOptions defaults() {
+        return new ConsumerOptions(
+                Duration.ofMinutes(1),
+                Duration.ofSeconds(1),
+                Duration.ofMinutes(5),
+                Duration.ofSeconds(20),
+                null,
+                null);
+    }
+
+    /** Sets the lease of a delivery; at least 100 ms. The consumer extends it three times per lease. */
+    public ConsumerOptions lease(Duration length) {
+        require("lease", length, LEASE_MIN);
+        return new ConsumerOptions(length, firstBackoff, maxBackoff, closeTimeout, handlerTimeout, executor);
+    }
+
+    /** Returns the lease of a delivery. */
+    public Duration lease() {
+        return lease;
+    }
+
+    /** Sets the delay after a failed first attempt. It doubles with each further attempt, up to {@code max}. */
+    public ConsumerOptions backoff(Duration first, Duration max) {
+        require("The first back-off", first, Duration.ZERO);
+        require("The maximum back-off", max, first);
+        return new ConsumerOptions(lease, first, max, closeTimeout, handlerTimeout, executor);
+    }
+
+    /** Returns the delay after a failed first attempt. */
+    public Duration firstBackoff() {
+        return firstBackoff;
+    }
+
+    /** Returns the longest delay after a failed attempt. */
+    public Duration maxBackoff() {
+        return maxBackoff;
+    }
+
+    /** Sets how long {@link QueueConsumer#close} lets running handlers work before it interrupts them. */
+    public ConsumerOptions closeTimeout(Duration timeout) {
+        require("closeTimeout", timeout, Duration.ZERO);
+        return new ConsumerOptions(lease, firstBackoff, maxBackoff, timeout, handlerTimeout, executor);
+    }
+
+    /** Returns how long {@link QueueConsumer#close} lets running handlers work. */
+    public Duration closeTimeout() {
+        return closeTimeout;
+    }
+
+    /** Sets the time after which a handler is interrupted and its attempt fails; at least 1 ms. */
+    public ConsumerOptions handlerTimeout(Duration timeout) {
+        require("handlerTimeout", timeout, Duration.ofMillis(1));
+        return new ConsumerOptions(lease, firstBackoff, maxBackoff, closeTimeout, timeout, executor);
+    }
+
+    /** Returns the time after which a handler is interrupted; empty if it may run for any time. */
+    public Optional<Duration> handlerTimeout() {
+        return Optional.ofNullable(handlerTimeout);
+    }
+
+    /**
+     * Sets the executor of the handlers, such as one with virtual threads. The consumer does not shut it down. By
+     * default the consumer starts a daemon thread for each handler that runs at the same time.
+     */
+    public ConsumerOptions executor(Executor handlers) {
+        Objects.requireNonNull(handlers, "executor");
+        return new ConsumerOptions(lease, firstBackoff, maxBackoff, closeTimeout, handlerTimeout, handlers);
+    }
+
+    /** Returns the executor of the handlers; empty if the consumer uses its own threads. */
+    public Optional<Executor> executor() {
+        return Optional.ofNullable(executor);
+    }
+
+    private static void require(String option, Duration value, Duration min) {
+        if (value.compareTo(min) < 0 || value.compareTo(Limits.DELAY) > 0) {
+            throw new IllegalArgumentException(
+                    option + " is " + value + ". Use " + min + " to " + Limits.DELAY.toDays() + " days");
+        }
+    }
+}
