@@ -6,7 +6,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * The right to use a resource: a lock, permits of a semaphore, a leadership or a work item.
  *
- * <p>A hold belongs to this handle, not to a thread. It ends when it is released or when the node's session is lost.
+ * <p>A hold belongs to this handle, not to a thread. It ends when it is released. It is lost with the node's session,
+ * at its maximum hold time, or by a forced release.
  * {@link #isValid()} turns false before the cluster grants the resource to another holder, unless {@linkplain
  * CoordinationOptions#releaseOnDisconnect(boolean) fast release} is enabled.
  *

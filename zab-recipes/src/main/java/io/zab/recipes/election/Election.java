@@ -2,12 +2,17 @@ package io.zab.recipes.election;
 
 import io.zab.NodeClosedException;
 import io.zab.recipes.Hold;
+import io.zab.recipes.LimitExceededException;
+import io.zab.recipes.Limits;
 import io.zab.recipes.lock.FencedLock;
+import io.zab.recipes.lock.Revocable;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /** Elects one leader among the nodes that run for a name. Candidates lead in the order in which they entered. */
-public interface Election {
+public interface Election extends Revocable {
     /**
      * Enters the election, and runs the task on a thread of its own whenever this node wins.
      *
@@ -27,4 +32,40 @@ public interface Election {
 
     /** Reads the current leader linearizably. A failed leader is reported until its session has expired. */
     CompletableFuture<Optional<Leader>> leader();
+
+    /** Like {@link #leader()}, with the leader's payload. */
+    default CompletableFuture<Optional<LeaderInfo>> leaderInfo() {
+        throw new UnsupportedOperationException(getClass().getName() + " has no payloads");
+    }
+
+    /**
+     * Calls the listener with the current leader, and again whenever it has changed. The node need not be a candidate.
+     *
+     * <p>The calls run on the callback executor, one at a time and in order. The first one waits for a quorum. A slow
+     * listener, or a node that was cut off, skips to the latest leader. An exception is logged, and the watch continues.
+     *
+     * @param listener receives an empty value while the election has no leader
+     * @throws NodeClosedException if the node is closed
+     */
+    default LeaderWatch watch(Consumer<Optional<LeaderInfo>> listener) {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot be watched");
+    }
+
+    /**
+     * Returns a handle of the same election whose candidates publish this text, such as their address, while they lead.
+     *
+     * @throws LimitExceededException if the text has more than {@link Limits#VALUE_BYTES} bytes
+     * @throws IllegalArgumentException if it is not valid Unicode
+     */
+    default Election withPayload(String payload) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no payloads");
+    }
+
+    /**
+     * Returns a handle whose leaderships are lost after this time, like {@link FencedLock#withMaxHoldTime}. A task is
+     * then interrupted, and the node enters again when the task has returned.
+     */
+    default Election withMaxHoldTime(Duration time) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no maximum hold time");
+    }
 }

@@ -20,7 +20,7 @@ import java.util.concurrent.locks.Lock;
  * if the node closes, and with another {@link NotAppliedException} if it is rejected or the node has no session within
  * its propose timeout. A failed, cancelled, interrupted or timed-out request never leaves the lock held.
  */
-public interface FencedLock {
+public interface FencedLock extends Revocable {
     /** Requests the lock. Cancelling the future, or an interrupt in its {@code get}, withdraws the request. */
     CompletableFuture<Hold> acquire();
 
@@ -64,4 +64,15 @@ public interface FencedLock {
      * no token.
      */
     Lock asLock();
+
+    /**
+     * Returns a handle of the same lock whose holds are lost after this time. The time counts from when this node learns
+     * of the grant. The lock passes on when the holder closes the lost hold, or a second later. The holder's code is not
+     * stopped, so check the token.
+     *
+     * @throws IllegalArgumentException if the time is shorter than a millisecond or longer than a year
+     */
+    default FencedLock withMaxHoldTime(Duration time) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no maximum hold time");
+    }
 }

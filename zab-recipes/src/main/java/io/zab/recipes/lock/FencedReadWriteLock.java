@@ -6,7 +6,7 @@ package io.zab.recipes.lock;
  * hold be downgraded: a read request waits for the caller's own write hold. Through {@link FencedLock#asLock()},
  * both are refused: {@code tryLock} returns false and {@code lock()} throws {@link IllegalMonitorStateException}.
  */
-public interface FencedReadWriteLock {
+public interface FencedReadWriteLock extends Revocable {
     /** Returns the shared side. */
     FencedLock read();
 

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
  * Waiting and failures are as in {@link FencedLock}. Asking for fewer than 1 or more than all permits fails with {@link
  * IllegalArgumentException}.
  */
-public interface FencedSemaphore {
+public interface FencedSemaphore extends Revocable {
     /** Requests permits. Releasing the hold returns all of them. Cancelling the future withdraws the request. */
     CompletableFuture<Hold> acquire(int permits);
 
@@ -32,5 +32,10 @@ public interface FencedSemaphore {
      */
     default Optional<Hold> tryAcquireBlocking(int permits, Duration wait) throws InterruptedException {
         return BlockingCalls.call(() -> tryAcquire(permits, wait));
+    }
+
+    /** Returns a handle whose holds are lost after this time, like {@link FencedLock#withMaxHoldTime}. */
+    default FencedSemaphore withMaxHoldTime(Duration time) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no maximum hold time");
     }
 }

@@ -16,6 +16,7 @@ public final class SessionHold implements Hold {
     private final Consumer<Outbox.Waiter> releaser;
     private final SharedResult<Void> lost;
     private volatile boolean ended;
+    private volatile long validUntil = Long.MAX_VALUE;
 
     // Guarded by the client's monitor.
     private @Nullable SharedResult<Void> released;
@@ -43,7 +44,7 @@ public final class SessionHold implements Hold {
 
     @Override
     public boolean isValid() {
-        return !ended && lease.isValid();
+        return !ended && lease.isValid() && client.scheduler().now() < validUntil;
     }
 
     @Override
@@ -96,6 +97,11 @@ public final class SessionHold implements Hold {
             }
             lost.complete(null);
         }
+    }
+
+    /** Makes the hold invalid from this time of the scheduler on, even if no alarm has run by then. */
+    public void expireAt(long time) {
+        validUntil = time;
     }
 
     /** Invalidates the hold without reporting a loss. */

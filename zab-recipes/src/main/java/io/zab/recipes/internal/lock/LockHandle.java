@@ -5,7 +5,9 @@ import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.lock.FencedReadWriteLock;
+import io.zab.recipes.lock.Holder;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
@@ -29,7 +31,17 @@ public final class LockHandle implements FencedLock {
         return new ReadWrite(new LockHandle(requests, 1, owners), new LockHandle(requests, Integer.MAX_VALUE, owners));
     }
 
-    private record ReadWrite(FencedLock read, FencedLock write) implements FencedReadWriteLock {}
+    private record ReadWrite(FencedLock read, FencedLock write) implements FencedReadWriteLock {
+        @Override
+        public CompletableFuture<List<Holder>> holders() {
+            return write.holders();
+        }
+
+        @Override
+        public CompletableFuture<Boolean> forceRelease(long token) {
+            return write.forceRelease(token);
+        }
+    }
 
     @Override
     public CompletableFuture<Hold> acquire() {
@@ -49,5 +61,20 @@ public final class LockHandle implements FencedLock {
     @Override
     public Lock asLock() {
         return new ThreadOwnedLock(requests, weight, owners);
+    }
+
+    @Override
+    public FencedLock withMaxHoldTime(Duration time) {
+        return new LockHandle(requests.withMaxHoldTime(time), weight, owners);
+    }
+
+    @Override
+    public CompletableFuture<List<Holder>> holders() {
+        return requests.holders();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> forceRelease(long token) {
+        return requests.forceRelease(token);
     }
 }

@@ -1,7 +1,7 @@
 package io.zab.recipes.internal.lock;
 
 import io.zab.Codec;
-import io.zab.recipes.election.Leader;
+import io.zab.recipes.election.LeaderInfo;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Kind;
@@ -11,6 +11,8 @@ import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.state.Table;
 import io.zab.recipes.internal.state.WaitList;
+import io.zab.recipes.lock.Holder;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,8 +58,14 @@ public final class LockState extends RecipeState<LockState.Acquire> {
     /** Replaced after use, because clearing a hash set takes as long as its largest size ever. */
     private Set<String> changed = new LinkedHashSet<>();
 
+    private Set<String> lastChanged = Set.of();
+    private final LockExtension extension;
+    /** See {@link LockClient#of}. */
+    volatile @Nullable LockClient local;
+
     public LockState(ReplicatedState state) {
         super(state, 2, Codec.records(Acquire.class));
+        extension = new LockExtension(state, this);
     }
 
     public @Nullable Request request(ClaimId claim) {
@@ -68,15 +77,64 @@ public final class LockState extends RecipeState<LockState.Acquire> {
         return requests.rows();
     }
 
-    /** Returns the holder of an exclusive resource. */
-    Optional<Leader> holderOf(String name) {
+    /** Returns whether the request exists and a forced release has named it. */
+    public boolean isRevoked(ClaimId claim) {
+        Request request = requests.get(claim);
+        return request != null && extension.isRevoked(request);
+    }
+
+    /** Returns the names whose requests the last record changed. */
+    Set<String> changedNames() {
+        return lastChanged;
+    }
+
+    /** Returns the token of an election's leader; 0 if it has none. */
+    long leaderToken(String name) {
         Resource resource = resources.get(name);
-        if (resource == null || resource.holders.isEmpty()) {
+        return resource == null || resource.kind != Kind.ELECTION || resource.holders.isEmpty()
+                ? 0
+                : requests.require(resource.holders.first()).token();
+    }
+
+    public Optional<LeaderInfo> leaderOf(String name) {
+        if (leaderToken(name) == 0) {
             return Optional.empty();
         }
-        ClaimId holder = resource.holders.first();
-        return Optional.of(new Leader(
-                state.sessions().peerOf(holder), requests.require(holder).token()));
+        ClaimId leader = Objects.requireNonNull(resources.get(name)).holders.first();
+        Request request = requests.require(leader);
+        return Optional.of(
+                new LeaderInfo(state.sessions().peerOf(leader), request.token(), extension.payloadOf(request)));
+    }
+
+    List<Holder> holders(String name) {
+        return holdingClaims(name)
+                .map(claim -> {
+                    Request request = requests.require(claim);
+                    return new Holder(
+                            state.sessions().peerOf(claim),
+                            request.token(),
+                            request.kind() == Kind.SEMAPHORE ? request.weight() : 1,
+                            request.weight() == request.capacity(),
+                            extension.isRevoked(request));
+                })
+                .sorted(Comparator.comparingLong(Holder::token))
+                .toList();
+    }
+
+    List<ClaimId> holdersWith(String name, long token) {
+        return holdingClaims(name)
+                .filter(claim -> requests.require(claim).token() == token)
+                .toList();
+    }
+
+    private Stream<ClaimId> holdingClaims(String name) {
+        Resource resource = resources.get(name);
+        return resource == null ? Stream.empty() : resource.holders.stream();
+    }
+
+    @Override
+    protected LockExtension extension() {
+        return extension;
     }
 
     @Override
@@ -125,8 +183,10 @@ public final class LockState extends RecipeState<LockState.Acquire> {
 
     @Override
     protected void finishRecord() {
+        lastChanged = Set.of();
         if (!changed.isEmpty()) {
             changed.forEach(this::grant);
+            lastChanged = changed;
             changed = new LinkedHashSet<>();
         }
     }
@@ -177,6 +237,7 @@ public final class LockState extends RecipeState<LockState.Acquire> {
             resources.remove(request.name());
         }
         changed.add(request.name());
+        extension.onRequestEnded(request);
         state.unregisterClaim(claim);
     }
 
@@ -187,7 +248,7 @@ public final class LockState extends RecipeState<LockState.Acquire> {
 
     @Override
     protected boolean isHeld(ClaimId claim, long item, long token) {
-        return token != 0 && requests.require(claim).token() == token;
+        return token != 0 && requests.require(claim).token() == token && !isRevoked(claim);
     }
 
     @Override

@@ -1,0 +1,31 @@
+package io.zab.recipes.lock;
+
+import io.zab.ZabNode;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * A lock, semaphore or election whose holds any node can list and end. Both sides of a read-write lock cover all its
+ * holds, and a semaphore's number of permits does not matter here.
+ */
+public interface Revocable {
+    /** Reads the current holds linearizably, lowest token first. */
+    default CompletableFuture<List<Holder>> holders() {
+        throw new UnsupportedOperationException(getClass().getName() + " does not list its holders");
+    }
+
+    /**
+     * Ends the hold with this token, without its holder's consent. Shared holds that have the same token end together.
+     * No later hold has that token, so the call is safe to repeat.
+     *
+     * <p>The hold is lost as soon as its node learns of the call. The resource passes on when the holder closes the hold,
+     * or a second later. If that node does not answer, the cluster waits until its lease must have run out. So the next
+     * hold is never valid together with this one. The holder's code may still be running, so check the token.
+     *
+     * @return completes with true when the hold has ended, or with false if no hold has this token. Fails like {@link
+     *     ZabNode#propose}
+     */
+    default CompletableFuture<Boolean> forceRelease(long token) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no forced release");
+    }
+}
