@@ -69,11 +69,13 @@ public interface Codec<T> {
     /**
      * Returns a codec for a record, or for a sealed interface whose implementations are records with a {@link Tag}.
      *
-     * <p>Components may be primitives and their boxes, strings, byte arrays, enums (stored by name), lists, records and
-     * further sealed interfaces. No component may be null.
+     * <p>Components may be primitives and their boxes, strings, byte arrays, enums (stored by name), {@code UUID},
+     * {@code BigDecimal}, {@code BigInteger}, the values of {@code java.time}, {@code Optional}, {@code List},
+     * {@code Set}, {@code Map}, records and further sealed interfaces. No component may be null. Decoded collections are
+     * unmodifiable. Sets and maps are stored and iterate in the order of their encoded keys, on every JVM.
      *
-     * <p>Components are stored by position. You may rename a record or a component. To add, remove, reorder or retype
-     * components, keep the old record and add a new one with a new tag.
+     * <p>Components are stored by position. You may rename a record or a component, and append a component with
+     * {@link Since}. To remove, reorder or retype components, keep the old record and add a new one with a new tag.
      *
      * <p>In a named module, the records' package must be open to {@code io.zab}, unless the records are public and
      * exported.

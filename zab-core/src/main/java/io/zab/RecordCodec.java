@@ -4,6 +4,7 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Array;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -16,11 +17,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Derives codecs for records and sealed interfaces by reflection. See {@link Codec#records}. */
 final class RecordCodec {
     /** The types whose codecs are being derived. Recursive types are rejected, so that decoding has a bounded depth. */
     private final List<Class<?>> enclosing = new ArrayList<>();
+
+    private boolean hasAdditions;
 
     private RecordCodec() {}
 
@@ -30,32 +37,72 @@ final class RecordCodec {
             throw new IllegalArgumentException(
                     type.getName() + " is neither a record nor a sealed interface. Implement Codec for it instead");
         }
-        return (Codec<T>) new RecordCodec().derive(type, type.getName());
+        RecordCodec derivation = new RecordCodec();
+        Codec<T> layout = (Codec<T>) derivation.derive(type, type.getName());
+        return new EvolvingCodec<>(layout, derivation.hasAdditions, false);
     }
 
     @SuppressWarnings("unchecked")
     private Codec<Object> derive(Type type, String where) {
         Codec<?> codec = null;
-        if (type instanceof ParameterizedType generic && generic.getRawType() == List.class) {
-            Type element = generic.getActualTypeArguments()[0];
-            if (isEmptyRecord(element)) {
-                throw new IllegalArgumentException(where + " is a list of records without data. Store a count instead");
-            }
-            codec = ValueCodecs.listOf(derive(element, where));
+        if (type instanceof ParameterizedType generic) {
+            codec = deriveCollection(generic.getRawType(), generic.getActualTypeArguments(), where);
         } else if (type instanceof Class<?> plain) {
             boolean structured = plain.isRecord() || (plain.isInterface() && plain.isSealed());
             codec = structured ? deriveStructure(plain) : ValueCodecs.forType(plain);
         }
         if (codec == null) {
             throw new IllegalArgumentException(where + " has the unsupported type " + type.getTypeName()
-                    + ". Use primitives, strings, byte arrays, enums, lists, records or sealed interfaces");
+                    + ". Use primitives, strings, byte arrays, enums, UUID, BigDecimal, BigInteger, java.time values,"
+                    + " Optional, List, Set, Map, records or sealed interfaces");
         }
         return (Codec<Object>) codec;
     }
 
+    private @Nullable Codec<?> deriveCollection(Type collection, Type[] arguments, String where) {
+        if (collection == List.class) {
+            if (isEmptyRecord(arguments[0])) {
+                throw new IllegalArgumentException(where + " is a list of records without data. Store a count instead");
+            }
+            return new CollectionCodecs.ListOf<>(derive(arguments[0], where));
+        }
+        if (collection == Set.class) {
+            return new CollectionCodecs.SetOf<>(derive(arguments[0], where));
+        }
+        if (collection == Map.class) {
+            return new CollectionCodecs.MapOf<>(derive(arguments[0], where), derive(arguments[1], where));
+        }
+        return collection == Optional.class ? new CollectionCodecs.OptionalOf<>(derive(arguments[0], where)) : null;
+    }
+
     /** A list of these would take no bytes per element, so a corrupt length could exhaust the heap. */
     private boolean isEmptyRecord(Type type) {
-        return type instanceof Class<?> plain && plain.isRecord() && plain.getRecordComponents().length == 0;
+        return type instanceof Class<?> plain
+                && plain.isRecord()
+                && Arrays.stream(plain.getRecordComponents()).allMatch(each -> each.isAnnotationPresent(Since.class));
+    }
+
+    /**
+     * A component that its record has gained.
+     *
+     * @param empty the value for bytes that lack the component
+     */
+    private record Addition(int since, Object empty) {
+        static Addition of(Class<?> type, int since, String where) {
+            if (since < 2) {
+                throw new IllegalArgumentException(where + " has @Since(" + since + "). Use a version of at least 2");
+            }
+            if (type.isPrimitive()) {
+                return new Addition(since, Array.get(Array.newInstance(type, 1), 0));
+            }
+            return new Addition(
+                    since,
+                    Stream.of("", Optional.empty(), List.of(), Set.of(), Map.of())
+                            .filter(type::isInstance)
+                            .findFirst()
+                            .orElseThrow(() -> new IllegalArgumentException(where + " has @Since, but its type has no"
+                                    + " empty value for older data. Use Optional<" + type.getSimpleName() + ">")));
+        }
     }
 
     private Codec<Object> deriveStructure(Class<?> type) {
@@ -69,11 +116,15 @@ final class RecordCodec {
         return codec;
     }
 
-    /** A record: its components in declaration order. */
+    /** A record: its original components in declaration order. The added ones go to {@link Additions}. */
     private final class Components implements Codec<Object> {
         private final Class<?> type;
         private final List<Method> accessors = new ArrayList<>();
         private final List<Codec<Object>> codecs = new ArrayList<>();
+        /** Describes the last components. */
+        private final List<Addition> additions = new ArrayList<>();
+
+        private final int originals;
         private final Constructor<?> constructor;
         private final int since;
 
@@ -82,8 +133,22 @@ final class RecordCodec {
             RecordComponent[] components = type.getRecordComponents();
             for (RecordComponent component : components) {
                 accessors.add(accessible(component.getAccessor()));
-                codecs.add(derive(component.getGenericType(), type.getName() + "." + component.getName()));
+                String where = type.getName() + "." + component.getName();
+                codecs.add(derive(component.getGenericType(), where));
+                Since added = component.getAnnotation(Since.class);
+                int previous = additions.isEmpty()
+                        ? 0
+                        : additions.get(additions.size() - 1).since();
+                if (added != null) {
+                    additions.add(Addition.of(component.getType(), added.value(), where));
+                    hasAdditions = true;
+                }
+                if ((added == null ? 0 : added.value()) < previous) {
+                    throw new IllegalArgumentException(where + " follows a component with @Since(" + previous
+                            + "), which is newer. Append new components at the end of the record");
+                }
             }
+            originals = components.length - additions.size();
             try {
                 constructor = accessible(type.getDeclaredConstructor(
                         Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new)));
@@ -104,7 +169,16 @@ final class RecordCodec {
 
         @Override
         public void write(Object value, DataOutput out) throws IOException {
-            for (int i = 0; i < codecs.size(); i++) {
+            if (out instanceof Additions.Output header) {
+                int record = header.nextRecord();
+                for (int i = originals; i < codecs.size(); i++) {
+                    Object component = component(value, i);
+                    if (!additions.get(i - originals).empty().equals(component)) {
+                        header.add(record, i, codecs.get(i), component);
+                    }
+                }
+            }
+            for (int i = 0; i < originals; i++) {
                 codecs.get(i).write(component(value, i), out);
             }
         }
@@ -126,7 +200,13 @@ final class RecordCodec {
         @Override
         public Object read(DataInput in) throws IOException {
             Object[] values = new Object[codecs.size()];
-            for (int i = 0; i < values.length; i++) {
+            Additions.Input header = in instanceof Additions.Input input ? input : null;
+            int record = header == null ? 0 : header.nextRecord();
+            for (int i = originals; i < values.length; i++) {
+                Object stored = header == null ? null : header.take(record, i, codecs.get(i));
+                values[i] = stored == null ? additions.get(i - originals).empty() : stored;
+            }
+            for (int i = 0; i < originals; i++) {
                 values[i] = codecs.get(i).read(in);
             }
             try {
@@ -145,9 +225,15 @@ final class RecordCodec {
         public int since(Object value) {
             int highest = since;
             for (int i = 0; i < codecs.size(); i++) {
-                if (!accessors.get(i).getReturnType().isPrimitive()) {
+                if (i >= originals || !accessors.get(i).getReturnType().isPrimitive()) {
                     try {
-                        highest = Math.max(highest, codecs.get(i).since(component(value, i)));
+                        Object component = component(value, i);
+                        highest = Math.max(highest, codecs.get(i).since(component));
+                        if (i >= originals
+                                && !additions.get(i - originals).empty().equals(component)) {
+                            highest = Math.max(
+                                    highest, additions.get(i - originals).since());
+                        }
                     } catch (IOException e) {
                         throw new IllegalArgumentException(e.getMessage(), e);
                     }

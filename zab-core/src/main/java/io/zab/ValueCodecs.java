@@ -4,15 +4,12 @@ import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The codecs of everything that can be a record component, except records. */
+/** The codecs of the record components that contain no other values. */
 final class ValueCodecs {
     /** A length comes from untrusted bytes, so an array grows only as its content arrives. */
     private static final int FIRST_ALLOCATION_BYTES = 1 << 20;
@@ -24,15 +21,15 @@ final class ValueCodecs {
 
     private ValueCodecs() {}
 
-    private interface Writer<T> {
+    interface Writer<T> {
         void write(T value, DataOutput out) throws IOException;
     }
 
-    private interface Reader<T> {
+    interface Reader<T> {
         T read(DataInput in) throws IOException;
     }
 
-    private static <T> Codec<T> of(Writer<T> writer, Reader<T> reader) {
+    static <T> Codec<T> of(Writer<T> writer, Reader<T> reader) {
         return new Codec<>() {
             @Override
             public void write(T value, DataOutput out) throws IOException {
@@ -46,7 +43,7 @@ final class ValueCodecs {
         };
     }
 
-    /** Returns the codec of a primitive, box, string, byte array or enum; null for any other type. */
+    /** Returns the codec of a type, or null if it is not one of these. */
     static @Nullable Codec<?> forType(Class<?> type) {
         if (type.isEnum()) {
             return enumNames(type);
@@ -67,7 +64,7 @@ final class ValueCodecs {
                 ValueCodecs.<Boolean>of((v, out) -> out.writeBoolean(v), DataInput::readBoolean);
             case "java.lang.String" -> STRINGS;
             case "[B" -> BYTES;
-            default -> null;
+            default -> JdkValueCodecs.forType(type);
         };
     }
 
@@ -84,35 +81,6 @@ final class ValueCodecs {
             }
             return constant;
         });
-    }
-
-    static <T> Codec<List<T>> listOf(Codec<T> elements) {
-        return new Codec<>() {
-            @Override
-            public void write(List<T> list, DataOutput out) throws IOException {
-                out.writeInt(list.size());
-                for (T element : list) {
-                    if (element == null) {
-                        throw new IOException("a list contains null, which cannot be encoded");
-                    }
-                    elements.write(element, out);
-                }
-            }
-
-            @Override
-            public List<T> read(DataInput in) throws IOException {
-                List<T> list = new ArrayList<>();
-                for (int left = readLength(in); left > 0; left--) {
-                    list.add(elements.read(in));
-                }
-                return Collections.unmodifiableList(list);
-            }
-
-            @Override
-            public int since(List<T> list) {
-                return list.stream().mapToInt(elements::since).max().orElse(1);
-            }
-        };
     }
 
     private static void writeString(String value, DataOutput out) throws IOException {
@@ -144,7 +112,7 @@ final class ValueCodecs {
         return bytes;
     }
 
-    private static int readLength(DataInput in) throws IOException {
+    static int readLength(DataInput in) throws IOException {
         int length = in.readInt();
         if (length < 0) {
             throw new IOException("a stored length is negative: " + length);

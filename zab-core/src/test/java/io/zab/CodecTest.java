@@ -101,7 +101,7 @@ class CodecTest {
         record Two() implements Duplicate {}
     }
 
-    record WithMap(Map<String, String> map) {}
+    record WithMap(Map<String, Object> map) {}
 
     record Tree(List<Tree> children) {}
 

@@ -1,0 +1,73 @@
+package io.zab;
+
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.EOFException;
+import java.io.IOException;
+
+/**
+ * The codec that {@link Codec#records} returns: a derived layout, and the header with its {@link Additions}.
+ *
+ * @param hasAdditions whether some record in the layout has gained a component
+ * @param strict whether a component that the layout lacks is an error
+ */
+record EvolvingCodec<T>(Codec<T> layout, boolean hasAdditions, boolean strict) implements Codec<T> {
+    /** Returns the codec for a state machine's commands. A replica that ignored a component would diverge. */
+    static <T> Codec<T> forCommands(Codec<T> codec) {
+        return codec instanceof EvolvingCodec<T> derived
+                ? new EvolvingCodec<>(derived.layout, derived.hasAdditions, true)
+                : codec;
+    }
+
+    @Override
+    public void write(T value, DataOutput out) throws IOException {
+        if (hasAdditions) {
+            out.write(Additions.encode(layout, value));
+        } else {
+            layout.write(value, out);
+        }
+    }
+
+    @Override
+    public T read(DataInput in) throws IOException {
+        return hasAdditions ? Additions.read(layout, in, strict) : layout.read(in);
+    }
+
+    @Override
+    public T decode(byte[] bytes) throws IOException {
+        if (!Additions.hasHeader(bytes)) {
+            return decodePlain(bytes);
+        }
+        // A value without additions may start with the marker's bytes too. Prefer the form that this codec writes.
+        if (hasAdditions) {
+            try {
+                return Additions.decode(layout, bytes, strict);
+            } catch (IOException withHeader) {
+                try {
+                    return layout.decode(bytes);
+                } catch (IOException plain) {
+                    throw withHeader;
+                }
+            }
+        }
+        try {
+            return layout.decode(bytes);
+        } catch (IOException plain) {
+            return Additions.decode(layout, bytes, strict);
+        }
+    }
+
+    private T decodePlain(byte[] bytes) throws IOException {
+        try {
+            return layout.decode(bytes);
+        } catch (EOFException e) {
+            throw new EOFException("the value ends early, after " + bytes.length
+                    + " bytes. If its record has gained a component, mark that with @Since");
+        }
+    }
+
+    @Override
+    public int since(T value) {
+        return layout.since(value);
+    }
+}
