@@ -10,6 +10,8 @@ import io.zab.recipes.config.Change;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Registration;
+import io.zab.recipes.config.Setting;
+import io.zab.recipes.config.TextCodecs;
 import io.zab.recipes.config.TxnResult;
 import io.zab.recipes.config.TypedConfig;
 import io.zab.recipes.config.TypedEntry;
@@ -27,6 +29,19 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @ZabCluster(nodes = 1)
 class ConfigurationStorePageTest {
+    @Test
+    void settingFollowsTextThatAnOperatorWrites(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        int requests = 50;
+
+        Setting<Integer> limit = zab.config().setting("limit", TextCodecs.integers(), 10);
+        boolean allowed = requests < limit.get();
+
+        assertThat(allowed).isFalse();
+        zab.config().put("limit", "100".getBytes(UTF_8)).get();
+        assertThat(limit.get()).isEqualTo(100);
+    }
+
     @Test
     void valueIsReadUpdatedAndRolledBack(TestCluster<Coordination> cluster) throws Exception {
         Coordination zab = cluster.get(1);

@@ -96,6 +96,19 @@ public interface ConfigStore {
      */
     Registration register(String key, byte[] value);
 
+    /**
+     * Returns a live, typed value over one key. The call contacts no other node.
+     *
+     * @param codec one of {@link TextCodecs} if operators write the value with the command line
+     * @param defaultValue the value while the key does not exist
+     * @throws IllegalArgumentException if the key is empty
+     * @throws LimitExceededException if the key is too long
+     * @throws UnsupportedOperationException if this store is not zab's own and does not override this method
+     */
+    default <T> Setting<T> setting(String key, Codec<T> codec, T defaultValue) {
+        throw new UnsupportedOperationException(getClass().getName() + " does not implement setting()");
+    }
+
     /** Returns a view that encodes and decodes values. */
     default <T> TypedConfig<T> as(Codec<T> codec) {
         return new TypedConfig<>(this, codec);

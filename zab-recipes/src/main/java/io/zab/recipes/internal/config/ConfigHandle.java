@@ -1,11 +1,13 @@
 package io.zab.recipes.internal.config;
 
+import io.zab.Codec;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Hold;
 import io.zab.recipes.Limits;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.config.Entry;
 import io.zab.recipes.config.Registration;
+import io.zab.recipes.config.Setting;
 import io.zab.recipes.config.Txn;
 import io.zab.recipes.config.TxnResult;
 import io.zab.recipes.config.Watch;
@@ -34,6 +36,7 @@ public final class ConfigHandle implements ConfigStore {
     private final ConfigState store;
     private final Watches watches;
     private final Registrations registrations;
+    private final LiveSetting.FirstReads firstReads = new LiveSetting.FirstReads();
     /** Later ephemeral writes must not overtake these. Guarded by the client's monitor. */
     private int commitsAwaitingSession;
 
@@ -55,7 +58,7 @@ public final class ConfigHandle implements ConfigStore {
         if (refusal != null || client.isClosed()) {
             return ZabFuture.failed(refusal != null ? refusal.toException() : client.closedException());
         }
-        return ZabFuture.completed(client.callLocked(store::view).get(key));
+        return ZabFuture.completed(localView().get(key));
     }
 
     @Override
@@ -155,6 +158,16 @@ public final class ConfigHandle implements ConfigStore {
     public Registration register(String key, byte[] value) {
         Checks.require(Checks.first(Checks.name("key", key), Checks.value(value)));
         return registrations.add(key, value.clone());
+    }
+
+    @Override
+    public <T> Setting<T> setting(String key, Codec<T> codec, T defaultValue) {
+        Checks.require(Checks.name("key", key));
+        return new LiveSetting<>(this, firstReads, key, codec, defaultValue);
+    }
+
+    ConfigView localView() {
+        return client.callLocked(store::view);
     }
 
     private final class Builder implements Txn {

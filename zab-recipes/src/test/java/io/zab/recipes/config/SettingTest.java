@@ -1,0 +1,135 @@
+package io.zab.recipes.config;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.Storage;
+import io.zab.ZabNode;
+import io.zab.recipes.Coordination;
+import io.zab.testkit.cluster.TestCluster;
+import io.zab.testkit.cluster.ZabCluster;
+import io.zab.transport.InMemoryNetwork;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class SettingTest {
+    private static Setting<Integer> limit(Coordination zab) {
+        return zab.config().setting("limit", TextCodecs.integers(), 10);
+    }
+
+    private static void put(Coordination zab, String text) throws Exception {
+        zab.config().put("limit", text.getBytes(UTF_8)).get();
+    }
+
+    @Test
+    @ZabCluster(nodes = 1)
+    void followsWritesAndDeletionsWithoutActivatingANewVersion(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        Setting<Integer> limit = limit(zab);
+        assertThat(limit.get()).isEqualTo(10);
+
+        put(zab, " 100\n");
+        assertThat(limit.get()).isEqualTo(100);
+        zab.config().delete("limit").get();
+        assertThat(limit.get()).isEqualTo(10);
+        put(zab, "many");
+        assertThat(limit.get()).as("the deleted value does not return").isEqualTo(10);
+        assertThat(zab.mount().activeVersion()).isEqualTo(1);
+    }
+
+    @Test
+    @ZabCluster
+    void nodeThatHasJustStartedFindsTheLastGoodValue(TestCluster<Coordination> cluster) throws Exception {
+        cluster.stop(1);
+        put(cluster.get(2), "100");
+        put(cluster.get(2), "1OO");
+
+        cluster.start(1);
+        Setting<Integer> limit = limit(cluster.get(1));
+
+        assertThat(limit.get()).isEqualTo(100);
+        assertThat(limit.error().orElseThrow()).hasMessageContaining("1OO");
+        put(cluster.get(1), "200");
+        assertThat(limit.error()).isEmpty();
+        cluster.stop(1);
+        assertThat(limit.get()).isEqualTo(200);
+    }
+
+    @Test
+    @ZabCluster(nodes = 1)
+    void lastGoodValueOutlastsTheHistory(TestCluster<Coordination> cluster) throws Exception {
+        Setting<Integer> limit = limit(cluster.get(1));
+        put(cluster.get(1), "100");
+        assertThat(limit.get()).isEqualTo(100);
+
+        for (int write = 0; write < 15; write++) {
+            put(cluster.get(1), "bad");
+        }
+
+        assertThat(limit.get()).isEqualTo(100);
+    }
+
+    @Test
+    @ZabCluster(nodes = 1)
+    void listenerGetsEachDifferentGoodValueOfItsKeyEvenIfItThrows(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        BlockingQueue<Integer> seen = new LinkedBlockingQueue<>();
+        Setting<Integer> limit = limit(zab);
+        limit.onChange(value -> {
+            seen.add(value);
+            if (limit.get() >= value && value == 1) {
+                throw new IllegalStateException("a failing listener");
+            }
+        });
+        assertThat(seen.take()).isEqualTo(10);
+
+        for (String text : List.of("1", "bad", "1", "2")) {
+            put(zab, text);
+        }
+        zab.config().put("limit/other", "3".getBytes(UTF_8)).get();
+        zab.config().delete("limit").get();
+
+        assertThat(List.of(seen.take(), seen.take(), seen.take())).containsExactly(1, 2, 10);
+    }
+
+    @Test
+    void givesTheDefaultWithoutAQuorumAndKeepsAnInterrupt() {
+        Coordination zab = Coordination.create();
+        Setting<Integer> limit = limit(zab);
+        try (ZabNode node = ZabNode.builder()
+                .id(1)
+                .peers("1=a:1,2=b:1,3=c:1")
+                .storage(Storage.inMemory())
+                .transport(new InMemoryNetwork().transport())
+                .proposeTimeout(Duration.ofMillis(50))
+                .mount(zab.mount())
+                .start()) {
+            Thread.currentThread().interrupt();
+            assertThat(limit.get()).isEqualTo(10);
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(limit.get()).isEqualTo(10);
+            assertThat(limit(zab).get()).isEqualTo(10);
+            assertThat(node.status().ready()).isFalse();
+        }
+    }
+
+    @Test
+    void textCodecsWritePlainTextAndRejectMistakes() throws IOException {
+        assertThat(TextCodecs.longs().encode(-5L)).asString(UTF_8).isEqualTo("-5");
+        assertThat(TextCodecs.strings().decode(TextCodecs.strings().encode(" é ")))
+                .isEqualTo(" é ");
+        assertThat(TextCodecs.booleans().decode("TRUE".getBytes(UTF_8))).isTrue();
+        assertThat(TextCodecs.doubles().decode("0.25".getBytes(UTF_8))).isEqualTo(0.25);
+        assertThat(TextCodecs.durations().decode("PT30S".getBytes(UTF_8))).hasSeconds(30);
+        assertThatThrownBy(() -> TextCodecs.booleans().decode("ture".getBytes(UTF_8)))
+                .isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> TextCodecs.strings().decode(new byte[] {-1})).isInstanceOf(IOException.class);
+    }
+}
