@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>io.zab</groupId>
+      <artifactId>zab-embedded</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.zab</groupId>
       <artifactId>zab-testkit</artifactId>
     </dependency>
     <dependency>
