@@ -9,6 +9,7 @@ module io.zab.recipes {
     exports io.zab.recipes.config;
     exports io.zab.recipes.counter;
     exports io.zab.recipes.election;
+    exports io.zab.recipes.job;
     exports io.zab.recipes.latch;
     exports io.zab.recipes.lock;
     exports io.zab.recipes.queue;
@@ -20,6 +21,8 @@ module io.zab.recipes {
     opens io.zab.recipes.internal.config to
             io.zab;
     opens io.zab.recipes.internal.counter to
+            io.zab;
+    opens io.zab.recipes.internal.job to
             io.zab;
     opens io.zab.recipes.internal.latch to
             io.zab;

@@ -10,6 +10,10 @@ import io.zab.recipes.counter.Counter;
 import io.zab.recipes.election.Election;
 import io.zab.recipes.internal.Engine;
 import io.zab.recipes.internal.NodeDriver;
+import io.zab.recipes.job.Job;
+import io.zab.recipes.job.JobControl;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.Schedule;
 import io.zab.recipes.latch.Latch;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.lock.FencedReadWriteLock;
@@ -37,7 +41,7 @@ import java.util.Set;
  *
  * <p>The factory methods return light handles and contact no other node. They throw {@link IllegalArgumentException}
  * for an empty name or an invalid number, and {@link LimitExceededException} for a name that is too long. All recipes
- * except the configuration store share one namespace; using a name for two kinds at once gives a
+ * except jobs and the configuration store share one namespace; using a name for two kinds at once gives a
  * {@link NameConflictException}.
  *
  * <p>A method that returns a future reports every failure through it, except that a null argument throws
@@ -121,6 +125,21 @@ public final class Coordination {
         return engine.workGroup(name, options);
     }
 
+    /** Returns the job with this name and the default options. */
+    public Job job(String name, Schedule schedule) {
+        return job(name, schedule, JobOptions.defaults());
+    }
+
+    /** Returns the job with this name. If nodes run it with different schedules, the newest one applies. */
+    public Job job(String name, Schedule schedule, JobOptions options) {
+        return engine.job(name, schedule, options);
+    }
+
+    /** Returns a handle that reads, triggers and pauses the job with this name, whichever nodes run it. */
+    public JobControl jobControl(String name) {
+        return engine.jobControl(name);
+    }
+
     /** Returns the counter with this name. */
     public Counter counter(String name) {
         return engine.counter(name);
@@ -137,9 +156,9 @@ public final class Coordination {
     }
 
     /**
-     * Returns the locks, queues and work groups as this node has applied them. The call uses only local state, so it
+     * Returns the locks, queues, work groups and jobs as this node has applied them. The call uses only local state, so it
      * also works without a quorum, before the node has started and after it has stopped. Its cost grows with the number
-     * of lock requests, queues and workers, but not with the number of messages.
+     * of lock requests, queues, workers and jobs, but not with the number of messages.
      */
     public Overview overview() {
         return engine.overview(name -> true);

@@ -1,5 +1,6 @@
 package io.zab.recipes;
 
+import java.time.Clock;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,16 +14,19 @@ public final class CoordinationOptions {
     private final @Nullable Duration lease;
     private final boolean releaseOnDisconnect;
     private final @Nullable Executor executor;
+    private final Clock clock;
 
-    private CoordinationOptions(@Nullable Duration lease, boolean releaseOnDisconnect, @Nullable Executor executor) {
+    private CoordinationOptions(
+            @Nullable Duration lease, boolean releaseOnDisconnect, @Nullable Executor executor, Clock clock) {
         this.lease = lease;
         this.releaseOnDisconnect = releaseOnDisconnect;
         this.executor = executor;
+        this.clock = clock;
     }
 
     /** Returns the defaults: a lease of three follower timeouts, no fast release, and callback threads of its own. */
     public static CoordinationOptions defaults() {
-        return new CoordinationOptions(null, false, null);
+        return new CoordinationOptions(null, false, null, Clock.systemUTC());
     }
 
     /**
@@ -35,7 +39,7 @@ public final class CoordinationOptions {
         if (lease.isNegative() || lease.isZero() || lease.compareTo(LEASE_MAX) > 0) {
             throw new IllegalArgumentException("The lease is " + lease + ". Use a positive duration of at most a day");
         }
-        return new CoordinationOptions(lease, releaseOnDisconnect, executor);
+        return new CoordinationOptions(lease, releaseOnDisconnect, executor, clock);
     }
 
     /** Returns the lease, if one was set. */
@@ -55,7 +59,7 @@ public final class CoordinationOptions {
      * leader cannot tell its end from a broken connection.
      */
     public CoordinationOptions releaseOnDisconnect(boolean enabled) {
-        return new CoordinationOptions(lease, enabled, executor);
+        return new CoordinationOptions(lease, enabled, executor, clock);
     }
 
     /** Returns whether fast release is enabled. */
@@ -70,11 +74,21 @@ public final class CoordinationOptions {
      * <p>The default is one thread, and more while callbacks block, so a blocked callback does not hold up the others.
      */
     public CoordinationOptions executor(Executor executor) {
-        return new CoordinationOptions(lease, releaseOnDisconnect, Objects.requireNonNull(executor, "executor"));
+        return new CoordinationOptions(lease, releaseOnDisconnect, Objects.requireNonNull(executor, "executor"), clock);
     }
 
     /** Returns the executor, if one was set. */
     public Optional<Executor> executor() {
         return Optional.ofNullable(executor);
+    }
+
+    /** Sets this node's wall clock, for example in a test. Only jobs use it. The default is the system's clock. */
+    public CoordinationOptions clock(Clock clock) {
+        return new CoordinationOptions(lease, releaseOnDisconnect, executor, Objects.requireNonNull(clock, "clock"));
+    }
+
+    /** Returns the wall clock. */
+    public Clock clock() {
+        return clock;
     }
 }

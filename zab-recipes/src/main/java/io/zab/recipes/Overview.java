@@ -1,6 +1,7 @@
 package io.zab.recipes;
 
 import io.zab.PeerId;
+import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.work.Assignment;
 import java.util.Collections;
@@ -10,11 +11,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The cluster's locks, queues and work groups as one node has applied them, for metrics and status pages. Immutable.
+ * The cluster's locks, queues, work groups and jobs as one node has applied them, for metrics and status pages. Immutable.
  * {@link Coordination#overview()} returns it.
  *
  * <p>Each list is sorted by name and has at most {@link #ENTRIES_MAX} entries. The totals cover everything, listed or
- * not. A recipe appears only while it is in use. The state may be stale, so never use it to decide who holds a lock.
+ * not. A recipe appears only while it is in use, and a job until it is removed. The state may be stale, so never use it to decide who holds a lock.
  */
 public final class Overview {
     /** The most entries in each list. */
@@ -183,14 +184,68 @@ public final class Overview {
         }
     }
 
+    /** Sums over all jobs, including those that are not listed. */
+    public static final class JobTotals {
+        private static final JobTotals NONE = new JobTotals(Map.of(), 0, 0, Map.of());
+
+        private final SortedMap<PeerId, Integer> running;
+        private final int paused;
+        private final int undeployed;
+        private final Map<JobStatus.Outcome, Long> runs;
+
+        /** Creates the totals. */
+        public JobTotals(Map<PeerId, Integer> running, int paused, int undeployed, Map<JobStatus.Outcome, Long> runs) {
+            this.running = copy(running);
+            this.paused = paused;
+            this.undeployed = undeployed;
+            this.runs = Map.copyOf(runs);
+        }
+
+        /** Returns the number of runs in progress on each node that has any. */
+        public SortedMap<PeerId, Integer> running() {
+            return running;
+        }
+
+        /** Returns the number of paused jobs. */
+        public int paused() {
+            return paused;
+        }
+
+        /** Returns the number of jobs that no node runs. */
+        public int undeployed() {
+            return undeployed;
+        }
+
+        /** Returns the number of runs that have ended with this outcome. */
+        public long runs(JobStatus.Outcome outcome) {
+            return runs.getOrDefault(outcome, 0L);
+        }
+    }
+
+    private final List<JobStatus> jobs;
+    private final JobTotals jobTotals;
     private final List<Lock> locks;
     private final List<Queue> queues;
     private final List<Group> workGroups;
     private final Totals totals;
     private final boolean truncated;
 
-    /** Creates an overview, for example in a test. */
+    /** Creates an overview without jobs. */
     public Overview(List<Lock> locks, List<Queue> queues, List<Group> workGroups, Totals totals, boolean truncated) {
+        this(locks, queues, workGroups, List.of(), totals, JobTotals.NONE, truncated);
+    }
+
+    /** Creates an overview, for example in a test. */
+    public Overview(
+            List<Lock> locks,
+            List<Queue> queues,
+            List<Group> workGroups,
+            List<JobStatus> jobs,
+            Totals totals,
+            JobTotals jobTotals,
+            boolean truncated) {
+        this.jobs = List.copyOf(jobs);
+        this.jobTotals = jobTotals;
         this.locks = List.copyOf(locks);
         this.queues = List.copyOf(queues);
         this.workGroups = List.copyOf(workGroups);
@@ -213,7 +268,17 @@ public final class Overview {
         return workGroups;
     }
 
-    /** Returns the sums over all recipes. */
+    /** Returns the jobs. */
+    public List<JobStatus> jobs() {
+        return jobs;
+    }
+
+    /** Returns the sums over all jobs. */
+    public JobTotals jobTotals() {
+        return jobTotals;
+    }
+
+    /** Returns the sums over all recipes but jobs. */
     public Totals totals() {
         return totals;
     }

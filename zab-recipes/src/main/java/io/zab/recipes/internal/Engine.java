@@ -14,6 +14,10 @@ import io.zab.recipes.internal.config.ConfigHandle;
 import io.zab.recipes.internal.config.ConfigState;
 import io.zab.recipes.internal.counter.CounterHandle;
 import io.zab.recipes.internal.counter.CounterState;
+import io.zab.recipes.internal.job.ControlHandle;
+import io.zab.recipes.internal.job.JobHandle;
+import io.zab.recipes.internal.job.JobState;
+import io.zab.recipes.internal.job.Jobs;
 import io.zab.recipes.internal.latch.LatchState;
 import io.zab.recipes.internal.latch.Latches;
 import io.zab.recipes.internal.lock.Candidates;
@@ -28,6 +32,9 @@ import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.ReplicatedState;
 import io.zab.recipes.internal.work.WorkGroups;
 import io.zab.recipes.internal.work.WorkState;
+import io.zab.recipes.job.JobControl;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.Schedule;
 import io.zab.recipes.latch.Latch;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.lock.FencedReadWriteLock;
@@ -39,7 +46,7 @@ import io.zab.recipes.work.WorkOptions;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** All recipes of one process, on any {@link RecipeHost}. Only {@link Election#run} starts a thread. */
+/** All recipes of one process, on any {@link RecipeHost}. Only the {@code run} methods start threads. */
 public final class Engine {
     private final RecipeClient client;
     private final LockState locks;
@@ -52,6 +59,8 @@ public final class Engine {
     private final ConfigStore config;
     private final WorkGroups groups;
     private final Latches latches;
+    private final JobState jobState;
+    private final Jobs jobs;
 
     public Engine(RecipeHost host) {
         ReplicatedState state = new ReplicatedState();
@@ -65,6 +74,8 @@ public final class Engine {
         barriers = state.add(new BarrierState(state));
         candidates = new Candidates(client);
         groups = new WorkGroups(client, work);
+        jobState = state.add(new JobState(state));
+        jobs = new Jobs(client, jobState);
     }
 
     public RecipeClient client() {
@@ -81,6 +92,10 @@ public final class Engine {
 
     public WorkState workState() {
         return work;
+    }
+
+    public JobState jobState() {
+        return jobState;
     }
 
     public Overview overview(Predicate<String> listed) {
@@ -117,6 +132,14 @@ public final class Engine {
 
     public WorkGroup workGroup(String name, WorkOptions options) {
         return groups.handle(name, options);
+    }
+
+    public JobHandle job(String name, Schedule schedule, JobOptions options) {
+        return new JobHandle(jobs, name, schedule, options);
+    }
+
+    public JobControl jobControl(String name) {
+        return new ControlHandle(jobs, name);
     }
 
     public Counter counter(String name) {

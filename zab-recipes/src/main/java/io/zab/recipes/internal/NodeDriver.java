@@ -27,10 +27,12 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -127,6 +129,18 @@ public final class NodeDriver implements RecipeHost, MountListener, TypedStateMa
     @Override
     public long nanoTime() {
         return System.nanoTime();
+    }
+
+    @Override
+    public long wallMillis() {
+        return options.clock().millis();
+    }
+
+    @Override
+    public Set<Integer> voters() {
+        return host().node().admin().members().voters().stream()
+                .map(PeerId::value)
+                .collect(Collectors.toSet());
     }
 
     @Override
@@ -338,7 +352,7 @@ public final class NodeDriver implements RecipeHost, MountListener, TypedStateMa
             client.endSession();
         } else {
             LOG.warn(
-                    "An election task or work item did not stop within a second of close(). The session is left to expire");
+                    "An election task, job or work item did not stop within a second of close(). The session is left to expire");
         }
     }
 

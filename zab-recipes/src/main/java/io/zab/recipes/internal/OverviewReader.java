@@ -2,6 +2,8 @@ package io.zab.recipes.internal;
 
 import io.zab.PeerId;
 import io.zab.recipes.Overview;
+import io.zab.recipes.internal.job.JobRow;
+import io.zab.recipes.internal.job.JobState;
 import io.zab.recipes.internal.lock.LockState;
 import io.zab.recipes.internal.queue.QueueState;
 import io.zab.recipes.internal.state.ClaimId;
@@ -9,9 +11,11 @@ import io.zab.recipes.internal.state.Kind;
 import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.work.WorkState;
+import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.work.Assignment;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +25,7 @@ import java.util.function.Predicate;
 
 /**
  * Builds one {@link Overview}. It holds the client's monitor, and so delays the apply thread, for one pass over the
- * queues and workers. Lock requests are far more numerous, so it counts them afterwards in an immutable view.
+ * queues, workers and jobs. Lock requests are far more numerous, so it counts them afterwards in an immutable view.
  */
 final class OverviewReader {
     private record LockCounts(Kind kind, Map<PeerId, Integer> holders, Map<PeerId, Integer> waiters) {}
@@ -33,6 +37,7 @@ final class OverviewReader {
     private final Map<PeerId, Integer> holders = new HashMap<>();
     private final Map<PeerId, Integer> waiters = new HashMap<>();
     private final Map<PeerId, Integer> owned = new HashMap<>();
+    private final List<JobStatus> jobs = new ArrayList<>();
     private QueueStats messages = new QueueStats(0, 0, 0, 0, 0);
     private int unowned;
     private boolean truncated;
@@ -45,6 +50,7 @@ final class OverviewReader {
     static Overview read(Engine engine, Predicate<String> listed) {
         OverviewReader reader = new OverviewReader(listed);
         PersistentMap<ClaimId, LockState.Request> requests;
+        Overview.JobTotals jobTotals;
         Map<Long, PeerId> peers = new HashMap<>();
         synchronized (engine.client()) {
             requests = engine.lockState().requests();
@@ -52,6 +58,7 @@ final class OverviewReader {
             sessions.matching(any -> true).forEach(session -> peers.put(session.id(), PeerId.of(session.peer())));
             QueueState queues = engine.queueState();
             queues.forEachQueue((name, stats) -> reader.addQueue(name, stats, queues, peers));
+            jobTotals = reader.addJobs(engine.jobState());
             WorkState work = engine.workState();
             work.indexes()
                     .forEach((name, index) ->
@@ -60,7 +67,7 @@ final class OverviewReader {
         for (PersistentMap.Node<ClaimId, LockState.Request> row : requests) {
             reader.addRequest(Objects.requireNonNull(peers.get(row.key().session())), row.value());
         }
-        return reader.build();
+        return reader.build(jobTotals);
     }
 
     private void addRequest(PeerId peer, LockState.Request request) {
@@ -110,6 +117,30 @@ final class OverviewReader {
                 name, shares, withoutOwner, items.subList(0, Math.min(items.size(), Overview.ENTRIES_MAX))));
     }
 
+    private Overview.JobTotals addJobs(JobState state) {
+        Map<PeerId, Integer> running = new HashMap<>();
+        Map<JobStatus.Outcome, Long> runs = new EnumMap<>(JobStatus.Outcome.class);
+        int paused = 0;
+        for (PersistentMap.Node<String, JobRow> row : state.jobs()) {
+            JobRow job = row.value();
+            if (job.current().exists()) {
+                running.merge(PeerId.of(job.current().peer()), 1, Integer::sum);
+            }
+            paused += job.agenda().paused() ? 1 : 0;
+            for (JobStatus.Outcome outcome : JobStatus.Outcome.values()) {
+                runs.merge(outcome, job.past().count(outcome), Long::sum);
+            }
+            if (listed.test(row.key())) {
+                if (jobs.size() < Overview.ENTRIES_MAX) {
+                    jobs.add(Objects.requireNonNull(state.status(row.key())));
+                } else {
+                    truncated = true;
+                }
+            }
+        }
+        return new Overview.JobTotals(running, paused, state.jobs().size() - state.deployedCount(), runs);
+    }
+
     /** Returns whether the name is listed and among the first so far. If so, a full map loses its last entry. */
     private boolean makeRoom(TreeMap<String, ?> first, String name) {
         if (!listed.test(name)) {
@@ -126,7 +157,7 @@ final class OverviewReader {
         return true;
     }
 
-    private Overview build() {
+    private Overview build(Overview.JobTotals jobTotals) {
         List<Overview.Lock> entries = new ArrayList<>();
         locks.forEach((name, counts) -> entries.add(new Overview.Lock(
                 name, Overview.LockKind.valueOf(counts.kind.name()), counts.holders, counts.waiters)));
@@ -134,7 +165,9 @@ final class OverviewReader {
                 entries,
                 List.copyOf(queues.values()),
                 groups,
+                jobs,
                 new Overview.Totals(holders, waiters, messages, owned, unowned),
+                jobTotals,
                 truncated);
     }
 }

@@ -142,7 +142,7 @@ public final class RecipeClient {
         }
     }
 
-    /** Returns whether an election task or a work item is still running. */
+    /** Returns whether an election task, a job or a work item is still running. */
     public synchronized boolean hasManagedTasks() {
         return managedTasks > 0;
     }

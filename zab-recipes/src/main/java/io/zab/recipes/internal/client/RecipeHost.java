@@ -6,6 +6,7 @@ import io.zab.Timeouts;
 import io.zab.concurrent.StageExecutor;
 import io.zab.recipes.internal.state.ReplicatedState;
 import java.time.Duration;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,16 @@ public interface RecipeHost {
 
     /** Returns the monotonic clock. Any thread. */
     long nanoTime();
+
+    /** Returns the wall clock in Unix milliseconds. Only jobs use it. Any thread. */
+    default long wallMillis() {
+        return 0;
+    }
+
+    /** Returns the ids of the voters, as far as this node knows. */
+    default Set<Integer> voters() {
+        return Set.of();
+    }
 
     /** Proposes a record. Records are applied in the order of these calls. */
     void propose(byte[] record, MountHost.Lane lane, Duration deadline, Completion completion);

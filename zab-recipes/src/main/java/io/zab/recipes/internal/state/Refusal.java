@@ -13,6 +13,7 @@ public record Refusal(Cause cause, String message) {
         LIMIT,
         CONFLICT,
         NOT_FOUND,
+        IN_USE,
         SESSION_ENDED,
         /** The client submits the claim again once its session is no longer suspected. */
         SESSION_SUSPECTED
@@ -41,7 +42,7 @@ public record Refusal(Cause cause, String message) {
             case INVALID -> new IllegalArgumentException(text);
             case LIMIT -> new LimitExceededException(text);
             case CONFLICT -> new NameConflictException(text);
-            case NOT_FOUND, SESSION_SUSPECTED -> new NotAppliedException(text);
+            case NOT_FOUND, IN_USE, SESSION_SUSPECTED -> new NotAppliedException(text);
             case SESSION_ENDED -> new SessionLostException(text);
         };
     }

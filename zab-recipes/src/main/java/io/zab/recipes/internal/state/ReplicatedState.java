@@ -159,6 +159,14 @@ public final class ReplicatedState {
 
     /** @param needsMemory false if the claim may exceed the memory budget, because it serves to free memory */
     public @Nullable Refusal checkClaim(ClaimId claim, Kind kind, String name, boolean needsMemory) {
+        Refusal refusal = checkNewClaim(claim);
+        return refusal != null
+                ? refusal
+                : Checks.first(checkName(kind, name), checkMemory(needsMemory ? 2 * Table.charge(name) : 0));
+    }
+
+    /** Checks that the proposer may add this claim, whatever it is for. */
+    public @Nullable Refusal checkNewClaim(ClaimId claim) {
         if (!sessions.belongsToProposer(claim.session())) {
             return Refusal.SESSION_ENDED;
         }
@@ -166,10 +174,7 @@ public final class ReplicatedState {
         if (claims.containsKey(claim)) {
             return Refusal.invalid("request " + claim.request() + " of this session exists already");
         }
-        if (claims.size() >= Limits.CLAIMS_PER_SESSION) {
-            return tooManyClaims();
-        }
-        return Checks.first(checkName(kind, name), checkMemory(needsMemory ? 2 * Table.charge(name) : 0));
+        return claims.size() >= Limits.CLAIMS_PER_SESSION ? tooManyClaims() : null;
     }
 
     public static Refusal tooManyClaims() {

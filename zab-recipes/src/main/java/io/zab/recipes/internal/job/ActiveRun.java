@@ -1,0 +1,29 @@
+package io.zab.recipes.internal.job;
+
+import io.zab.recipes.internal.client.Lease;
+import io.zab.recipes.internal.client.SessionHold;
+import io.zab.recipes.job.JobRun;
+import java.time.Instant;
+
+/** A run that this process has claimed. */
+record ActiveRun(String name, JobRow.Run row, Lease lease, SessionHold hold) implements JobRun {
+    @Override
+    public Instant scheduledTime() {
+        return Instant.ofEpochMilli(row.occurrence());
+    }
+
+    @Override
+    public boolean isTriggered() {
+        return row.triggered();
+    }
+
+    @Override
+    public int attempt() {
+        return row.attempt();
+    }
+
+    @Override
+    public String toString() {
+        return "the run of " + JobState.named(name) + " for " + scheduledTime();
+    }
+}

@@ -1,0 +1,102 @@
+package io.zab.recipes.internal.job;
+
+import io.zab.MountHost;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.job.JobCommand.Action;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.job.JobControl;
+import io.zab.recipes.job.JobStatus;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Reads and controls one job by its name. Any thread. */
+public class ControlHandle implements JobControl {
+    final Jobs jobs;
+    final RecipeClient client;
+    final String name;
+
+    public ControlHandle(Jobs jobs, String name) {
+        Checks.require(Checks.name("name", name));
+        this.jobs = jobs;
+        this.client = jobs.client;
+        this.name = name;
+    }
+
+    @Override
+    @SuppressWarnings("unchecked") // The action completes with such an optional.
+    public CompletableFuture<Optional<JobStatus>> status() {
+        return afterRead(
+                completion -> completion.complete(Optional.ofNullable(jobs.state.status(name)), null),
+                status -> (Optional<JobStatus>) status);
+    }
+
+    @Override
+    public CompletableFuture<Void> trigger() {
+        return control(Action.TRIGGER, true);
+    }
+
+    @Override
+    public CompletableFuture<Void> pause() {
+        return control(Action.PAUSE, true);
+    }
+
+    @Override
+    public CompletableFuture<Void> resume() {
+        return control(Action.RESUME, true);
+    }
+
+    @Override
+    public CompletableFuture<Void> remove() {
+        return control(Action.REMOVE, true);
+    }
+
+    /** Reads first, so that a mistyped name neither creates a job nor activates version 2 of the mount. */
+    final CompletableFuture<Void> control(Action action, boolean mustExist) {
+        byte[] record = jobs.state.encode(new JobCommand.Control(name, action));
+        return afterRead(
+                completion -> {
+                    if (mustExist && jobs.state.job(name) == null) {
+                        completion.complete(JobState.unknown(name), null);
+                    } else {
+                        propose(record, completion);
+                    }
+                },
+                RecipeClient::noResult);
+    }
+
+    private void propose(byte[] record, RecipeHost.Completion completion) {
+        client.versions().whenOpen(failure -> {
+            if (failure == null) {
+                client.host()
+                        .propose(
+                                record, MountHost.Lane.DIRECT, client.settings().proposeTimeout(), completion);
+            } else {
+                completion.complete(null, failure);
+            }
+        });
+    }
+
+    /** Runs the action under the monitor, once the state is current. */
+    private <T> CompletableFuture<T> afterRead(Consumer<RecipeHost.Completion> action, Function<Object, T> mapping) {
+        return client.operation(
+                completion -> {
+                    long until = client.scheduler().now()
+                            + Checks.nanos(client.settings().proposeTimeout());
+                    client.host()
+                            .readBarrier(
+                                    MountHost.Lane.DIRECT_WAITING,
+                                    client.settings().proposeTimeout(),
+                                    (reached, failure) -> {
+                                        if (failure == null) {
+                                            jobs.afterJoins(name, until, () -> action.accept(completion));
+                                        } else {
+                                            completion.complete(null, failure);
+                                        }
+                                    });
+                },
+                mapping);
+    }
+}

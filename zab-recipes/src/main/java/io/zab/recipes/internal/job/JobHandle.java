@@ -1,0 +1,96 @@
+package io.zab.recipes.internal.job;
+
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.job.Job;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobRunner;
+import io.zab.recipes.job.JobTask;
+import io.zab.recipes.job.Schedule;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One job with its schedule. Any thread. */
+public final class JobHandle extends ControlHandle implements Job {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+
+    private final String description;
+    private final JobOptions options;
+    private final Occurrences occurrences;
+
+    public JobHandle(Jobs jobs, String name, Schedule schedule, JobOptions options) {
+        super(jobs, name);
+        this.description = Objects.requireNonNull(
+                Objects.requireNonNull(schedule, "schedule").description(), "the schedule's description");
+        Checks.require(Checks.name("description of the schedule of " + JobState.named(name), description));
+        this.options = Objects.requireNonNull(options, "options");
+        this.occurrences = new Occurrences(schedule, description, options);
+    }
+
+    @Override
+    public CompletableFuture<Void> pause() {
+        return control(JobCommand.Action.PAUSE, false);
+    }
+
+    @Override
+    public JobRunner run(JobTask task) {
+        Objects.requireNonNull(task, "task");
+        TaskThreads threads =
+                new TaskThreads("zab-recipes-" + client.settings().self() + "-" + JobState.named(name), task);
+        return new Runner(launchWith(threads), threads);
+    }
+
+    /** Like {@link #run}, without threads. */
+    public RunnerClient launchWith(Launcher launcher) {
+        try {
+            occurrences.after(client.host().wallMillis(), Started.NONE);
+        } catch (RuntimeException e) {
+            throw new IllegalArgumentException(
+                    "The schedule " + Checks.quote(description) + " of " + JobState.named(name) + " is invalid: " + e,
+                    e);
+        }
+        RunnerClient runner = new RunnerClient(jobs, name, description, occurrences, options, launcher);
+        client.runLocked(() -> jobs.add(runner));
+        return runner;
+    }
+
+    private final class Runner implements JobRunner {
+        private final RunnerClient runner;
+        private final TaskThreads threads;
+
+        Runner(RunnerClient runner, TaskThreads threads) {
+            this.runner = runner;
+            this.threads = threads;
+        }
+
+        @Override
+        public CompletableFuture<Void> stop() {
+            return runner.stop();
+        }
+
+        @Override
+        public void close() {
+            CompletableFuture<Void> stopped = stop();
+            if (threads.isCallersTask()) {
+                return;
+            }
+            Duration wait = options.stopTimeout().plusSeconds(1);
+            try {
+                stopped.get(wait.toNanos(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.warn(
+                        "The runner of {} has not stopped within {} ms. It stops when its task has returned",
+                        JobState.named(name),
+                        wait.toMillis());
+            }
+        }
+    }
+}

@@ -1,0 +1,373 @@
+package io.zab.recipes.internal.job;
+
+import io.zab.Codec;
+import io.zab.PeerId;
+import io.zab.recipes.internal.state.Checks;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.internal.state.PersistentMap;
+import io.zab.recipes.internal.state.RecipeState;
+import io.zab.recipes.internal.state.Refusal;
+import io.zab.recipes.internal.state.ReplicatedState;
+import io.zab.recipes.internal.state.Table;
+import io.zab.recipes.job.JobStatus;
+import io.zab.recipes.job.JobStatus.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The replicated state of jobs. It reads no clock and knows schedules only by their descriptions: runners compute the
+ * times, and this part ensures that no occurrence starts twice and no runs overlap. A runner is a claim, and its run
+ * ends with it. Jobs have a namespace of their own.
+ */
+public final class JobState extends RecipeState<JobCommand> {
+    static final int FAILURE_CHARS_MAX = 200;
+    private static final int SCHEDULES_MAX = 4;
+    /** Covers the largest agenda, spans and runs, so that a job keeps running when the memory budget is used up. */
+    private static final int JOB_BYTES = 2560;
+
+    public record Runner(String name, String schedule) {}
+
+    private final Table<String, JobRow> jobs =
+            new Table<>(Codec.strings(), Codec.records(JobRow.class), JobState::charge);
+    private final Table<ClaimId, Runner> runners =
+            new Table<>(ClaimId.CODEC, Codec.records(Runner.class), (claim, runner) -> charge(runner));
+    private final List<Table<?, ?>> tables = List.of(jobs, runners);
+    /** The runners of each job that has any, by schedule. */
+    private final Map<String, TreeMap<String, TreeSet<ClaimId>>> deployed = new HashMap<>();
+
+    private @Nullable JobCommand timeCommand;
+
+    public JobState(ReplicatedState state) {
+        super(state, 16, Codec.records(JobCommand.class));
+    }
+
+    private static long charge(String name, JobRow job) {
+        return JOB_BYTES
+                + Table.charge(name)
+                + job.schedules().stream()
+                        .mapToLong(schedule -> 2L * schedule.length())
+                        .sum();
+    }
+
+    private static long charge(Runner runner) {
+        return Table.charge(runner.name()) + Table.charge(runner.schedule());
+    }
+
+    static String named(String name) {
+        return "job " + Checks.quote(name);
+    }
+
+    static Refusal unknown(String name) {
+        return new Refusal(Refusal.Cause.NOT_FOUND, "there is no " + named(name) + ". Check the name");
+    }
+
+    // ---- Queries
+
+    public @Nullable JobRow job(String name) {
+        return jobs.get(name);
+    }
+
+    /** Returns all jobs. Later changes do not affect the result. */
+    public PersistentMap<String, JobRow> jobs() {
+        return jobs.rows();
+    }
+
+    /** Returns the number of jobs that have a runner. */
+    public int deployedCount() {
+        return deployed.size();
+    }
+
+    public @Nullable JobStatus status(String name) {
+        JobRow job = jobs.get(name);
+        if (job == null) {
+            return null;
+        }
+        SortedSet<PeerId> nodes = new TreeSet<>();
+        runnersOf(name).forEach(runner -> nodes.add(state.sessions().peerOf(runner)));
+        return new StatusView(name, job, scheduleInForce(name), nodes);
+    }
+
+    /**
+     * Returns the newest schedule that has a runner. A schedule keeps its rank when its runners come and go, so an old
+     * node that restarts during a deploy does not bring the old schedule back.
+     */
+    String scheduleInForce(String name) {
+        JobRow job = jobs.require(name);
+        TreeMap<String, TreeSet<ClaimId>> bySchedule = deployed.get(name);
+        if (bySchedule == null) {
+            return job.agenda().schedule();
+        }
+        return job.schedules().stream()
+                .filter(bySchedule::containsKey)
+                .findFirst()
+                .orElse(bySchedule.firstKey());
+    }
+
+    /** Returns a runner's place among those with its schedule, from 0. Different jobs have different first runners. */
+    int placeOf(ClaimId claim) {
+        Runner runner = runners.require(claim);
+        TreeSet<ClaimId> peers = Objects.requireNonNull(
+                Objects.requireNonNull(deployed.get(runner.name())).get(runner.schedule()));
+        return Math.floorMod(peers.headSet(claim).size() + runner.name().hashCode(), peers.size());
+    }
+
+    private List<ClaimId> runnersOf(String name) {
+        TreeMap<String, TreeSet<ClaimId>> bySchedule = deployed.get(name);
+        return bySchedule == null
+                ? List.of()
+                : bySchedule.values().stream().flatMap(TreeSet::stream).toList();
+    }
+
+    /** Returns the last command about wall clocks, once. */
+    @Nullable
+    JobCommand takeTimeCommand() {
+        JobCommand command = timeCommand;
+        timeCommand = null;
+        return command;
+    }
+
+    // ---- Commands
+
+    @Override
+    protected Object apply(JobCommand command) {
+        if (command instanceof JobCommand.Join join) {
+            return join(join);
+        } else if (command instanceof JobCommand.Plan plan) {
+            return plan(plan);
+        } else if (command instanceof JobCommand.Start start) {
+            return start(start);
+        } else if (command instanceof JobCommand.Finish finish) {
+            return finish(finish);
+        } else if (command instanceof JobCommand.Control control) {
+            return control(control.name(), control.action());
+        }
+        timeCommand = command;
+        return true;
+    }
+
+    private Object join(JobCommand.Join join) {
+        String name = join.name();
+        JobRow old = jobs.get(name);
+        JobRow job = withSchedule(old == null ? JobRow.NEW : old, join.schedule());
+        Runner runner = new Runner(name, join.schedule());
+        Refusal refusal = Checks.first(
+                state.checkNewClaim(join.runner()),
+                Checks.name("name", name),
+                Checks.name("schedule's description", join.schedule()),
+                state.checkMemory(charge(runner) + charge(name, job) - (old == null ? 0 : charge(name, old))));
+        if (refusal != null) {
+            return refusal;
+        }
+        runners.put(join.runner(), runner);
+        index(join.runner(), runner);
+        put(name, job);
+        return true;
+    }
+
+    private static JobRow withSchedule(JobRow job, String schedule) {
+        if (job.schedules().contains(schedule)) {
+            return job;
+        }
+        List<String> schedules = new ArrayList<>(List.of(schedule));
+        job.schedules().stream().limit(SCHEDULES_MAX - 1).forEach(schedules::add);
+        return new JobRow(
+                job.revision(), List.copyOf(schedules), job.agenda(), job.started(), job.current(), job.past());
+    }
+
+    /** Returns the runner if it may plan or start a run now; else null. */
+    private @Nullable Runner entitled(ClaimId claim, long revision) {
+        Runner runner = runners.get(claim);
+        if (runner == null
+                || !state.sessions().belongsToProposer(claim.session())
+                || !state.sessions().isEligible(claim)) {
+            return null;
+        }
+        JobRow job = jobs.require(runner.name());
+        return job.revision() == revision && runner.schedule().equals(scheduleInForce(runner.name())) ? runner : null;
+    }
+
+    private Object plan(JobCommand.Plan plan) {
+        Refusal refusal = checkNext(plan.next());
+        if (refusal != null) {
+            return refusal;
+        }
+        Runner runner = entitled(plan.runner(), plan.revision());
+        if (runner == null) {
+            return false;
+        }
+        JobRow job = jobs.require(runner.name());
+        put(runner.name(), job.withAgenda(state.zxid(), job.agenda().withNext(runner.schedule(), plan.next())));
+        return true;
+    }
+
+    private Object start(JobCommand.Start start) {
+        Refusal refusal = Checks.first(checkTime(start.time()), checkTime(start.occurrence()), checkNext(start.next()));
+        if (refusal != null) {
+            return refusal;
+        }
+        Runner runner = entitled(start.runner(), start.revision());
+        if (runner == null) {
+            return false;
+        }
+        JobRow job = jobs.require(runner.name());
+        if (job.current().exists() || !mayStart(job, start)) {
+            return false;
+        }
+        JobRow.Agenda agenda = job.agenda();
+        Started started = job.started();
+        JobRow.Run last = job.past().run();
+        JobRow.Run run = switch (start.cause()) {
+            case SCHEDULE -> {
+                agenda = agenda.withNext(runner.schedule(), start.next());
+                started = started.with(start.occurrence());
+                yield newRun(start, start.occurrence(), 1, false);
+            }
+            case TRIGGER -> {
+                agenda = agenda.withTriggered(false);
+                yield newRun(start, start.time(), 1, true);
+            }
+            case RETRY -> newRun(start, last.occurrence(), last.attempt() + 1, last.triggered());
+        };
+        put(runner.name(), new JobRow(state.zxid(), job.schedules(), agenda, started, run, job.past()));
+        return true;
+    }
+
+    private static boolean mayStart(JobRow job, JobCommand.Start start) {
+        return switch (start.cause()) {
+            case SCHEDULE -> !job.agenda().paused() && job.started().covering(start.occurrence()) == null;
+            case TRIGGER -> job.agenda().triggered();
+            case RETRY -> !job.agenda().paused() && job.past().outcome() == Outcome.INTERRUPTED;
+        };
+    }
+
+    private JobRow.Run newRun(JobCommand.Start start, long occurrence, int attempt, boolean triggered) {
+        return new JobRow.Run(
+                start.runner(), state.proposer(), state.zxid(), occurrence, start.time(), attempt, triggered);
+    }
+
+    private Object finish(JobCommand.Finish finish) {
+        Refusal refusal = Checks.first(
+                checkTime(finish.time()),
+                Checks.range("the length of the failure", finish.failure().length(), 0, FAILURE_CHARS_MAX));
+        if (refusal != null) {
+            return refusal;
+        }
+        Runner runner = runners.get(finish.runner());
+        if (runner == null
+                || !state.sessions().belongsToProposer(finish.runner().session())
+                || !isHeld(finish.runner(), 0, finish.token())) {
+            return false;
+        }
+        endRun(runner.name(), finish.outcome(), finish.time(), finish.failure());
+        return true;
+    }
+
+    private void endRun(String name, Outcome outcome, long time, String failure) {
+        JobRow job = jobs.require(name);
+        JobRow.Past past = job.past().with(job.current(), outcome, time, failure);
+        put(name, new JobRow(state.zxid(), job.schedules(), job.agenda(), job.started(), JobRow.Run.NONE, past));
+    }
+
+    private Object control(String name, JobCommand.Action action) {
+        JobRow job = jobs.get(name);
+        if (job == null) {
+            job = JobRow.NEW;
+            Refusal refusal = action == JobCommand.Action.PAUSE
+                    ? Checks.first(Checks.name("name", name), state.checkMemory(charge(name, job)))
+                    : unknown(name);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        JobRow.Agenda agenda = job.agenda();
+        switch (action) {
+            case TRIGGER -> {
+                if (!deployed.containsKey(name)) {
+                    return new Refusal(Refusal.Cause.NOT_FOUND, "no node runs " + named(name) + ". Deploy it first");
+                }
+                agenda = agenda.withTriggered(true);
+            }
+            case PAUSE -> agenda = agenda.withPaused(true);
+            case RESUME -> agenda = agenda.paused() ? agenda.withPaused(false).withNext("", JobRow.NEVER) : agenda;
+            case REMOVE -> {
+                if (deployed.containsKey(name)) {
+                    return new Refusal(
+                            Refusal.Cause.IN_USE, "a node still runs " + named(name) + ". Close its runners first");
+                }
+                jobs.remove(name);
+                return true;
+            }
+        }
+        put(name, job.withAgenda(state.zxid(), agenda));
+        return true;
+    }
+
+    private static @Nullable Refusal checkTime(long time) {
+        return Checks.range("the time", time, 0, JobRow.TIME_MAX);
+    }
+
+    private static @Nullable Refusal checkNext(long time) {
+        return time == JobRow.NEVER ? null : checkTime(time);
+    }
+
+    private void put(String name, JobRow job) {
+        jobs.put(name, job);
+        runnersOf(name).forEach(state::markChanged);
+    }
+
+    // ---- Claims
+
+    private void index(ClaimId claim, Runner runner) {
+        deployed.computeIfAbsent(runner.name(), name -> new TreeMap<>())
+                .computeIfAbsent(runner.schedule(), schedule -> new TreeSet<>())
+                .add(claim);
+        state.registerClaim(claim, this);
+    }
+
+    @Override
+    protected void endClaim(ClaimId claim, boolean sessionEnded) {
+        Runner runner = Objects.requireNonNull(runners.remove(claim));
+        deployed.computeIfPresent(runner.name(), (name, bySchedule) -> {
+            bySchedule.computeIfPresent(runner.schedule(), (schedule, claims) -> {
+                claims.remove(claim);
+                return claims.isEmpty() ? null : claims;
+            });
+            return bySchedule.isEmpty() ? null : bySchedule;
+        });
+        state.unregisterClaim(claim);
+        if (jobs.require(runner.name()).current().runner().equals(claim)) {
+            endRun(runner.name(), Outcome.INTERRUPTED, JobRow.NEVER, "");
+        } else {
+            runnersOf(runner.name()).forEach(state::markChanged);
+        }
+    }
+
+    @Override
+    protected boolean isHeld(ClaimId claim, long item, long token) {
+        JobRow.Run run = jobs.require(runners.require(claim).name()).current();
+        return run.runner().equals(claim) && run.token() == token;
+    }
+
+    @Override
+    protected void onSuspicionChanged(ClaimId claim) {
+        state.markChanged(claim);
+    }
+
+    @Override
+    protected List<Table<?, ?>> tables() {
+        return tables;
+    }
+
+    @Override
+    protected void reindex() {
+        deployed.clear();
+        runners.rows().forEach(row -> index(row.key(), row.value()));
+    }
+}

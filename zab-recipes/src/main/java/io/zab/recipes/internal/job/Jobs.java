@@ -1,0 +1,113 @@
+package io.zab.recipes.internal.job;
+
+import io.zab.NodeClosedException;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.internal.client.RecipeClient;
+import io.zab.recipes.internal.client.StateListener;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The job runners of one node, and what they share. All methods run under the client's monitor. */
+public final class Jobs implements StateListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final long WARNING_GAP_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+    final RecipeClient client;
+    final JobState state;
+    final VoterClock clock;
+    final Slots slots;
+
+    private final Map<String, List<RunnerClient>> runners = new LinkedHashMap<>();
+    private final Map<String, List<Runnable>> deferred = new LinkedHashMap<>();
+    private long nextWarningAt;
+
+    public Jobs(RecipeClient client, JobState state) {
+        this.client = client;
+        this.state = state;
+        this.slots = new Slots(client.scheduler());
+        this.clock = new VoterClock(client, state, () -> all().forEach(RunnerClient::onClockMeasured));
+        client.observe(this);
+    }
+
+    private List<RunnerClient> all() {
+        return runners.values().stream().flatMap(List::stream).toList();
+    }
+
+    void add(RunnerClient runner) {
+        client.requireOpen();
+        runners.computeIfAbsent(runner.name, name -> new ArrayList<>(1)).add(runner);
+        runner.advance();
+    }
+
+    void remove(RunnerClient runner) {
+        runners.computeIfPresent(runner.name, (name, ofJob) -> {
+            ofJob.remove(runner);
+            return ofJob.isEmpty() ? null : ofJob;
+        });
+        slots.forget(runner);
+        if (runners.isEmpty()) {
+            clock.stop();
+        }
+    }
+
+    /**
+     * Runs the action once this node's runners of the job have joined, or at the deadline. So a call right after {@code
+     * run} finds the job. The actions for one job keep their order.
+     */
+    void afterJoins(String name, long untilNanos, Runnable action) {
+        List<Runnable> earlier = deferred.get(name);
+        if (earlier != null) {
+            earlier.add(action);
+        } else {
+            deferred.put(name, new ArrayList<>(List.of(action)));
+            pollJoins(name, untilNanos);
+        }
+    }
+
+    private void pollJoins(String name, long untilNanos) {
+        if (client.scheduler().now() < untilNanos
+                && runners.getOrDefault(name, List.of()).stream().anyMatch(RunnerClient::isJoining)) {
+            client.scheduler().after(POLL_NANOS, () -> pollJoins(name, untilNanos));
+        } else {
+            runDeferred(name);
+        }
+    }
+
+    private void runDeferred(String name) {
+        List<Runnable> actions = deferred.remove(name);
+        if (actions != null) {
+            actions.forEach(Runnable::run);
+        }
+    }
+
+    void warnOfDelay(String name, Throwable cause) {
+        warnOfDelay(name, String.valueOf(cause.getMessage()));
+    }
+
+    /** Thousands of jobs may have the same problem, so the node logs only one of them at a time. */
+    void warnOfDelay(String name, String problem) {
+        long now = client.scheduler().now();
+        if (now >= nextWarningAt) {
+            nextWarningAt = now + WARNING_GAP_NANOS;
+            LOG.warn("This node cannot run {} yet, and keeps trying: {}", JobState.named(name), problem);
+        }
+    }
+
+    @Override
+    public void afterRecord() {
+        clock.afterRecord();
+    }
+
+    @Override
+    public void onClose(NodeClosedException closed) {
+        all().forEach(RunnerClient::beginStop);
+        List.copyOf(deferred.keySet()).forEach(this::runDeferred);
+        clock.stop();
+    }
+}

@@ -1,0 +1,18 @@
+package io.zab.recipes.internal.job;
+
+import io.zab.recipes.job.JobRun;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Executes the runs of one runner, one at a time. A real node uses threads, and the simulator uses events. */
+public interface Launcher {
+    /**
+     * Begins a run and returns at once. The caller holds the client's monitor.
+     *
+     * @param onEnd to be called once, by any thread, with the task's exception or null
+     */
+    void launch(JobRun run, Consumer<@Nullable Throwable> onEnd);
+
+    /** Asks the run in progress to stop. The caller holds the client's monitor. */
+    void interrupt();
+}

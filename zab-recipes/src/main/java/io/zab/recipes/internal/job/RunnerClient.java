@@ -1,0 +1,391 @@
+package io.zab.recipes.internal.job;
+
+import io.zab.MountHost;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.SessionLostException;
+import io.zab.recipes.internal.client.Claim;
+import io.zab.recipes.internal.client.Outbox;
+import io.zab.recipes.internal.client.RecipeHost;
+import io.zab.recipes.internal.client.Scheduler;
+import io.zab.recipes.internal.client.SessionHold;
+import io.zab.recipes.internal.client.SharedResult;
+import io.zab.recipes.internal.job.JobCommand.Cause;
+import io.zab.recipes.internal.state.ClaimId;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobStatus.Outcome;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One runner of a job. It takes one step at a time, and {@link #advance} chooses the next from the replicated state. It
+ * also learns from that state that it has won a run, so a lost result cannot hide one. Unless a method says otherwise,
+ * it runs under the client's monitor.
+ */
+public final class RunnerClient extends Claim {
+    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long SLOW_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /** Each runner waits this much longer than the one before it, so that usually only one proposes a start. */
+    private static final long STAGGER_MILLIS = 50;
+
+    private static final int STAGGER_PLACES_MAX = 4;
+    private static final long SLEEP_MAX_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+    private enum Step {
+        NONE,
+        AWAITING_VERSION,
+        JOINING,
+        CONSULTING_SCHEDULE,
+        PROPOSING
+    }
+
+    final String name;
+
+    private final Jobs jobs;
+    private final String schedule;
+    private final Occurrences occurrences;
+    private final JobOptions options;
+    private final Launcher launcher;
+    private final SharedResult<Void> stopped;
+    private Step step = Step.NONE;
+    private Scheduler.@Nullable Alarm alarm;
+    private Scheduler.@Nullable Alarm stopAlarm;
+    private long notBefore;
+    private long replanNotBefore;
+    /** The job's revision whose next occurrence this runner has confirmed. */
+    private long confirmed = -1;
+
+    private @Nullable ActiveRun active;
+    private long lastToken;
+    private boolean joined;
+    private boolean finishing;
+    private boolean stopping;
+    private boolean overdue;
+    private boolean left;
+
+    RunnerClient(
+            Jobs jobs, String name, String schedule, Occurrences occurrences, JobOptions options, Launcher launcher) {
+        super(jobs.client);
+        this.jobs = jobs;
+        this.name = name;
+        this.schedule = schedule;
+        this.occurrences = occurrences;
+        this.options = options;
+        this.launcher = launcher;
+        this.stopped = new SharedResult<>(client);
+    }
+
+    /** Returns whether the cluster is about to learn of this runner. */
+    boolean isJoining() {
+        return !joined && !stopping;
+    }
+
+    void onClockMeasured() {
+        confirmed = -1;
+        advance();
+    }
+
+    /** Takes the next step, if one is due. It may be called at any time. */
+    void advance() {
+        if (alarm != null) {
+            alarm.cancel();
+            alarm = null;
+        }
+        if (stopping) {
+            leaveIfIdle();
+        } else if (step == Step.NONE && active == null) {
+            long wait = notBefore - client.scheduler().now();
+            if (wait > 0) {
+                alarm = client.scheduler().after(wait, this::advance);
+            } else if (!joined) {
+                join();
+            } else {
+                followAgenda();
+            }
+        }
+        if (step == Step.NONE && active == null) {
+            jobs.slots.release(this);
+        }
+    }
+
+    private void endStep(long pauseNanos) {
+        step = Step.NONE;
+        notBefore = client.scheduler().now() + pauseNanos;
+        jobs.slots.releaseIf(active == null, this);
+        advance();
+    }
+
+    // ---- Joining
+
+    private void join() {
+        if (!jobs.slots.acquire(this)) {
+            return;
+        }
+        step = Step.AWAITING_VERSION;
+        client.versions().whenOpen(failure -> {
+            stopping |= client.isClosed();
+            if (stopping) {
+                endStep(0);
+            } else if (failure != null) {
+                jobs.warnOfDelay(name, failure);
+                endStep(SLOW_RETRY_NANOS);
+            } else {
+                step = Step.JOINING;
+                client.claims().add(this);
+            }
+        });
+    }
+
+    @Override
+    protected byte[] command(ClaimId claim) {
+        return jobs.state.encode(new JobCommand.Join(claim, name, schedule));
+    }
+
+    @Override
+    protected void refresh() {
+        joined = true;
+        jobs.clock.start();
+        JobRow.Run run = job().current();
+        if (run.runner().equals(claimId()) && run.token() != lastToken) {
+            begin(run);
+        }
+        if (step == Step.JOINING) {
+            endStep(0);
+        } else {
+            advance();
+        }
+    }
+
+    @Override
+    protected void onMissing() {
+        client.claims().forget(this);
+        fail(new SessionLostException("The cluster has ended this node's session"));
+    }
+
+    @Override
+    protected void fail(Throwable failure) {
+        joined = false;
+        stopping |= client.isClosed();
+        if (active != null) {
+            active.hold().lose();
+            launcher.interrupt();
+        }
+        if (!stopping && !(failure instanceof SessionLostException)) {
+            jobs.warnOfDelay(name, failure);
+        }
+        if (step == Step.JOINING) {
+            endStep(SLOW_RETRY_NANOS);
+        } else {
+            // The other claims of the session have yet to fail.
+            notBefore = client.scheduler().now() + RETRY_NANOS;
+            advance();
+        }
+    }
+
+    private JobRow job() {
+        return Objects.requireNonNull(jobs.state.job(name));
+    }
+
+    // ---- Starting runs
+
+    private void followAgenda() {
+        if (!client.state().hasClaim(claimId())) {
+            return; // The claim is about to fail.
+        }
+        JobRow job = job();
+        if (job.current().exists()
+                || !jobs.clock.isKnown()
+                || !client.state().sessions().isEligible(claimId())
+                || !schedule.equals(jobs.state.scheduleInForce(name))) {
+            return;
+        }
+        JobRow.Agenda agenda = job.agenda();
+        long now = jobs.clock.now();
+        if (!agenda.paused()
+                && job.past().outcome() == Outcome.INTERRUPTED
+                && job.past().run().attempt() <= options.retriesAfterCrash()) {
+            startExtraRun(job, Cause.RETRY, now);
+        } else if (agenda.triggered()) {
+            startExtraRun(job, Cause.TRIGGER, now);
+        } else if (!agenda.paused()) {
+            long stagger = STAGGER_MILLIS * Math.min(STAGGER_PLACES_MAX, jobs.state.placeOf(claimId()));
+            long wait = Math.min(SLEEP_MAX_MILLIS, agenda.next() - now) + stagger;
+            if (wait > 0 && confirmed == job.revision() && schedule.equals(agenda.schedule())) {
+                alarm = client.scheduler().after(TimeUnit.MILLISECONDS.toNanos(wait), this::advance);
+            } else {
+                consultSchedule(job, now);
+            }
+        }
+    }
+
+    private void startExtraRun(JobRow job, Cause cause, long now) {
+        if (jobs.slots.acquire(this)) {
+            propose(new JobCommand.Start(claimId(), job.revision(), cause, now, 0, 0), job);
+        }
+    }
+
+    private void consultSchedule(JobRow job, long now) {
+        if (!jobs.slots.acquire(this)) {
+            return;
+        }
+        step = Step.CONSULTING_SCHEDULE;
+        client.host().dispatch(() -> {
+            Occurrences.Decision decision;
+            try {
+                decision = occurrences.decide(job, now);
+            } catch (Throwable t) {
+                String problem = "its schedule failed with " + describe(t);
+                client.runLocked(() -> {
+                    jobs.warnOfDelay(name, problem);
+                    endStep(SLOW_RETRY_NANOS);
+                });
+                return;
+            }
+            client.runLocked(() -> onDecision(job, now, decision));
+        });
+    }
+
+    private void onDecision(JobRow job, long decidedAt, Occurrences.Decision decision) {
+        JobRow.Agenda agenda = job.agenda();
+        boolean planned = schedule.equals(agenda.schedule());
+        long steady = client.scheduler().now();
+        if (stopping || !joined || job().revision() != job.revision()) {
+            endStep(0);
+        } else if (decision.start() != JobRow.NEVER) {
+            long now = Math.max(decidedAt, jobs.clock.now());
+            if (options.startWithin()
+                    .filter(limit -> now - decision.start() > limit.toMillis())
+                    .isPresent()) {
+                endStep(0);
+                return;
+            }
+            propose(
+                    new JobCommand.Start(
+                            claimId(), job.revision(), Cause.SCHEDULE, now, decision.start(), decision.next()),
+                    job);
+        } else if (planned && decision.next() == agenda.next()) {
+            confirmed = job.revision();
+            endStep(0);
+        } else if (planned && decision.next() < agenda.next() && steady < replanNotBefore) {
+            // Two nodes with different times would otherwise correct each other without a pause.
+            jobs.clock.doubt();
+            endStep(replanNotBefore - steady);
+        } else {
+            replanNotBefore = steady + SLOW_RETRY_NANOS;
+            propose(new JobCommand.Plan(claimId(), job.revision(), decision.next()), job);
+        }
+    }
+
+    private void propose(JobCommand command, JobRow basis) {
+        step = Step.PROPOSING;
+        client.host()
+                .propose(jobs.state.encode(command), MountHost.Lane.DIRECT, RecipeHost.NEVER, (result, failure) -> {
+                    JobRow job = jobs.state.job(name);
+                    endStep(job != null && job.revision() != basis.revision() ? 0 : RETRY_NANOS);
+                });
+    }
+
+    // ---- A run
+
+    private void begin(JobRow.Run row) {
+        lastToken = row.token();
+        SessionHold hold = new SessionHold(client, lease(), claimId(), 0, row.token(), waiter -> waiter.done(null));
+        ActiveRun run = new ActiveRun(name, row, lease(), hold);
+        active = run;
+        client.beginManagedTask();
+        launcher.launch(run, thrown -> onTaskEnd(run, thrown));
+    }
+
+    /** Any thread. The exception's methods are the application's code, so they run without the monitor. */
+    private void onTaskEnd(ActiveRun run, @Nullable Throwable thrown) {
+        String failure = thrown == null ? "" : describe(thrown);
+        try {
+            if (thrown != null
+                    && !(thrown instanceof InterruptedException && !run.lease().isValid())) {
+                LOG.warn("The task threw an exception in {}. Later occurrences run as usual", run, thrown);
+            }
+        } finally {
+            client.runLocked(() -> end(run, failure));
+        }
+    }
+
+    private void end(ActiveRun run, String failure) {
+        active = null;
+        client.endManagedTask();
+        if (joined && run.lease().isValid()) {
+            run.hold().invalidate();
+            Outcome outcome = overdue ? Outcome.INTERRUPTED : failure.isEmpty() ? Outcome.SUCCEEDED : Outcome.FAILED;
+            JobCommand finish = new JobCommand.Finish(
+                    claimId(), run.token(), jobs.clock.now(), outcome, outcome == Outcome.FAILED ? failure : "");
+            finishing = true;
+            client.outbox().send(jobs.state.encode(finish), notRecorded -> {
+                finishing = false;
+                advance();
+            });
+        } else {
+            run.hold().lose();
+            // The task has ended, so the next run need not wait for the old session to expire.
+            client.claims().withdraw(run.row().runner(), Outbox.Waiter.NONE);
+        }
+        jobs.slots.releaseIf(step == Step.NONE, this);
+        advance();
+    }
+
+    /** Returns the start of an exception's text, without the unpaired surrogates that a codec would reject. */
+    private static String describe(Throwable thrown) {
+        String text;
+        try {
+            text = thrown.getClass().getName() + (thrown.getMessage() == null ? "" : ": " + thrown.getMessage());
+        } catch (RuntimeException | Error e) {
+            text = thrown.getClass().getName();
+        }
+        StringBuilder start = new StringBuilder();
+        text.substring(0, Math.min(text.length(), JobState.FAILURE_CHARS_MAX))
+                .codePoints()
+                .map(point -> Character.getType(point) == Character.SURROGATE ? '?' : point)
+                .map(point -> Character.isISOControl(point) ? ' ' : point)
+                .forEach(start::appendCodePoint);
+        return start.toString();
+    }
+
+    // ---- Stopping
+
+    /** Any thread. */
+    public CompletableFuture<Void> stop() {
+        client.runLocked(this::beginStop);
+        return stopped.subscribe();
+    }
+
+    void beginStop() {
+        if (!stopping) {
+            stopping = true;
+            stopAlarm = client.scheduler().after(options.stopTimeout().toNanos(), () -> {
+                overdue = true;
+                if (active != null) {
+                    launcher.interrupt();
+                }
+                advance();
+            });
+            advance();
+        }
+    }
+
+    private void leaveIfIdle() {
+        // A start that is in flight may win, and leaving now would lose that occurrence.
+        boolean mayStart = step == Step.PROPOSING && joined && !overdue;
+        if (left || active != null || finishing || mayStart) {
+            return;
+        }
+        left = true;
+        joined = false;
+        if (stopAlarm != null) {
+            stopAlarm.cancel();
+        }
+        jobs.remove(this);
+        client.claims().withdraw(this, failure -> stopped.complete(null));
+    }
+}

@@ -1,0 +1,103 @@
+package io.zab.recipes.job;
+
+import io.zab.recipes.Limits;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The settings of a job. Immutable: each setter returns a changed copy. Nodes may differ, as in a rolling deploy. The
+ * options of the node that starts a run then apply.
+ */
+public final class JobOptions {
+    private static final int COUNT_MAX = 1000;
+
+    private final int catchUp;
+    private final @Nullable Duration startWithin;
+    private final int retriesAfterCrash;
+    private final Duration stopTimeout;
+
+    private JobOptions(int catchUp, @Nullable Duration startWithin, int retriesAfterCrash, Duration stopTimeout) {
+        this.catchUp = catchUp;
+        this.startWithin = startWithin;
+        this.retriesAfterCrash = retriesAfterCrash;
+        this.stopTimeout = stopTimeout;
+    }
+
+    /**
+     * Returns the defaults: the latest missed occurrence runs however late it is, an interrupted run is not repeated,
+     * and the stop timeout is 10 s.
+     */
+    public static JobOptions defaults() {
+        return new JobOptions(1, null, 0, Duration.ofSeconds(10));
+    }
+
+    /**
+     * Sets how many occurrences run if several are due, after an outage or a long run. The latest ones run, oldest
+     * first, and the others are skipped.
+     *
+     * @param occurrences 1 to 1,000
+     */
+    public JobOptions catchUp(int occurrences) {
+        return new JobOptions(checked("catchUp", occurrences, 1), startWithin, retriesAfterCrash, stopTimeout);
+    }
+
+    /** Returns the most overdue occurrences that run. */
+    public int catchUp() {
+        return catchUp;
+    }
+
+    /**
+     * Skips an occurrence that cannot start within this time. Leave a few seconds for a change of the leader.
+     *
+     * @param lateness 1 second to 365 days
+     */
+    public JobOptions startWithin(Duration lateness) {
+        return new JobOptions(catchUp, checked("startWithin", lateness, 1), retriesAfterCrash, stopTimeout);
+    }
+
+    /** Returns how late an occurrence may start; empty if there is no limit. */
+    public Optional<Duration> startWithin() {
+        return Optional.ofNullable(startWithin);
+    }
+
+    /**
+     * Sets how often a run is repeated if it was {@linkplain JobStatus.Outcome#INTERRUPTED interrupted}. With more than
+     * 0, an occurrence can start again, so the task must be idempotent. A run whose task throws is never repeated.
+     *
+     * @param retries 0 to 1,000
+     */
+    public JobOptions retriesAfterCrash(int retries) {
+        return new JobOptions(catchUp, startWithin, checked("retriesAfterCrash", retries, 0), stopTimeout);
+    }
+
+    /** Returns how often an interrupted run is repeated. */
+    public int retriesAfterCrash() {
+        return retriesAfterCrash;
+    }
+
+    /** Sets how long a run may continue after {@link JobRunner#stop()} before its thread is interrupted. */
+    public JobOptions stopTimeout(Duration timeout) {
+        return new JobOptions(catchUp, startWithin, retriesAfterCrash, checked("stopTimeout", timeout, 0));
+    }
+
+    /** Returns the stop timeout. */
+    public Duration stopTimeout() {
+        return stopTimeout;
+    }
+
+    private static int checked(String option, int value, int min) {
+        if (value < min || value > COUNT_MAX) {
+            throw new IllegalArgumentException(option + " is " + value + ". Use " + min + " to " + COUNT_MAX);
+        }
+        return value;
+    }
+
+    private static Duration checked(String option, Duration value, int secondsMin) {
+        if (value.compareTo(Duration.ofSeconds(secondsMin)) < 0 || value.compareTo(Limits.DELAY) > 0) {
+            throw new IllegalArgumentException(
+                    option + " is " + value + ". Use " + secondsMin + " s to " + Limits.DELAY.toDays() + " days");
+        }
+        return value;
+    }
+}

@@ -1,0 +1,21 @@
+package io.zab.recipes.job;
+
+import java.util.concurrent.CompletableFuture;
+
+/** This node's offer to run a job. It outlasts lost sessions, and ends when it or the node is closed. */
+public interface JobRunner extends AutoCloseable {
+    /**
+     * Takes no further runs, and does not wait. A run in progress may continue for the {@linkplain
+     * JobOptions#stopTimeout(java.time.Duration) stop timeout}, and is then interrupted.
+     *
+     * @return completes when the task has returned and its outcome is recorded, or cannot be recorded any more
+     */
+    CompletableFuture<Void> stop();
+
+    /**
+     * Calls {@link #stop()} and waits for it, at most a second longer than the stop timeout. It does not wait if the
+     * runner's own task calls it, or if the calling thread is interrupted.
+     */
+    @Override
+    void close();
+}
