@@ -3,10 +3,13 @@ package io.zab.examples.queue;
 import io.zab.Codec;
 import io.zab.ZabNodeBuilder;
 import io.zab.recipes.Coordination;
-import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.QueueConsumer;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.testkit.cluster.TestCluster;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A consumer's node fails before it acknowledges a message, so the queue delivers the message to another node.
@@ -14,9 +17,6 @@ import java.time.Duration;
  * <pre>java -cp zab-examples/target/zab-examples.jar io.zab.examples.queue.QueueExample</pre>
  */
 public final class QueueExample {
-    private static final Duration LEASE = Duration.ofMinutes(5);
-    private static final Duration WAIT = Duration.ofSeconds(60);
-
     private QueueExample() {}
 
     public static void main(String[] args) throws Exception {
@@ -24,20 +24,34 @@ public final class QueueExample {
             mails(cluster.get(3)).offer("welcome ada").get();
             System.out.println("node 3 offers \"welcome ada\"");
 
-            Delivery<String> first =
-                    mails(cluster.get(1)).takeBlocking(LEASE, WAIT).orElseThrow();
-            System.out.println("node 1 takes \"" + first.value() + "\", attempt " + first.attempt());
+            CountDownLatch taken = new CountDownLatch(1);
+            mails(cluster.get(1)).consume(1, mail -> {
+                System.out.println("node 1 takes \"" + mail.value() + "\", attempt " + mail.attempt());
+                taken.countDown();
+                Thread.sleep(Duration.ofHours(1).toMillis()); // Slow work. The consumer extends its lease meanwhile.
+            });
+            await(taken);
 
             // The message returns when the node's session ends, long before the delivery's lease would.
             System.out.println("killing node 1 before it acknowledges the message");
             cluster.kill(1);
 
-            WorkQueue<String> mails = mails(cluster.get(2));
-            Delivery<String> second = mails.takeBlocking(LEASE, WAIT).orElseThrow();
-            System.out.println("node 2 takes \"" + second.value() + "\", attempt " + second.attempt());
-            if (second.ack().get()) {
+            CountDownLatch handled = new CountDownLatch(1);
+            QueueConsumer consumer = mails(cluster.get(2)).consume(1, mail -> {
+                System.out.println("node 2 takes \"" + mail.value() + "\", attempt " + mail.attempt());
+                handled.countDown();
+            });
+            await(handled);
+            consumer.close(); // Waits for the handler and its acknowledgement.
+            if (mails(cluster.get(2)).stats().get().bytes() == 0) {
                 System.out.println("node 2 acknowledges it, which removes it from the queue");
             }
+        }
+    }
+
+    private static void await(CountDownLatch event) throws InterruptedException, TimeoutException {
+        if (!event.await(1, TimeUnit.MINUTES)) {
+            throw new TimeoutException("No message arrived within a minute");
         }
     }
 

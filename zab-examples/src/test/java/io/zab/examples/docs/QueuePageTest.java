@@ -2,10 +2,17 @@ package io.zab.examples.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.zab.Codec;
+import io.zab.ZabNode;
+import io.zab.micrometer.ConsumerMetrics;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.DeadLetter;
 import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.OfferOptions;
+import io.zab.recipes.queue.QueueConsumer;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.QueueStats;
 import io.zab.recipes.queue.WorkQueue;
@@ -13,9 +20,9 @@ import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -23,8 +30,52 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @ZabCluster(nodes = 1)
 class QueuePageTest {
-    private final List<String> sent = new ArrayList<>();
+    private final List<String> sent = new CopyOnWriteArrayList<>();
     private boolean mailServerUp = true;
+
+    @Test
+    void consumerSendsAMessageAndCountsIt(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        ZabNode node = cluster.node(1);
+        MeterRegistry registry = new SimpleMeterRegistry();
+
+        WorkQueue<String> mails = zab.queue("mails", Codec.strings());
+        QueueConsumer consumer = mails.consume(4, mail -> send(mail.value()));
+        mails.offer("welcome ada").get();
+
+        new ConsumerMetrics(node, List.of(consumer)).bindTo(registry);
+        cluster.await(() -> !sent.isEmpty());
+        consumer.close();
+        assertThat(sent).containsExactly("welcome ada");
+        assertThat(mails.stats().get().bytes()).isZero();
+        assertThat(registry.get("zab.consumer.deliveries")
+                        .tags("name", "mails", "outcome", "succeeded")
+                        .functionCounter()
+                        .count())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void repeatedOfferIsSentOnceAndACancelledOneNever(TestCluster<Coordination> cluster) throws Exception {
+        WorkQueue<String> mails = cluster.get(1).queue("mails", Codec.strings());
+
+        OfferOptions once = OfferOptions.defaults().key("receipt-1042");
+        long id = mails.offer("receipt for order 1042", once).get();
+        long same = mails.offer("receipt for order 1042", once).get(); // adds nothing
+
+        long reminder = mails.offer("reminder", 0, Duration.ofHours(24)).get();
+        boolean cancelled = mails.cancel(reminder).get();
+
+        ConsumerOptions patient = ConsumerOptions.defaults().backoff(Duration.ofSeconds(10), Duration.ofHours(1));
+        QueueConsumer consumer = mails.consume(4, patient, mail -> send(mail.value()));
+
+        cluster.await(() -> !sent.isEmpty());
+        consumer.close();
+        assertThat(same).isEqualTo(id);
+        assertThat(cancelled).isTrue();
+        assertThat(sent).containsExactly("receipt for order 1042");
+        assertThat(mails.stats().get().bytes()).isZero();
+    }
 
     @Test
     void offeredMessageIsSentOnce(TestCluster<Coordination> cluster) throws Exception {

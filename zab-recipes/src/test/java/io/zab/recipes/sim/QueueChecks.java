@@ -1,6 +1,7 @@
 package io.zab.recipes.sim;
 
 import io.zab.Codec;
+import io.zab.recipes.internal.queue.ExtendedCommand;
 import io.zab.recipes.internal.queue.Message;
 import io.zab.recipes.internal.queue.QueueCommand;
 import io.zab.recipes.internal.state.ClaimId;
@@ -8,18 +9,30 @@ import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.Refusal;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Checks each change of a message in the reference state against the record that caused it. */
 final class QueueChecks {
     private static final Codec<QueueCommand> COMMANDS = Codec.records(QueueCommand.class);
+    private static final Codec<ExtendedCommand> EXTENDED_COMMANDS = Codec.records(ExtendedCommand.class);
+    private static final int EXTENSION = 19;
+
+    private record Key(long id, long retentionNanos) {}
 
     private record Timer(long startedAt, long delayNanos) {}
 
     private final RecipeRun run;
     private final int messagesMax;
     private final Map<Long, Long> values = new HashMap<>();
-    private final Map<ClaimId, Long> leases = new HashMap<>();
+    private final Map<ClaimId, QueueCommand.Take> takes = new HashMap<>();
+    private final Map<String, Key> keys = new HashMap<>();
+    private final Map<Long, Long> removedAt = new HashMap<>();
+    /** The id and token of each delivery whose handler threw or returned the message. */
+    private final Set<List<Long>> failed = new HashSet<>();
+
     private final Map<Long, Timer> timers = new HashMap<>();
     private PersistentMap<Long, Message> before = PersistentMap.empty();
 
@@ -36,18 +49,29 @@ final class QueueChecks {
         return values.containsValue(value);
     }
 
+    void onHandlerFailed(long id, long token) {
+        failed.add(List.of(id, token));
+    }
+
     void afterRecord(LogEntry entry) {
         PersistentMap<Long, Message> after = run.reference().engine.queueState().messages();
         QueueCommand command = entry.command(LogEntry.QUEUES, COMMANDS);
-        if (command != null && !(entry.result() instanceof Refusal)) {
+        ExtendedCommand extended = entry.command(EXTENSION, EXTENDED_COMMANDS);
+        if (extended != null) {
+            onExtended(extended, entry, after);
+        } else if (command != null && !(entry.result() instanceof Refusal)) {
             onCommand(command, entry, after);
         }
         run.check(after.size() <= messagesMax, "QueueBounds", "the queue holds %d messages", after.size());
         for (PersistentMap.Node<Long, Message> row : before) {
             long id = row.key();
             boolean removes = (command instanceof QueueCommand.Ack ack && ack.id() == id)
+                    || (extended instanceof ExtendedCommand.Cancel cancel && cancel.id() == id)
                     || (command instanceof QueueCommand.Discard && row.value().status() == Message.Status.DEAD);
             run.check(after.get(id) != null || removes, "NoLostMessage", "message %d vanished", id);
+            if (after.get(id) == null) {
+                removedAt.put(id, run.now());
+            }
         }
         for (PersistentMap.Node<Long, Message> row : after) {
             Message old = before.get(row.key());
@@ -61,15 +85,60 @@ final class QueueChecks {
         before = after;
     }
 
+    private void onExtended(ExtendedCommand command, LogEntry entry, PersistentMap<Long, Message> after) {
+        if (command instanceof ExtendedCommand.KeyedOffer keyed) {
+            onKeyedOffer(keyed, entry, after);
+        } else if (command instanceof ExtendedCommand.Cancel cancel) {
+            Message old = before.get(cancel.id());
+            boolean waited =
+                    old != null && (old.status() == Message.Status.DELAYED || old.status() == Message.Status.READY);
+            run.check(
+                    entry.result().equals(waited) && (after.get(cancel.id()) == null) == (waited || old == null),
+                    "CancelOrDeliver",
+                    "cancelling %s returned %s",
+                    old,
+                    entry.result());
+        } else if (!(entry.result() instanceof Refusal)) {
+            onCommand(
+                    command instanceof ExtendedCommand.Offer offer
+                            ? offer.offer()
+                            : ((ExtendedCommand.Take) command).take(),
+                    entry,
+                    after);
+        }
+    }
+
+    private void onKeyedOffer(ExtendedCommand.KeyedOffer keyed, LogEntry entry, PersistentMap<Long, Message> after) {
+        Key known = keys.get(keyed.key());
+        if (known != null && entry.result().equals(known.id())) {
+            run.check(after.size() == before.size(), "OneMessagePerKey", "a repeat of %s added a message", known);
+            return;
+        }
+        if (known != null) {
+            run.check(before.get(known.id()) == null, "OneMessagePerKey", "%s was forgotten while queued", known);
+            run.checkTimer("the retention of " + known, removedAt.get(known.id()), known.retentionNanos());
+        }
+        if (!(entry.result() instanceof Refusal)) {
+            keys.put(keyed.key(), new Key(entry.zxid(), keyed.retentionNanos()));
+            onCommand(keyed.offer(), entry, after);
+        }
+    }
+
     private void onCommand(QueueCommand command, LogEntry entry, PersistentMap<Long, Message> after) {
         if (command instanceof QueueCommand.Offer offer) {
             run.check(after.get(entry.zxid()) != null, "NoLostMessage", "an accepted offer left no message");
+            run.check(after.size() <= offer.bounds().maxMessages(), "QueueBounds", "%s was exceeded", offer.bounds());
             values.put(entry.zxid(), ByteBuffer.wrap(offer.value()).getLong());
             timers.put(entry.zxid(), new Timer(run.now(), offer.delayNanos()));
         } else if (command instanceof QueueCommand.Take take) {
-            leases.put(take.claim(), take.leaseNanos());
+            takes.put(take.claim(), take);
         } else if (command instanceof QueueCommand.Ack ack && checkToken(ack.id(), ack.token(), entry)) {
             run.check(after.get(ack.id()) == null, "OneAck", "message %d survived its ack", ack.id());
+            run.check(
+                    !failed.contains(List.of(ack.id(), ack.token())),
+                    "AckOnlyOnSuccess",
+                    "message %d was acknowledged although its handler failed",
+                    ack.id());
         } else if (command instanceof QueueCommand.Nack nack && checkToken(nack.id(), nack.token(), entry)) {
             timers.put(nack.id(), new Timer(run.now(), nack.delayNanos()));
             Message message = after.get(nack.id());
@@ -112,16 +181,33 @@ final class QueueChecks {
             Timer timer = timers.get(id);
             run.checkTimer("the timer of message " + id, timer.startedAt(), timer.delayNanos());
         }
+        if (old != null && old.status() == Message.Status.LEASED) {
+            checkAttempts(old, message);
+        }
         if (message.status() == Message.Status.DEAD) {
+            run.check(old.status() == Message.Status.LEASED, "AttemptLimit", "%s died without an attempt", old);
             run.count(Activity.DEAD_LETTERS);
         } else if (message.status() == Message.Status.LEASED) {
-            timers.put(id, new Timer(run.now(), leases.get(message.taker())));
+            timers.put(id, new Timer(run.now(), takes.get(message.taker()).leaseNanos()));
             run.check(message.token() == entry.zxid(), "TokensRise", "%s has an old token", message);
             if (old != null && old.token() != 0) {
                 run.count(Activity.REDELIVERIES);
             }
             checkOrder(id, message, after);
         }
+    }
+
+    /** A lease has ended. Unless the take was withdrawn, the maxAttempts that it named decides. */
+    private void checkAttempts(Message old, Message next) {
+        int counted = next.attempts() - (next.status() == Message.Status.LEASED ? 1 : 0);
+        int limit = takes.get(old.taker()).bounds().maxAttempts();
+        run.check(
+                (next.status() == Message.Status.DEAD) == (counted == old.attempts() && counted >= limit),
+                "AttemptLimit",
+                "%s became %s with maxAttempts %d",
+                old,
+                next,
+                limit);
     }
 
     private void checkOrder(long id, Message delivered, PersistentMap<Long, Message> messages) {

@@ -2,10 +2,14 @@ package io.zab.recipes.sim;
 
 import io.zab.Codec;
 import io.zab.NotAppliedException;
+import io.zab.recipes.queue.ConsumerOptions;
 import io.zab.recipes.queue.DeadLetter;
 import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.OfferOptions;
+import io.zab.recipes.queue.QueueConsumer;
 import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -14,32 +18,42 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** Offers unique numbers to a small queue, whose consumers are prompt, slow or forgetful. */
+/**
+ * Offers numbers to a small queue, whose consumers are prompt, slow or forgetful. Most runs also use mount version 2:
+ * offer keys, cancellation, and handles with different options.
+ */
 final class QueueWorkload implements RecipeWorkload {
     private static final QueueOptions OPTIONS =
             QueueOptions.defaults().maxMessages(16).maxAttempts(3);
+    private static final QueueOptions OTHER_OPTIONS =
+            OPTIONS.maxMessages(10).maxAttempts(2).maxKeys(3);
+    private static final int KEYS = 4;
 
     private final RecipeRun run;
     private final QueueChecks log;
     private final Set<Long> rejected = new TreeSet<>();
     private final Set<List<Long>> deliveries = new HashSet<>();
     private final Set<Long> acknowledged = new HashSet<>();
+    private final boolean extended;
     private long values;
 
     QueueWorkload(RecipeRun run) {
         this.run = run;
+        this.extended = !run.oneIn(4);
         this.log = new QueueChecks(run, OPTIONS.maxMessages());
     }
 
-    private static WorkQueue<Long> queue(SimNode node) {
-        return node.zab().queue("queue", Codec.longs(), OPTIONS);
+    private WorkQueue<Long> queue(SimNode node) {
+        return node.zab().queue("queue", Codec.longs(), extended && run.oneIn(2) ? OTHER_OPTIONS : OPTIONS);
     }
 
     @Override
     public void act(SimNode node) {
-        switch (run.random.nextInt(9)) {
+        switch (run.random.nextInt(extended ? 12 : 10)) {
             case 0 -> clearDeadLetters(node);
             case 1, 2, 3 -> offer(node);
+            case 4 -> startConsumer(node);
+            case 10, 11 -> offerWithKey(node);
             default -> take(node);
         }
     }
@@ -50,12 +64,52 @@ final class QueueWorkload implements RecipeWorkload {
         run.expect(
                 node,
                 queue(node).offer(value, run.random.nextInt(3), delay),
-                id -> run.check(log.wasOffered(id, value), "NoLostMessage", "value %d is not message %d", value, id),
+                id -> {
+                    run.check(log.wasOffered(id, value), "NoLostMessage", "value %d is not message %d", value, id);
+                    if (extended && run.isLoaded() && run.oneIn(3)) {
+                        node.after(run.random.nextLong(1 + 2 * delay.toNanos()), () -> cancel(node, id));
+                    }
+                },
                 failure -> {
                     if (failure instanceof NotAppliedException) {
                         rejected.add(value);
                     }
                 });
+    }
+
+    private void cancel(SimNode node, long id) {
+        run.expect(node, queue(node).cancel(id), removed -> {});
+    }
+
+    private void offerWithKey(SimNode node) {
+        long value = -1 - run.random.nextInt(KEYS);
+        OfferOptions options =
+                OfferOptions.defaults().key("key" + value).keyRetention(Duration.ofNanos(run.upToLeases(3)));
+        run.expect(
+                node,
+                queue(node).offer(value, options),
+                id -> run.check(log.wasOffered(id, value), "NoLostMessage", "value %d is not message %d", value, id));
+    }
+
+    /** A handler takes no simulated time, so the executor's delay stands in for long work. */
+    private void startConsumer(SimNode node) {
+        long lease = Math.max(Duration.ofMillis(100).toNanos(), run.upToLeases(2));
+        ConsumerOptions options = ConsumerOptions.defaults()
+                .lease(Duration.ofNanos(lease))
+                .backoff(Duration.ofNanos(lease / 8), Duration.ofNanos(lease))
+                .closeTimeout(Duration.ofNanos(run.upToLeases(1)))
+                .executor(task -> node.after(run.upToLeases(2), task));
+        QueueConsumer consumer = queue(node).consume(run.random.nextInt(1, 4), options, delivery -> {
+            run.guarded(() -> checkDelivery(node, delivery));
+            if (run.oneIn(2)) {
+                log.onHandlerFailed(delivery.id(), delivery.token());
+                if (run.oneIn(2)) {
+                    throw new IOException("a simulated failure");
+                }
+                run.expect(node, delivery.nack(run.anyWait()), returned -> {});
+            }
+        });
+        node.after(run.upToLeases(4), () -> run.expect(node, consumer.stop(), stopped -> {}));
     }
 
     private void take(SimNode node) {
@@ -67,7 +121,7 @@ final class QueueWorkload implements RecipeWorkload {
         }
     }
 
-    private void consume(SimNode node, Delivery<Long> delivery, long lease) {
+    private void checkDelivery(SimNode node, Delivery<Long> delivery) {
         run.note(node.id(), "takes", delivery.toString());
         run.check(
                 log.wasOffered(delivery.id(), delivery.value()), "NoInventedMessage", "%s has a wrong value", delivery);
@@ -76,6 +130,10 @@ final class QueueWorkload implements RecipeWorkload {
                 "OneConsumerPerToken",
                 "%s was handed out twice",
                 delivery);
+    }
+
+    private void consume(SimNode node, Delivery<Long> delivery, long lease) {
+        checkDelivery(node, delivery);
         node.after(run.random.nextLong(run.oneIn(3) ? 3 * lease : 1 + lease / 8), () -> {
             switch (run.random.nextInt(8)) {
                 case 0 -> run.note(node.id(), "forgets", delivery.toString());

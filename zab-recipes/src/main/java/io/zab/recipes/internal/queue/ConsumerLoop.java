@@ -1,6 +1,7 @@
 package io.zab.recipes.internal.queue;
 
 import io.zab.Codec;
+import io.zab.NodeClosedException;
 import io.zab.concurrent.ZabFuture;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
@@ -9,6 +10,7 @@ import io.zab.recipes.internal.client.Claim;
 import io.zab.recipes.internal.client.Outbox;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.Scheduler;
+import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.queue.HandlerRun.Outcome;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.queue.ConsumerOptions;
@@ -61,6 +63,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
 
     private boolean paused;
     private boolean stopping;
+    private boolean observing;
     private long nextWarningAt;
     private Scheduler.@Nullable Alarm stopAlarm;
 
@@ -120,6 +123,20 @@ final class ConsumerLoop<T> implements QueueConsumer {
         }
     }
 
+    /** For a handler that has outlived its claim. An observer cannot be removed, so the other cases do without. */
+    private void observeClosing() {
+        if (!observing) {
+            observing = true;
+            client.observe(new StateListener() {
+                @Override
+                public void onClose(NodeClosedException closed) {
+                    interruptHandlers();
+                    finishStop();
+                }
+            });
+        }
+    }
+
     private void resume() {
         paused = false;
         advance();
@@ -134,7 +151,7 @@ final class ConsumerLoop<T> implements QueueConsumer {
         }
     }
 
-    /** A request for one message. It stays a claim while the message is handled, to learn if the delivery ends. */
+    /** A request for one message. It is tracked until its handler returns, to learn if the delivery or node ends. */
     private final class Take extends Claim {
         private @Nullable HandlerRun<T> run;
 
@@ -166,7 +183,6 @@ final class ConsumerLoop<T> implements QueueConsumer {
             if (run == null) {
                 super.onMissing();
             } else {
-                client.claims().forget(this);
                 run.onDeliveryEnded();
             }
         }
@@ -176,6 +192,9 @@ final class ConsumerLoop<T> implements QueueConsumer {
             if (run != null) {
                 pause(failure);
                 run.onDeliveryEnded();
+                if (run.isUndisturbed()) {
+                    observeClosing();
+                }
             } else if (QueueState.isBoundsConflict(failure)) {
                 queue.afterConflict(() -> {
                     if (takes.contains(this)) {

@@ -71,6 +71,10 @@ final class HandlerRun<T> {
         return Thread.currentThread().equals(thread);
     }
 
+    boolean isUndisturbed() {
+        return aborted == null;
+    }
+
     // ---- The lease
 
     private void scheduleExtension() {

@@ -1,0 +1,131 @@
+package io.zab.recipes.queue;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.Codec;
+import io.zab.NodeClosedException;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.CoordinationOptions;
+import io.zab.testkit.cluster.TestCluster;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Consumers with their own threads, on real nodes. */
+@Timeout(120)
+class ConsumerTest {
+    private static final Duration LONG = Duration.ofMinutes(5);
+
+    private static TestCluster<Coordination> start(int nodes) {
+        return TestCluster.start(nodes, builder -> {
+            Coordination zab =
+                    Coordination.create(CoordinationOptions.defaults().lease(LONG));
+            builder.mount(zab.mount());
+            return zab;
+        });
+    }
+
+    private static WorkQueue<String> queue(TestCluster<Coordination> cluster, int node) {
+        return cluster.get(node).queue("jobs", Codec.strings());
+    }
+
+    @Test
+    void closeReturnsOnceTheRunningHandlersMessagesAreAcknowledged() throws Exception {
+        try (TestCluster<Coordination> cluster = start(1)) {
+            WorkQueue<String> queue = queue(cluster, 1);
+            CountDownLatch started = new CountDownLatch(200);
+            CountDownLatch proceed = new CountDownLatch(1);
+            QueueConsumer consumer = queue.consume(200, delivery -> {
+                started.countDown();
+                proceed.await();
+            });
+            for (int i = 0; i < 201; i++) {
+                var unused = queue.offer("");
+            }
+            started.await();
+
+            CompletableFuture<Void> stopped = consumer.stop();
+            assertThat(queue.stats().get().leased()).isEqualTo(200);
+            assertThat(stopped).isNotDone();
+            proceed.countDown();
+            consumer.close();
+
+            assertThat(cluster.get(1).overview().totals().messages().leased()).isZero();
+            assertThat(queue.stats().get().ready()).isEqualTo(1);
+            stopped.get();
+        }
+    }
+
+    @Test
+    void closingTheNodeReturnsUnfinishedMessagesAndEndsTheThreads() throws Exception {
+        try (TestCluster<Coordination> cluster = start(3)) {
+            WorkQueue<String> queue = queue(cluster, 1);
+            Set<Thread> threads = ConcurrentHashMap.newKeySet();
+            CountDownLatch started = new CountDownLatch(3);
+            QueueConsumer consumer = queue.consume(3, delivery -> {
+                threads.add(Thread.currentThread());
+                if (delivery.value().equals("acknowledged")) {
+                    delivery.ack().get();
+                }
+                started.countDown();
+                try {
+                    new CountDownLatch(1).await();
+                } catch (InterruptedException e) {
+                    // Returning now must not acknowledge the message.
+                }
+            });
+            for (String value : Set.of("a", "b", "acknowledged")) {
+                queue.offer(value).get();
+            }
+            started.await();
+
+            cluster.node(1).close();
+
+            for (Thread thread : threads) {
+                thread.join();
+            }
+            consumer.close();
+            assertThatThrownBy(() -> queue.consume(1, delivery -> {})).isInstanceOf(NodeClosedException.class);
+            WorkQueue<String> other = queue(cluster, 2);
+            assertThat(Set.of(
+                            other.takeBlocking(LONG, LONG).orElseThrow().value(),
+                            other.takeBlocking(LONG, LONG).orElseThrow().value()))
+                    .containsExactlyInAnyOrder("a", "b");
+        }
+    }
+
+    @Test
+    @Tag("integration")
+    void handlesWithDifferentOptionsKeepWorkingWhileAStoppedVoterHoldsVersionTwoBack() throws Exception {
+        try (TestCluster<Coordination> cluster = start(3)) {
+            queue(cluster, 1).offer("old").get();
+            int stopped = cluster.node(3)
+                            .status()
+                            .id()
+                            .equals(cluster.node(3).status().leader())
+                    ? 2
+                    : 3;
+            cluster.kill(stopped);
+            WorkQueue<String> changed = cluster.get(1)
+                    .queue("jobs", Codec.strings(), QueueOptions.defaults().maxMessages(2));
+
+            changed.offer("new").get();
+            changed.offer("beyond the new bound, which does not apply yet").get();
+
+            CountDownLatch handled = new CountDownLatch(3);
+            try (QueueConsumer consumer = cluster.get(1)
+                    .queue("jobs", Codec.strings(), QueueOptions.defaults().maxAttempts(2))
+                    .consume(1, delivery -> handled.countDown())) {
+                handled.await();
+                consumer.stop().get();
+            }
+            assertThat(changed.stats().get().bytes()).isZero();
+        }
+    }
+}
