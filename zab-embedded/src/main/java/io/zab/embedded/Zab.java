@@ -11,6 +11,10 @@ import io.zab.recipes.barrier.Barrier;
 import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.counter.Counter;
 import io.zab.recipes.election.Election;
+import io.zab.recipes.job.Job;
+import io.zab.recipes.job.JobControl;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.Schedule;
 import io.zab.recipes.latch.Latch;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.lock.FencedReadWriteLock;
@@ -47,6 +51,7 @@ public final class Zab implements AutoCloseable {
     private final ZabNode node;
     private final Coordination recipes;
     private final @Nullable Transport transport;
+    private final BackgroundWork background = new BackgroundWork();
 
     Zab(ZabNode node, Coordination recipes, @Nullable Transport transport) {
         this.node = node;
@@ -136,7 +141,7 @@ public final class Zab implements AutoCloseable {
         return node;
     }
 
-    /** Returns the recipes, for code that takes a {@link Coordination}. */
+    /** Returns the recipes, for code that takes a {@link Coordination}. Close the consumers and runners that it starts. */
     public Coordination coordination() {
         return recipes;
     }
@@ -163,12 +168,13 @@ public final class Zab implements AutoCloseable {
 
     /** See {@link Coordination#queue(String, Codec)}. */
     public <T> WorkQueue<T> queue(String name, Codec<T> codec) {
-        return recipes.queue(name, codec);
+        return queue(name, codec, QueueOptions.defaults());
     }
 
     /** See {@link Coordination#queue(String, Codec, QueueOptions)}. */
+    @SuppressWarnings("unchecked") // The tracked handle has the type of the original.
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
-        return recipes.queue(name, codec, options);
+        return background.track(WorkQueue.class, recipes.queue(name, codec, options));
     }
 
     /** See {@link Coordination#config()}. */
@@ -184,6 +190,21 @@ public final class Zab implements AutoCloseable {
     /** See {@link Coordination#workGroup(String, WorkOptions)}. */
     public WorkGroup workGroup(String name, WorkOptions options) {
         return recipes.workGroup(name, options);
+    }
+
+    /** See {@link Coordination#job(String, Schedule)}. */
+    public Job job(String name, Schedule schedule) {
+        return job(name, schedule, JobOptions.defaults());
+    }
+
+    /** See {@link Coordination#job(String, Schedule, JobOptions)}. */
+    public Job job(String name, Schedule schedule, JobOptions options) {
+        return background.track(Job.class, recipes.job(name, schedule, options));
+    }
+
+    /** See {@link Coordination#jobControl(String)}. */
+    public JobControl jobControl(String name) {
+        return recipes.jobControl(name);
     }
 
     /** See {@link Coordination#counter(String)}. */
@@ -212,11 +233,20 @@ public final class Zab implements AutoCloseable {
     }
 
     /**
-     * Stops the recipes and gives up their holds, closes the node {@linkplain ZabNode#close() gracefully}, and then closes
-     * the transport. Idempotent.
+     * Lets the consumers and job runners that were started through this object finish, each within its own timeout. It
+     * then gives up the node's holds, closes the node {@linkplain ZabNode#close() gracefully}, and closes the transport.
+     * Idempotent.
      */
     @Override
     public void close() {
+        try {
+            background.finish();
+        } finally {
+            closeNode();
+        }
+    }
+
+    private void closeNode() {
         try {
             node.close();
         } finally {

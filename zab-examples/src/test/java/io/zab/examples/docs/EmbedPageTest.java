@@ -9,15 +9,20 @@ import io.zab.Snapshot;
 import io.zab.Transaction;
 import io.zab.TypedStateMachine;
 import io.zab.VoterChange;
+import io.zab.embedded.Cron;
 import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.Hold;
+import io.zab.recipes.job.Schedule;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,6 +68,18 @@ class EmbedPageTest {
             assertThat(visits.activeVersion()).isEqualTo(1);
             assertThat(visits.propose(3L).get()).isEqualTo(3);
             assertThat(zab.counter("invoices").get().get()).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void cronScheduleDrivesAJob() throws Exception {
+        Schedule nightly = Cron.of("30 2 * * *", ZoneId.of("Europe/Berlin"));
+        assertThat(nightly.next(Instant.parse("2026-01-01T00:00:00Z"))).contains(Instant.parse("2026-01-01T01:30:00Z"));
+
+        CompletableFuture<Instant> ran = new CompletableFuture<>();
+        try (Zab zab = Zab.inMemory()) {
+            zab.job("tick", Cron.of("* * * * * *", ZoneId.of("UTC"))).run(run -> ran.complete(run.scheduledTime()));
+            assertThat(ran.get().getNano()).isZero();
         }
     }
 
