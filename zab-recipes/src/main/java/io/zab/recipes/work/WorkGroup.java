@@ -3,6 +3,7 @@ package io.zab.recipes.work;
 import io.zab.NodeClosedException;
 import io.zab.ZabNode;
 import io.zab.recipes.LimitExceededException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -33,8 +34,30 @@ public interface WorkGroup {
      * Adds a worker on this node. After a lost session it joins again by itself.
      *
      * @param capacity 1 to 1,000,000; its share relative to the other workers, not a limit
-     * @throws IllegalArgumentException if the capacity is out of range
+     * @throws IllegalArgumentException if the capacity is out of range, or the options have a grace period
      * @throws NodeClosedException if the node is closed
      */
     Worker join(int capacity, WorkHandler handler);
+
+    /**
+     * Adds a worker with a name that survives restarts, such as that of its host or pod. It gets back the items that the
+     * last worker with this name left behind. During the {@linkplain WorkOptions#gracePeriod(Duration) grace period} no
+     * other worker gets them.
+     *
+     * <p>While an earlier worker with this name is in the group, the new one stands by without items.
+     *
+     * @throws IllegalArgumentException if the name is empty or the capacity is out of range
+     * @throws NodeClosedException if the node is closed
+     */
+    default Worker join(String name, int capacity, WorkHandler handler) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no named workers");
+    }
+
+    /**
+     * Stops waiting for a named worker, so that its items go to the others without a grace period. Any node may call it,
+     * before or after that worker leaves. It stops no worker, and has no effect on a later join. It is safe to repeat.
+     */
+    default CompletableFuture<Void> retire(String name) {
+        throw new UnsupportedOperationException(getClass().getName() + " has no named workers");
+    }
 }

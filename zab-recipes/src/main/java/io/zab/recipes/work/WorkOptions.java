@@ -8,22 +8,24 @@ import java.time.Duration;
  * The settings of a work group. Immutable: each setter returns a changed copy.
  *
  * <p>The leader reserve and the rest time are fixed while the group has an item or a worker; other values then give a
- * {@link NameConflictException}. The stop timeout may differ between workers.
+ * {@link NameConflictException}. The stop timeout and the grace period may differ between workers.
  */
 public final class WorkOptions {
     private final int leaderReserve;
     private final Duration restTime;
     private final Duration stopTimeout;
+    private final Duration gracePeriod;
 
-    private WorkOptions(int leaderReserve, Duration restTime, Duration stopTimeout) {
+    private WorkOptions(int leaderReserve, Duration restTime, Duration stopTimeout, Duration gracePeriod) {
         this.leaderReserve = leaderReserve;
         this.restTime = restTime;
         this.stopTimeout = stopTimeout;
+        this.gracePeriod = gracePeriod;
     }
 
-    /** Returns the defaults: no leader reserve, a rest time of 30 s and a stop timeout of 30 s. */
+    /** Returns the defaults: no leader reserve or grace period, a rest time of 30 s and a stop timeout of 30 s. */
     public static WorkOptions defaults() {
-        return new WorkOptions(0, Duration.ofSeconds(30), Duration.ofSeconds(30));
+        return new WorkOptions(0, Duration.ofSeconds(30), Duration.ofSeconds(30), Duration.ZERO);
     }
 
     /** Sets the least outside load that a worker counts while its node leads the cluster, in units of item weight. */
@@ -31,7 +33,7 @@ public final class WorkOptions {
         if (load < 0) {
             throw new IllegalArgumentException("leaderReserve is " + load + ". It must be at least 0");
         }
-        return new WorkOptions(load, restTime, stopTimeout);
+        return new WorkOptions(load, restTime, stopTimeout, gracePeriod);
     }
 
     /** Returns the leader reserve. */
@@ -45,7 +47,7 @@ public final class WorkOptions {
      * time.
      */
     public WorkOptions restTime(Duration time) {
-        return new WorkOptions(leaderReserve, checked("restTime", time), stopTimeout);
+        return new WorkOptions(leaderReserve, checked("restTime", time), stopTimeout, gracePeriod);
     }
 
     /** Returns the rest time. */
@@ -57,12 +59,25 @@ public final class WorkOptions {
      * Sets how long a worker waits for {@link WorkHandler#stop} before it invalidates the hold and releases the item.
      */
     public WorkOptions stopTimeout(Duration timeout) {
-        return new WorkOptions(leaderReserve, restTime, checked("stopTimeout", timeout));
+        return new WorkOptions(leaderReserve, restTime, checked("stopTimeout", timeout), gracePeriod);
     }
 
     /** Returns the stop timeout. */
     public Duration stopTimeout() {
         return stopTimeout;
+    }
+
+    /**
+     * Sets how long the group keeps the items of a {@linkplain WorkGroup#join(String, int, WorkHandler) named worker} that
+     * has left or whose session has ended. They do not run meanwhile, and balancing waits.
+     */
+    public WorkOptions gracePeriod(Duration period) {
+        return new WorkOptions(leaderReserve, restTime, stopTimeout, checked("gracePeriod", period));
+    }
+
+    /** Returns the grace period. */
+    public Duration gracePeriod() {
+        return gracePeriod;
     }
 
     private static Duration checked(String option, Duration value) {

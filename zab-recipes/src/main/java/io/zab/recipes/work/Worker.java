@@ -24,6 +24,9 @@ public interface Worker extends AutoCloseable {
      * Stops all items, hands them to the other workers, and leaves the group. Call it before closing the node. Further
      * calls change nothing. Each returns a future of its own, with the same outcome.
      *
+     * <p>If the worker has a grace period, the group keeps the items for it instead. To leave for good, also call {@link
+     * WorkGroup#retire}.
+     *
      * @return completes when every item is stopped and released, or stopped after the session was lost. Fails with
      *     {@link NodeClosedException} if the node closes first
      */

@@ -3,24 +3,32 @@ package io.zab.recipes.sim;
 import io.zab.Codec;
 import io.zab.Zxid;
 import io.zab.recipes.Hold;
+import io.zab.recipes.election.Election;
+import io.zab.recipes.election.LeaderInfo;
 import io.zab.recipes.internal.client.SessionHold;
+import io.zab.recipes.internal.lock.LockExtension;
 import io.zab.recipes.internal.lock.LockState;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.lock.FencedLock;
 import io.zab.recipes.lock.FencedSemaphore;
+import io.zab.recipes.lock.Revocable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
-/** Acquires, cancels and releases a lock, a read-write lock and two semaphores. */
+/** Acquires, cancels, releases and revokes a lock, a read-write lock, two semaphores and a watched election. */
 final class LockWorkload implements RecipeWorkload {
     private static final Codec<LockState.Acquire> COMMANDS = Codec.records(LockState.Acquire.class);
+    private static final Codec<LockExtension.Command> EXTENSION = Codec.records(LockExtension.Command.class);
+    private static final int EXTENSION_PART = 18;
     private static final int PERMITS = 3;
 
     private record Resource(String name, int capacity) {}
@@ -31,7 +39,8 @@ final class LockWorkload implements RecipeWorkload {
     /** Uncontended and held for long, so that most lapses lose a hold. */
     private static final Resource POOL = new Resource("pool", 100);
 
-    private static final List<Resource> RESOURCES = List.of(LOCK, READ_WRITE, SEMAPHORE, POOL);
+    private static final Resource ELECTION = new Resource("election", 1);
+    private static final List<Resource> RESOURCES = List.of(LOCK, READ_WRITE, SEMAPHORE, POOL, ELECTION);
 
     private record Held(SimNode node, Resource resource, int weight, Hold hold) {
         boolean isValid() {
@@ -45,6 +54,10 @@ final class LockWorkload implements RecipeWorkload {
     /** The requests of the reference state, in log order. */
     private final Map<ClaimId, LockState.Request> requests = new LinkedHashMap<>();
 
+    private final Set<Long> tokensToRevoke = new HashSet<>();
+    /** What the listener of each node received last. */
+    private final Map<SimNode, Optional<LeaderInfo>> leaders = new LinkedHashMap<>();
+
     LockWorkload(RecipeRun run) {
         this.run = run;
     }
@@ -53,8 +66,15 @@ final class LockWorkload implements RecipeWorkload {
     public void act(SimNode node) {
         Resource resource = run.pick(RESOURCES);
         Duration wait = run.oneIn(2) ? null : run.anyWait();
-        if (resource.equals(SEMAPHORE) || resource.equals(POOL)) {
+        if (run.oneIn(5)) {
+            revoke(node);
+        } else if (resource.equals(ELECTION)) {
+            campaign(node);
+        } else if (resource.equals(SEMAPHORE) || resource.equals(POOL)) {
             FencedSemaphore semaphore = node.zab().semaphore(resource.name(), resource.capacity());
+            if (run.oneIn(4)) {
+                semaphore = semaphore.withMaxHoldTime(anyHoldTime());
+            }
             int weight = run.random.nextInt(1, PERMITS + 1);
             request(
                     node,
@@ -68,12 +88,60 @@ final class LockWorkload implements RecipeWorkload {
                     : shared
                             ? node.zab().readWriteLock(resource.name()).read()
                             : node.zab().readWriteLock(resource.name()).write();
+            if (run.oneIn(4)) {
+                lock = lock.withMaxHoldTime(anyHoldTime());
+            }
             request(
                     node,
                     resource,
                     shared ? 1 : resource.capacity(),
                     wait == null ? lock.acquire() : lock.tryAcquire(wait));
         }
+    }
+
+    private Duration anyHoldTime() {
+        return Duration.ofMillis(1).plusNanos(run.upToLeases(2));
+    }
+
+    /** Prefers a valid hold, wherever it is. The call may be delayed, and then finds a later holder. */
+    private void revoke(SimNode node) {
+        if (held.isEmpty()) {
+            return;
+        }
+        Held target = run.pick(held);
+        Resource resource = target.resource();
+        Revocable handle = resource.equals(LOCK)
+                ? node.zab().lock(resource.name())
+                : resource.equals(READ_WRITE)
+                        ? node.zab().readWriteLock(resource.name())
+                        : resource.equals(ELECTION)
+                                ? node.zab().election(resource.name())
+                                : node.zab().semaphore(resource.name(), 1);
+        tokensToRevoke.add(target.hold().token());
+        run.expect(node, handle.forceRelease(target.hold().token()), ended -> run.check(
+                !target.isValid() || !run.clocksAreSound(),
+                "RevokedIsInvalid",
+                "%s is valid after its forced release",
+                target));
+    }
+
+    private void campaign(SimNode node) {
+        Election election = node.zab().election(ELECTION.name());
+        if (leaders.putIfAbsent(node, Optional.empty()) == null) {
+            election.watch(leader -> run.guarded(() -> onLeader(node, leader)));
+        }
+        request(node, ELECTION, 1, election.withPayload("at " + node.id()).campaign());
+    }
+
+    private void onLeader(SimNode node, Optional<LeaderInfo> leader) {
+        long before = leaders.put(node, leader).map(LeaderInfo::token).orElse(0L);
+        leader.ifPresent(next -> run.check(
+                next.token() > before && next.payload().equals("at " + next.peer().value()),
+                "LeadersInOrder",
+                "%s saw %s after token %d",
+                node,
+                next,
+                before));
     }
 
     /** @param future completes with a hold or an optional hold */
@@ -148,8 +216,16 @@ final class LockWorkload implements RecipeWorkload {
         if (acquire != null) {
             requests.put(acquire.claim(), null);
         }
+        if (entry.command(EXTENSION_PART, EXTENSION) instanceof LockExtension.Command.Campaign campaign) {
+            requests.put(campaign.claim(), null);
+        }
         requests.replaceAll((claim, before) -> locks.request(claim));
         requests.values().removeIf(Objects::isNull);
+        requests.forEach((claim, request) -> run.check(
+                !locks.isRevoked(claim) || tokensToRevoke.contains(request.token()),
+                "OnlyNamedTokenIsRevoked",
+                "%s is revoked",
+                request));
         RESOURCES.forEach(resource -> checkQueue(resource, entry.zxid()));
         if (run.clocksAreSound()) {
             for (Held each : held) {
@@ -195,6 +271,12 @@ final class LockWorkload implements RecipeWorkload {
     /** Every handle is released in the end, so a request that remains has no live handle. */
     @Override
     public String settle() {
+        Optional<LeaderInfo> leader = run.reference().engine.lockState().leaderOf(ELECTION.name());
+        for (SimNode node : run.openNodes()) {
+            if (!leaders.getOrDefault(node, leader).equals(leader)) {
+                return "the listener on " + node + " has " + leaders.get(node) + " instead of " + leader;
+            }
+        }
         return requests.values().stream()
                 .filter(request -> RESOURCES.contains(new Resource(request.name(), request.capacity())))
                 .map(request -> request + " remains")

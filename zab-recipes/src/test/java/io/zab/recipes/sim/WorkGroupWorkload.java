@@ -2,9 +2,11 @@ package io.zab.recipes.sim;
 
 import io.zab.Zxid;
 import io.zab.recipes.Hold;
+import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.work.Item;
+import io.zab.recipes.internal.work.WorkExtension;
 import io.zab.recipes.work.WorkGroup;
 import io.zab.recipes.work.WorkHandler;
 import io.zab.recipes.work.WorkOptions;
@@ -13,8 +15,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,15 +34,25 @@ final class WorkGroupWorkload implements RecipeWorkload {
         }
     }
 
+    private record Kept(String worker, long since) {}
+
     private final RecipeRun run;
     private final WorkOptions options;
     private final List<Handler> workers = new ArrayList<>();
     private final List<Owned> owned = new ArrayList<>();
     private final Map<String, Long> highestToken = new HashMap<>();
+    /** Zero in runs whose workers have no grace period. */
+    private final long graceNanos;
+    /** For each unowned item, the named worker that had it last and since when it has been unowned. */
+    private final Map<Long, Kept> kept = new HashMap<>();
+
+    private final Map<ClaimId, String> names = new HashMap<>();
+    private final Set<String> retired = new HashSet<>();
     private PersistentMap<Long, Item> before = PersistentMap.empty();
 
     WorkGroupWorkload(RecipeRun run) {
         this.run = run;
+        this.graceNanos = run.oneIn(3) ? 0 : run.random.nextLong(4 * run.leaseNanos());
         this.options = WorkOptions.defaults()
                 .leaderReserve(run.random.nextInt(2) * 4)
                 .restTime(Duration.ofNanos(run.upToLeases(3)))
@@ -60,11 +74,20 @@ final class WorkGroupWorkload implements RecipeWorkload {
             run.expect(node, handler.worker.drain(), drained -> handler.checkDrained());
         } else if (choice == 2) {
             run.pick(own).worker.reportLoad(run.random.nextInt(8));
+        } else if (choice == 5 && run.oneIn(4)) {
+            String name = anyName(node);
+            retired.add(name);
+            run.expect(node, group.retire(name), done -> {});
         } else if (choice <= 4) {
             run.expect(node, group.remove(item), removed -> {});
         } else {
             run.expect(node, group.put(item, run.random.nextInt(1, 5)), added -> {});
         }
+    }
+
+    /** Mostly the node's own name, so that restarts find their items. Sometimes two workers share a name. */
+    private String anyName(SimNode node) {
+        return "worker" + (run.oneIn(5) ? 1 : node.id());
     }
 
     private final class Handler implements WorkHandler {
@@ -74,7 +97,12 @@ final class WorkGroupWorkload implements RecipeWorkload {
 
         Handler(SimNode node, WorkGroup group) {
             this.node = node;
-            this.worker = group.join(run.random.nextInt(1, 4), this);
+            int capacity = run.random.nextInt(1, 4);
+            this.worker = run.oneIn(3)
+                    ? group.join(capacity, this)
+                    : node.zab()
+                            .workGroup("work", options.gracePeriod(Duration.ofNanos(graceNanos)))
+                            .join(anyName(node), capacity, this);
         }
 
         @Override
@@ -141,8 +169,31 @@ final class WorkGroupWorkload implements RecipeWorkload {
                     && (item == null || !item.owner().equals(old.owner()) || item.token() != old.token())) {
                 onOwnershipEnd(old, item, entry);
             }
+            checkGracePeriod(row.key(), old, item);
         }
         before = after;
+    }
+
+    /** An item that a named worker left behind goes to no other name before the grace period has passed. */
+    private void checkGracePeriod(long id, Item old, Item item) {
+        WorkExtension state = run.reference().engine.workState().extension();
+        if (item == null) {
+            kept.remove(id);
+        } else if (!item.owner().isNone()) {
+            String owner = state.nameOf(item.owner());
+            names.put(item.owner(), owner);
+            Kept was = kept.remove(id);
+            if (was != null && !was.worker().equals(owner) && !retired.contains(was.worker())) {
+                run.checkTimer("the grace period of " + was.worker() + " for " + item.name(), was.since(), graceNanos);
+            }
+        } else if (!old.owner().isNone() && !item.waiting()) {
+            String name = names.get(old.owner());
+            String home = state.homeOf(id);
+            run.check(name == null || home != null, "ItemsKeepTheirHome", "%s of %s has no home", item, name);
+            if (name != null && name.equals(home)) {
+                kept.put(id, new Kept(name, run.now()));
+            }
+        }
     }
 
     /** Only the owner's own release or the end of its session takes an item away, so a failure moves no other items. */

@@ -111,15 +111,38 @@ class WorkerTest extends ScriptedGroup {
     }
 
     @Test
-    void onlyWorkerRetriesAFailedStartEverySecond() {
+    void delayAfterAFailedStartDoublesUpTo30Seconds() {
         one.onStart = ScriptedGroup::refuse;
         join(1, one);
         put("a", 1);
-        advanceMillis(2500);
-        assertThat(one.calls()).hasSize(3);
+        List<Long> delays = new ArrayList<>();
+        for (int i = 0; i < 7; i++) {
+            CompletableFuture<Void> retried = new CompletableFuture<>();
+            one.onStart = (item, hold) -> {
+                retried.complete(null);
+                refuse(item, hold);
+            };
+            delays.add(cluster.advanceUntil(retried).toSeconds());
+        }
+        assertThat(delays).containsExactly(1L, 2L, 4L, 8L, 16L, 30L, 30L);
         one.onStart = (item, hold) -> {};
-        advanceMillis(1000);
+        advanceMillis(30_000);
         assertThat(one.items()).containsExactly("a");
+
+        advanceMillis(60_000);
+        ledger.hold("a").close();
+        advanceMillis(1100);
+        assertThat(ledger.hold("a").isValid()).as("earlier failures are forgotten").isTrue();
+    }
+
+    @Test
+    void newWorkerGetsAnItemThatIsBackingOffAtOnce() {
+        one.onStart = ScriptedGroup::refuse;
+        join(1, one);
+        put("a", 1);
+        advanceMillis(17_000);
+        join(2, two);
+        assertThat(two.items()).containsExactly("a");
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** The index of one work group. It is kept up to date per item, so that planning does not scan the items. */
 public final class GroupIndex {
@@ -23,7 +24,13 @@ public final class GroupIndex {
 
     final TreeMap<String, Long> items = new TreeMap<>();
     final TreeMap<ClaimId, Share> workers = new TreeMap<>();
+    /** The unowned items without a home. */
     final TreeSet<Planner.Piece> placeable = new TreeSet<>();
+    /** The unowned items by home. No set is empty. */
+    final Map<String, TreeSet<Planner.Piece>> parked = new TreeMap<>();
+    /** The items that run on another worker than their home, by home. No set is empty. */
+    final Map<String, TreeSet<Planner.Piece>> lent = new TreeMap<>();
+
     int movesInFlight;
     /** The claims of each worker, one per session in which it has joined. No set is empty. */
     private final Map<Long, TreeSet<ClaimId>> claimsByKey = new HashMap<>();
@@ -58,22 +65,29 @@ public final class GroupIndex {
         return owned;
     }
 
-    void add(long id, Item item) {
+    void add(long id, Item item, @Nullable String home) {
         items.put(item.name(), id);
-        update(id, item, true);
+        update(id, item, home, true);
     }
 
-    void remove(long id, Item item) {
+    void remove(long id, Item item, @Nullable String home) {
         items.remove(item.name());
-        update(id, item, false);
+        update(id, item, home, false);
     }
 
-    private void update(long id, Item item, boolean add) {
+    private void update(long id, Item item, @Nullable String home, boolean add) {
         Planner.Piece piece = new Planner.Piece(item.weight(), id, item.token(), item.failedOn());
         int sign = add ? 1 : -1;
         if (item.owner().isNone()) {
-            toggle(placeable, piece, add && !item.waiting());
+            if (home == null) {
+                toggle(placeable, piece, add && !item.waiting());
+            } else {
+                toggle(parked, home, piece, add && !item.waiting());
+            }
             return;
+        }
+        if (home != null) {
+            toggle(lent, home, piece, add && !item.revoked());
         }
         Share owner = worker(item.owner());
         toggle(owner.owned, id, add);
@@ -85,6 +99,14 @@ public final class GroupIndex {
             toggle(target.incoming, id, add);
             target.weight += (long) sign * item.weight();
             movesInFlight += sign;
+        }
+    }
+
+    private static <T> void toggle(Map<String, TreeSet<T>> sets, String key, T element, boolean present) {
+        TreeSet<T> set = sets.computeIfAbsent(key, any -> new TreeSet<>());
+        toggle(set, element, present);
+        if (set.isEmpty()) {
+            sets.remove(key);
         }
     }
 

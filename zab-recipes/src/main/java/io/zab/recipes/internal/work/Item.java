@@ -27,7 +27,7 @@ public record Item(
         boolean removed,
         boolean waiting,
         List<Long> failedOn) {
-    private static final int FAILURES_KEPT = 8;
+    static final int FAILURES_KEPT = 8;
 
     static Item added(String group, String name, int weight) {
         return new Item(group, name, weight, ClaimId.NONE, 0, ClaimId.NONE, false, false, false, List.of());

@@ -6,11 +6,13 @@ import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Sessions;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Runs the {@link Planner} on the cluster's leader whenever a group changes, with one plan per group in flight. */
@@ -31,17 +33,23 @@ final class LeaderPlanning implements StateListener {
     /** The workers that are left out of balancing. */
     private final Set<ClaimId> excluded = new HashSet<>();
 
+    private final StartBackoff backoff;
     private boolean scheduled;
 
     LeaderPlanning(RecipeClient client, WorkState work) {
         this.client = client;
         this.work = work;
+        this.backoff = new StartBackoff(client.scheduler());
     }
 
     @Override
     public void afterRecord() {
         if (client.isLeading() && !work.failedTarget().isNone()) {
             exclude(work.failedTarget());
+        }
+        if (client.isLeading() && work.failedItem() != 0) {
+            String group = Objects.requireNonNull(work.items().get(work.failedItem())).group();
+            backoff.onFailure(work.failedItem(), () -> replan(group));
         }
         work.changedGroups().forEach(this::replan);
     }
@@ -102,7 +110,7 @@ final class LeaderPlanning implements StateListener {
         int limit = Math.min(
                 MOVES_PER_PLAN,
                 (client.settings().payloadBytesMax() - PLAN_HEADER_BYTES) / WorkCommand.Move.ENCODED_BYTES);
-        List<WorkCommand.Move> moves = Planner.plan(candidates(index), index.placeable, index.movesInFlight, limit);
+        List<WorkCommand.Move> moves = nextMoves(group, index, limit);
         if (moves.isEmpty()) {
             return;
         }
@@ -116,6 +124,21 @@ final class LeaderPlanning implements StateListener {
                             inFlight.remove(group);
                             replan(group);
                         }));
+    }
+
+    /** Items return to named workers first, so that the planner sees the loads that result. */
+    private List<WorkCommand.Move> nextMoves(String group, GroupIndex index, int limit) {
+        Returns returns = new Returns(work, group, index, excluded, limit);
+        if (!returns.moves.isEmpty()) {
+            return returns.moves;
+        }
+        List<Planner.Candidate> candidates = candidates(index, returns.pending);
+        List<Planner.Piece> unowned = new ArrayList<>();
+        for (Collection<Planner.Piece> pieces : returns.unreserved) {
+            pieces.stream().filter(piece -> backoff.allows(piece, candidates)).limit(limit).forEach(unowned::add);
+        }
+        unowned.sort(null);
+        return Planner.plan(candidates, unowned, index.movesInFlight, limit);
     }
 
     private long heartbeatNanos() {
@@ -151,9 +174,9 @@ final class LeaderPlanning implements StateListener {
                 && (peer == client.settings().self().value() || client.host().isReachable(peer));
     }
 
-    private List<Planner.Candidate> candidates(GroupIndex index) {
+    private List<Planner.Candidate> candidates(GroupIndex index, boolean returnsPending) {
         // The items of a suspected or draining worker are about to move, so balancing waits until they have.
-        boolean settled = index.workers.keySet().stream().allMatch(work::acceptsItems);
+        boolean settled = !returnsPending && index.workers.keySet().stream().allMatch(work::acceptsItems);
         // The items that a rejoined worker owns in its earlier sessions are about to return to it.
         Map<Long, Long> weightByKey = new HashMap<>();
         index.workers.forEach(
@@ -161,8 +184,10 @@ final class LeaderPlanning implements StateListener {
 
         List<Planner.Candidate> candidates = new ArrayList<>();
         index.workers.forEach((claim, share) -> {
-            if (work.acceptsItems(claim)) {
-                WorkState.Member worker = work.worker(claim);
+            WorkState.Member worker = work.worker(claim);
+            // A second worker with a name stands by. It is usually the restarted process, and will inherit the items.
+            boolean standsBy = work.extension().hasOlderNamesake(claim) && weightByKey.getOrDefault(worker.key(), 0L) == 0;
+            if (work.acceptsItems(claim) && !standsBy) {
                 long load = weightByKey.getOrDefault(worker.key(), 0L) + outsideLoad(claim, worker);
                 boolean balanced = settled && !excluded.contains(claim);
                 candidates.add(

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /** The work group handles and the workers of one node. */
 public final class WorkGroups implements StateListener {
@@ -85,16 +86,39 @@ public final class WorkGroups implements StateListener {
         }
 
         @Override
+        public CompletableFuture<Void> retire(String worker) {
+            return client.submit(
+                    Checks.name("worker name", worker),
+                    work.extension(),
+                    new WorkExtension.Command.Retire(name, worker),
+                    RecipeClient::noResult);
+        }
+
+        @Override
         public Worker join(int capacity, WorkHandler handler) {
+            if (!options.gracePeriod().isZero()) {
+                throw new IllegalArgumentException(Kind.WORK_GROUP.named(name) + " has a grace period of "
+                        + options.gracePeriod() + ", but the worker has no name. Call join(name, capacity, handler)");
+            }
+            return add(null, capacity, handler);
+        }
+
+        @Override
+        public Worker join(String worker, int capacity, WorkHandler handler) {
+            Checks.require(Checks.name("worker name", worker));
+            return add(worker, capacity, handler);
+        }
+
+        private Worker add(@Nullable String workerName, int capacity, WorkHandler handler) {
             Objects.requireNonNull(handler, "handler");
             Checks.require(Checks.range("the capacity", capacity, 1, WorkState.WEIGHT_MAX));
             synchronized (client) {
                 client.requireOpen();
                 long key = client.settings().processId() + ++created;
                 WorkerClient worker = new WorkerClient(
-                        client, work, name, options, key, capacity, handler, () -> workers.remove(key));
+                        client, work, name, workerName, options, key, capacity, handler, () -> workers.remove(key));
                 workers.put(key, worker);
-                client.claims().add(worker);
+                worker.join();
                 return worker;
             }
         }

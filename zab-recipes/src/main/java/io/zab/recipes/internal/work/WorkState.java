@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkState extends RecipeState<WorkCommand> {
     static final int WEIGHT_MAX = 1_000_000;
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A worker. Its key is the same in each session of its process. */
     record Member(String group, long key, int capacity, int load, boolean draining) {}
@@ -50,11 +50,20 @@ public final class WorkState extends RecipeState<WorkCommand> {
 
     private final List<OwnerChange> ownerChanges = new ArrayList<>();
     private ClaimId failedTarget = ClaimId.NONE;
-    /** The record that the three fields above describe. */
+    private long failedItem;
+    /** The record that the four fields above describe. */
     private long changedAt;
+
+    private final WorkExtension names;
 
     public WorkState(ReplicatedState state) {
         super(state, 5, Codec.records(WorkCommand.class));
+        names = new WorkExtension(state, this);
+    }
+
+    @Override
+    public WorkExtension extension() {
+        return names;
     }
 
     private static long charge(String group, String item) {
@@ -95,6 +104,11 @@ public final class WorkState extends RecipeState<WorkCommand> {
      */
     ClaimId failedTarget() {
         return changedAt == state.zxid() ? failedTarget : ClaimId.NONE;
+    }
+
+    /** If the last record reported a failed start, returns the item's id; otherwise 0. */
+    long failedItem() {
+        return changedAt == state.zxid() ? failedItem : 0;
     }
 
     boolean acceptsItems(ClaimId claim) {
@@ -257,6 +271,9 @@ public final class WorkState extends RecipeState<WorkCommand> {
                 || !workers.require(move.target()).group().equals(item.group())) {
             return;
         }
+        if (item.owner().isNone() && names.isKeptFrom(move.item(), item.group(), move.target())) {
+            return; // The plan is older than the reservation.
+        }
         if (item.owner().isNone()) {
             grant(move.item(), move.target(), !item.failedOn().isEmpty());
         } else {
@@ -282,23 +299,29 @@ public final class WorkState extends RecipeState<WorkCommand> {
         state.registerClaim(claim, this);
     }
 
-    private void markChanged(String group) {
+    void markChanged(String group) {
         if (changedAt != state.zxid()) {
             changedAt = state.zxid();
             changedGroups = new LinkedHashSet<>();
             ownerChanges.clear();
             failedTarget = ClaimId.NONE;
+            failedItem = 0;
         }
         changedGroups.add(group);
     }
 
     /** Replaces or deletes an item. */
     private void replace(long id, @Nullable Item next) {
+        replace(id, next, next == null ? null : names.homeOf(id));
+    }
+
+    private void replace(long id, @Nullable Item next, @Nullable String home) {
         Item old = items.get(id);
         if (old != null) {
-            index(old.group()).remove(id, old);
+            index(old.group()).remove(id, old, names.homeOf(id));
             notifyOwner(old);
         }
+        names.setHome(id, home);
         if (next == null || !next.waiting()) {
             state.timers().cancel(this, id);
         }
@@ -306,7 +329,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
             items.remove(id);
         } else {
             items.put(id, next);
-            index(next.group()).add(id, next);
+            index(next.group()).add(id, next, home);
             notifyOwner(next);
         }
     }
@@ -321,7 +344,9 @@ public final class WorkState extends RecipeState<WorkCommand> {
     private void grant(long id, ClaimId worker, boolean rests) {
         Item item = items.require(id);
         long rest = rests ? settingsOf(item.group()).restNanos() : 0;
-        replace(id, item.grantedTo(worker, state.zxid(), rest > 0));
+        String home = names.homeOf(id);
+        boolean isHome = home != null && home.equals(names.nameOf(worker));
+        replace(id, item.grantedTo(worker, state.zxid(), rest > 0), isHome ? null : home);
         if (rest > 0) {
             state.timers().start(this, id, rest);
         }
@@ -336,6 +361,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
         } else if (failed) {
             replace(id, item.afterFailedStart(workers.require(item.owner()).key()));
             state.timers().start(this, id, RETRY_NANOS);
+            failedItem = id;
             boolean movedForBalance = item.waiting() && item.failedOn().isEmpty();
             failedTarget = movedForBalance ? item.owner() : ClaimId.NONE;
         } else if (acceptsItems(item.target())) {
@@ -343,7 +369,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
         } else if (!rejoined.isNone()) {
             grant(id, rejoined, false);
         } else {
-            replace(id, item.unowned());
+            replace(id, item.unowned(), names.homeAfterRelease(id, item));
         }
     }
 
@@ -365,6 +391,7 @@ public final class WorkState extends RecipeState<WorkCommand> {
         List.copyOf(share.owned).forEach(id -> free(id, false));
         index(group).removeWorker(claim, workers.require(claim).key());
         workers.remove(claim);
+        names.onWorkerEnded(claim, index(group));
         state.unregisterClaim(claim);
         markChanged(group);
     }
@@ -410,6 +437,6 @@ public final class WorkState extends RecipeState<WorkCommand> {
         indexes.clear();
         changedAt = -1;
         workers.rows().forEach(row -> indexWorker(row.key()));
-        items.rows().forEach(row -> index(row.value().group()).add(row.key(), row.value()));
+        items.rows().forEach(row -> index(row.value().group()).add(row.key(), row.value(), names.homeOf(row.key())));
     }
 }

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,8 @@ final class WorkerClient extends Claim implements Worker {
     final Duration stopTimeout;
     private final WorkState work;
     private final String group;
+    private final @Nullable String name;
+    private final long graceNanos;
     private final WorkCommand.Settings settings;
     private final long key;
     private final int capacity;
@@ -79,6 +82,7 @@ final class WorkerClient extends Claim implements Worker {
             RecipeClient client,
             WorkState work,
             String group,
+            @Nullable String name,
             WorkOptions options,
             long key,
             int capacity,
@@ -87,6 +91,8 @@ final class WorkerClient extends Claim implements Worker {
         super(client);
         this.work = work;
         this.group = group;
+        this.name = name;
+        this.graceNanos = options.gracePeriod().toNanos();
         this.settings = WorkGroups.settings(options);
         this.stopTimeout = options.stopTimeout();
         this.key = key;
@@ -101,14 +107,39 @@ final class WorkerClient extends Claim implements Worker {
 
     // ---- Membership
 
+    /** Asks to join. A worker with a name first waits for version 2 of the mount. */
+    void join() {
+        if (name == null) {
+            client.claims().add(this);
+            return;
+        }
+        client.versions().whenOpen(failure -> {
+            if (draining) {
+                return;
+            }
+            if (failure == null) {
+                client.claims().add(this);
+            } else {
+                fail(failure);
+            }
+        });
+    }
+
     @Override
     protected byte[] command(ClaimId claim) {
         reportedLoad = load;
-        return work.encode(new WorkCommand.Join(claim, group, settings, key, capacity, load));
+        WorkCommand.Join join = new WorkCommand.Join(claim, group, settings, key, capacity, load);
+        return name == null
+                ? work.encode(join)
+                : work.extension().encode(new WorkExtension.Command.JoinAs(join, name, graceNanos));
     }
 
     @Override
     protected void refresh() {
+        if (!member && work.extension().hasOlderNamesake(claimId())) {
+            // The session of a killed predecessor ends within this time.
+            client.scheduler().after(2 * client.settings().lease().toNanos(), this::warnOfNamesake);
+        }
         member = true;
         everJoined = true;
         joined.complete(null);
@@ -118,6 +149,15 @@ final class WorkerClient extends Claim implements Worker {
             names.add(Objects.requireNonNull(work.items().get(id)).name());
         }
         names.forEach(this::reconcile);
+    }
+
+    private void warnOfNamesake() {
+        if (name != null && work.extension().hasOlderNamesake(claimId())) {
+            LOG.warn(
+                    "Another worker of {} has the name {}, so this one stands by until that one leaves. Give each worker a name of its own",
+                    label(),
+                    Checks.quote(name));
+        }
     }
 
     @Override
@@ -135,7 +175,7 @@ final class WorkerClient extends Claim implements Worker {
         } else if (!draining) {
             client.scheduler().after(rejoinDelay(failure), () -> {
                 if (!draining) {
-                    client.claims().add(this);
+                    join();
                 }
             });
         }
@@ -158,11 +198,11 @@ final class WorkerClient extends Claim implements Worker {
     // ---- Items
 
     /** Starts, stops or forgets one item, as the replicated state demands. */
-    void reconcile(String name) {
-        long id = work.idOf(group, name);
+    void reconcile(String itemName) {
+        long id = work.idOf(group, itemName);
         Item item = work.items().get(id);
         Item own = member && item != null && item.owner().equals(claimId()) ? item : null;
-        ItemRun run = runs.get(name);
+        ItemRun run = runs.get(itemName);
         if (run != null && (own == null || !run.covers(own))) {
             if (!run.isOver()) {
                 if (own != null) {
@@ -171,7 +211,7 @@ final class WorkerClient extends Claim implements Worker {
                 run.lose(); // This method is called again when the run is over or has timed out.
                 return;
             }
-            runs.remove(name);
+            runs.remove(itemName);
             run = null;
         }
         if (own == null) {
@@ -180,7 +220,7 @@ final class WorkerClient extends Claim implements Worker {
         boolean wanted = !own.revoked() && !draining;
         if (run == null) {
             run = new ItemRun(client, this, lease(), id, own);
-            runs.put(name, run);
+            runs.put(itemName, run);
             unreleased++;
             if (wanted) {
                 run.start();
