@@ -10,11 +10,16 @@ import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.Hold;
 import io.zab.recipes.election.Candidacy;
 import io.zab.recipes.election.Leader;
+import io.zab.recipes.election.LeaderInfo;
+import io.zab.recipes.election.LeaderWatch;
+import io.zab.recipes.lock.FencedLock;
+import io.zab.recipes.lock.Holder;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.testkit.cluster.ZabCluster;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 class LocksPageTest {
     private final FencedLedger ledger = new FencedLedger();
     private final BlockingQueue<Long> reminders = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> addresses = new LinkedBlockingQueue<>();
 
     static Coordination withOptions(ZabNodeBuilder builder) {
         Coordination zab = Coordination.create(
@@ -94,5 +100,44 @@ class LocksPageTest {
 
     private void sendReminders(long token) {
         reminders.add(token);
+    }
+
+    @Test
+    void listenerLearnsTheLeadersAddress(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        Candidacy primary = zab.election("primary").withPayload("10.0.0.7:8080").run(hold -> serve(hold));
+        LeaderWatch watch = zab.election("primary").watch(leader -> route(leader.map(LeaderInfo::payload)));
+        assertThat(addresses.take()).isEqualTo("10.0.0.7:8080");
+
+        long token = reminders.take();
+        assertThat(zab.election("primary").forceRelease(token).get()).isTrue();
+        assertThat(reminders.take()).as("the interrupted task leads again").isGreaterThan(token);
+        watch.close();
+        primary.close();
+    }
+
+    private void serve(Hold hold) throws InterruptedException {
+        reminders.add(hold.token());
+        new CountDownLatch(1).await();
+    }
+
+    private void route(Optional<String> address) {
+        address.ifPresent(addresses::add);
+    }
+
+    @Test
+    void forcedReleaseAdmitsTheNextHolder(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        Hold stuck = zab.lock("billing").acquireBlocking();
+        for (Holder holder : zab.lock("billing").holders().get()) {
+            zab.lock("billing").forceRelease(holder.token()).get();
+        }
+        assertThat(stuck.isValid()).isFalse();
+
+        FencedLock billing = zab.lock("billing").withMaxHoldTime(Duration.ofMinutes(5));
+        try (Hold hold = billing.acquireBlocking()) {
+            ledger.write("invoice 18", hold.token());
+        }
+        assertThat(ledger.entries()).containsExactly("invoice 18");
     }
 }

@@ -107,6 +107,26 @@ class WorkAssignmentPageTest {
         return tenants;
     }
 
+    @Test
+    void shardsWaitForANamedWorkerUntilItIsRetired(TestCluster<Coordination> cluster) throws Exception {
+        Coordination zab = cluster.get(1);
+        String podName = "shards-0";
+        WorkHandler handler = handlerOf(server);
+        WorkGroup shards = zab.workGroup("shards", WorkOptions.defaults().gracePeriod(Duration.ofMinutes(2)));
+        Worker worker = shards.join(podName, 1, handler);
+        shards.put("shard", 1).get();
+        cluster.await("the open shard", () -> server.tokens.size() == 1);
+        worker.drain().get();
+
+        ShardServer other = new ShardServer();
+        shards.join("shards-1", 1, handlerOf(other)).joined().get();
+        shards.put("new", 1).get();
+        cluster.await("the new shard", () -> other.tokens.containsKey("new"));
+        assertThat(other.tokens).doesNotContainKey("shard");
+        shards.retire(podName).get();
+        cluster.await("both shards", () -> other.tokens.size() == 2);
+    }
+
     private static WorkHandler handlerOf(ShardServer target) {
         return new WorkHandler() {
             @Override

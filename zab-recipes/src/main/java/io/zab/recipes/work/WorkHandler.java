@@ -10,8 +10,8 @@ import java.util.concurrent.CompletionStage;
 public interface WorkHandler {
     /**
      * Starts working on an item, and returns promptly. If it throws, {@link #stop} is not called, and the item is
-     * placed again after a second, on another worker if there is one. Once every worker has failed on it, the delay
-     * doubles with each failure, up to 30 seconds. Releasing the hold has the same effect.
+     * placed again after a second, on another worker if there is one. If every worker keeps failing on it, the delay
+     * grows, up to 30 seconds. Releasing the hold has the same effect.
      *
      * @param hold the ownership of the item; pass its token to whatever the work changes
      */

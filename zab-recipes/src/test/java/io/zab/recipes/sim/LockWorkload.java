@@ -118,11 +118,14 @@ final class LockWorkload implements RecipeWorkload {
                                 ? node.zab().election(resource.name())
                                 : node.zab().semaphore(resource.name(), 1);
         tokensToRevoke.add(target.hold().token());
-        run.expect(node, handle.forceRelease(target.hold().token()), ended -> run.check(
-                !target.isValid() || !run.clocksAreSound(),
-                "RevokedIsInvalid",
-                "%s is valid after its forced release",
-                target));
+        run.expect(
+                node,
+                handle.forceRelease(target.hold().token()),
+                ended -> run.check(
+                        !target.isValid() || !run.clocksAreSound(),
+                        "RevokedIsInvalid",
+                        "%s is valid after its forced release",
+                        target));
     }
 
     private void campaign(SimNode node) {
@@ -136,7 +139,8 @@ final class LockWorkload implements RecipeWorkload {
     private void onLeader(SimNode node, Optional<LeaderInfo> leader) {
         long before = leaders.put(node, leader).map(LeaderInfo::token).orElse(0L);
         leader.ifPresent(next -> run.check(
-                next.token() > before && next.payload().equals("at " + next.peer().value()),
+                next.token() > before
+                        && next.payload().equals("at " + next.peer().value()),
                 "LeadersInOrder",
                 "%s saw %s after token %d",
                 node,

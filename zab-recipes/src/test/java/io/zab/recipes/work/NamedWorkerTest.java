@@ -77,23 +77,20 @@ class NamedWorkerTest extends ScriptedGroup {
         start(node);
     }
 
-    /** Restarts each of three nodes, the cluster's leader first. */
+    /** Restarts each of three nodes while it leads the cluster. The page on work assignment quotes the outcomes. */
     private Outcome rollingRestart(Duration grace, Stop how, int downMillis) {
         startAll(grace, 300);
         Map<String, Integer> before = Map.copyOf(nodeOf);
         for (int node = 1; node <= 3; node++) {
             stop(node, how);
-            if (node < 3) {
-                cluster.elect(node + 1);
-            } else {
-                cluster.elect(1);
-            }
+            cluster.elect(node % 3 + 1);
             advanceMillis(downMillis);
             restart(node);
             advanceMillis(5000);
         }
         advanceMillis(40_000);
-        assertThat(IntStream.range(0, 300)).allMatch(item -> ledger.hold("i" + item).isValid());
+        assertThat(IntStream.range(0, 300))
+                .allMatch(item -> ledger.hold("i" + item).isValid());
         return new Outcome(
                 moves,
                 before.keySet().stream()
@@ -117,9 +114,7 @@ class NamedWorkerTest extends ScriptedGroup {
     void rollingRestartWithoutNamesShufflesTheItemsAndNeedsNoVersion2() throws IOException {
         named = false;
         Outcome outcome = rollingRestart(Duration.ZERO, Stop.DRAIN, 8000);
-        System.out.println("OUTCOME " + outcome);
-        assertThat(outcome.moves()).isGreaterThan(300);
-        assertThat(outcome.onEarlierNode()).isLessThan(200);
+        assertThat(outcome).isEqualTo(new Outcome(560, 99));
         assertThat(ByteBuffer.wrap(cluster.node(1).snapshot()).getInt()).isEqualTo(1);
     }
 
@@ -198,7 +193,8 @@ class NamedWorkerTest extends ScriptedGroup {
 
     @Test
     void groupOccupiesNoMemoryOnceItsItemsAndWorkersAreGone() {
-        cluster.await(cluster.await(cluster.zab(1).lock("opens a session").acquire()).release());
+        cluster.await(
+                cluster.await(cluster.zab(1).lock("opens a session").acquire()).release());
         long idle = cluster.usedBytes();
         options = options.gracePeriod(GRACE);
         start(1);

@@ -116,7 +116,7 @@ class WorkerTest extends ScriptedGroup {
         join(1, one);
         put("a", 1);
         List<Long> delays = new ArrayList<>();
-        for (int i = 0; i < 7; i++) {
+        for (int i = 0; i < 9; i++) {
             CompletableFuture<Void> retried = new CompletableFuture<>();
             one.onStart = (item, hold) -> {
                 retried.complete(null);
@@ -124,7 +124,7 @@ class WorkerTest extends ScriptedGroup {
             };
             delays.add(cluster.advanceUntil(retried).toSeconds());
         }
-        assertThat(delays).containsExactly(1L, 2L, 4L, 8L, 16L, 30L, 30L);
+        assertThat(delays).containsExactly(1L, 1L, 1L, 2L, 4L, 8L, 16L, 30L, 30L);
         one.onStart = (item, hold) -> {};
         advanceMillis(30_000);
         assertThat(one.items()).containsExactly("a");
@@ -132,7 +132,9 @@ class WorkerTest extends ScriptedGroup {
         advanceMillis(60_000);
         ledger.hold("a").close();
         advanceMillis(1100);
-        assertThat(ledger.hold("a").isValid()).as("earlier failures are forgotten").isTrue();
+        assertThat(ledger.hold("a").isValid())
+                .as("earlier failures are forgotten")
+                .isTrue();
     }
 
     @Test
@@ -140,7 +142,7 @@ class WorkerTest extends ScriptedGroup {
         one.onStart = ScriptedGroup::refuse;
         join(1, one);
         put("a", 1);
-        advanceMillis(17_000);
+        advanceMillis(19_000);
         join(2, two);
         assertThat(two.items()).containsExactly("a");
     }

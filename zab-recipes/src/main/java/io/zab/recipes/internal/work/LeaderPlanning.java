@@ -48,7 +48,8 @@ final class LeaderPlanning implements StateListener {
             exclude(work.failedTarget());
         }
         if (client.isLeading() && work.failedItem() != 0) {
-            String group = Objects.requireNonNull(work.items().get(work.failedItem())).group();
+            String group =
+                    Objects.requireNonNull(work.items().get(work.failedItem())).group();
             backoff.onFailure(work.failedItem(), () -> replan(group));
         }
         work.changedGroups().forEach(this::replan);
@@ -135,7 +136,10 @@ final class LeaderPlanning implements StateListener {
         List<Planner.Candidate> candidates = candidates(index, returns.pending);
         List<Planner.Piece> unowned = new ArrayList<>();
         for (Collection<Planner.Piece> pieces : returns.unreserved) {
-            pieces.stream().filter(piece -> backoff.allows(piece, candidates)).limit(limit).forEach(unowned::add);
+            pieces.stream()
+                    .filter(piece -> backoff.allows(piece, candidates))
+                    .limit(limit)
+                    .forEach(unowned::add);
         }
         unowned.sort(null);
         return Planner.plan(candidates, unowned, index.movesInFlight, limit);
@@ -186,7 +190,8 @@ final class LeaderPlanning implements StateListener {
         index.workers.forEach((claim, share) -> {
             WorkState.Member worker = work.worker(claim);
             // A second worker with a name stands by. It is usually the restarted process, and will inherit the items.
-            boolean standsBy = work.extension().hasOlderNamesake(claim) && weightByKey.getOrDefault(worker.key(), 0L) == 0;
+            boolean standsBy =
+                    work.extension().hasOlderNamesake(claim) && weightByKey.getOrDefault(worker.key(), 0L) == 0;
             if (work.acceptsItems(claim) && !standsBy) {
                 long load = weightByKey.getOrDefault(worker.key(), 0L) + outsideLoad(claim, worker);
                 boolean balanced = settled && !excluded.contains(claim);

@@ -15,7 +15,10 @@ final class StartBackoff {
     /** An item's failures are forgotten if it does not fail for this long after its delay. */
     private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    private record Delay(long nanos, long until, Scheduler.Alarm ends, Scheduler.Alarm forgotten) {}
+    /** A short disturbance should not delay the recovery, so this many failures get the shortest delay. */
+    private static final int QUICK_RETRIES = 3;
+
+    private record Delay(long failures, long nanos, long until, Scheduler.Alarm ends, Scheduler.Alarm forgotten) {}
 
     private final Scheduler scheduler;
     private final Map<Long, Delay> delays = new HashMap<>();
@@ -24,18 +27,22 @@ final class StartBackoff {
         this.scheduler = scheduler;
     }
 
-    /** Doubles the item's delay, and runs the action when it has passed. */
+    /** Starts the item's next delay, and runs the action when it has passed. */
     void onFailure(long item, Runnable afterDelay) {
         Delay last = delays.get(item);
         if (last != null) {
             last.ends().cancel();
             last.forgotten().cancel();
         }
-        long nanos = last == null ? WorkState.RETRY_NANOS : Math.min(DELAY_MAX_NANOS, 2 * last.nanos());
+        long failures = last == null ? 1 : last.failures() + 1;
+        long nanos = last == null || failures <= QUICK_RETRIES
+                ? WorkState.RETRY_NANOS
+                : Math.min(DELAY_MAX_NANOS, 2 * last.nanos());
         long until = scheduler.now() + nanos;
         delays.put(
                 item,
                 new Delay(
+                        failures,
                         nanos,
                         until,
                         scheduler.at(until, afterDelay),

@@ -96,7 +96,8 @@ public final class WorkExtension extends RecipeState<WorkExtension.Command> {
         if (row == null) {
             return false;
         }
-        ClaimId oldest = claimsOf(row.name().group(), row.name().worker()).iterator().next();
+        ClaimId oldest =
+                claimsOf(row.name().group(), row.name().worker()).iterator().next();
         return work.worker(oldest).key() != work.worker(claim).key();
     }
 
