@@ -10,6 +10,7 @@ import io.zab.server.cli.ServerCommands;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +69,9 @@ class ArchitectureTest {
         assertThat(new ServerCommands().sections().stream().flatMap(section -> section.commands().stream()))
                 .isNotEmpty()
                 .allMatch(name -> PRODUCTION.contain("io.zab.server.cli."
-                        + name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1) + "Command"));
+                        + Pattern.compile("(?:^|-)(.)")
+                                .matcher(name)
+                                .replaceAll(first -> first.group(1).toUpperCase(Locale.ROOT))
+                        + "Command"));
     }
 }

@@ -35,6 +35,15 @@ public final class AdminGuard {
         };
     }
 
+    /** Returns routes that answer 403 to forbidden requests with this method and path prefix, and skip all others. */
+    public static Routes before(String method, String prefix) {
+        return (request, threads) -> {
+            Response rejection =
+                    request.method().equals(method) && request.path().startsWith(prefix) ? check(request) : null;
+            return rejection == null ? null : CompletableFuture.completedFuture(rejection);
+        };
+    }
+
     /** Returns the 403 response for a request that may not administer the cluster, or null if it may. */
     public static @Nullable Response check(Request request) {
         if (request.isFromAdministrator()) {

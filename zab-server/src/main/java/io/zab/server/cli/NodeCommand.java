@@ -6,6 +6,7 @@ import io.zab.micrometer.TlsMetrics;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.server.access.ApiSecurity;
+import io.zab.server.admin.AdminGuard;
 import io.zab.server.admin.BackupRoute;
 import io.zab.server.admin.HealthRoutes;
 import io.zab.server.admin.LeaderRoute;
@@ -175,6 +176,7 @@ final class NodeCommand extends Command {
             Routes routes = StatusRoute.of(node, transport::security, security::status)
                     .or(HealthRoutes.of(node))
                     .or(new KvRoutes(node, store))
+                    .or(AdminGuard.before("DELETE", "/holds/"))
                     .or(recipes)
                     .or(BackupRoute.of(node, Path.of(System.getProperty("java.io.tmpdir"))))
                     .or(new MembersRoute(node, membership.isDynamic()))

@@ -12,7 +12,7 @@ public final class ServerCommands implements CommandSet {
                 new Section("Run a cluster", List.of("node", "keygen", "status", "members", "transfer")),
                 new Section("Back up and recover", List.of("backup", "check-backup", "verify", "salvage", "restore")),
                 new Section("Use the key-value store", List.of("put", "get", "delete")),
-                new Section("Use the recipes", List.of("lock", "queue", "config", "work")));
+                new Section("Use the recipes", List.of("lock", "holds", "queue", "config", "work", "job")));
     }
 
     @Override
@@ -27,6 +27,8 @@ public final class ServerCommands implements CommandSet {
             case "members" -> new MembersCommand(terminal);
             case "transfer" -> new TransferCommand(terminal);
             case "lock" -> new LockCommand(terminal);
+            case "holds" -> HoldsCommand.create(terminal);
+            case "job" -> JobCommand.create(terminal);
             case "queue" -> QueueCommand.create(terminal);
             case "config" -> ConfigCommand.create(terminal);
             case "work" -> WorkCommand.create(terminal);

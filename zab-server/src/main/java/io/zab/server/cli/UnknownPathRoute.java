@@ -14,6 +14,6 @@ public final class UnknownPathRoute implements Routes {
                 404,
                 "Unknown path " + request.path()
                         + "; use /kv/{key}, /status, /members, /leader, /dump, /entries, /locks, /queues, /config, /work,"
-                        + " /metrics, /health/live, /health/ready or /health/safe-to-restart"));
+                        + " /holds, /jobs, /metrics, /health/live, /health/ready or /health/safe-to-restart"));
     }
 }

@@ -56,6 +56,8 @@ public final class RecipeRoutes implements Routes, AutoCloseable {
         WorkRoutes work = new WorkRoutes(id, zab, ownership);
         this.routes = Map.of(
                 "locks", locks.routes(),
+                "holds", new HoldRoutes(zab).routes(),
+                "jobs", new JobRoutes(zab).routes(),
                 "queues", queues.routes(),
                 "config", new ConfigRoutes(zab.config(), polls).routes(),
                 "work", work.routes());

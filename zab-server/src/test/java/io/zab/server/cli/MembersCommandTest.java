@@ -105,6 +105,11 @@ class MembersCommandTest {
         CommandRun standalone = shell.node("--standalone --data n1 --http 8081");
         shell.json("put a 1 --server 8081");
         assertThat(standalone.err()).contains("runs standalone");
+        try (RawClient client = new RawClient(shell.port(8081))) {
+            assertThat(client.ask("DELETE /holds/a/1", "X-Forwarded-For: 192.0.2.1")
+                            .status())
+                    .isEqualTo(403);
+        }
         standalone.stop();
 
         shell.node("--dynamic --id 1 --data n1 --http 8083" + TWO);

@@ -2,9 +2,16 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.recipes.Hold;
 import io.zab.recipes.Limits;
+import io.zab.recipes.job.Job;
+import io.zab.recipes.job.JobRunner;
+import io.zab.recipes.job.JobStatus;
+import io.zab.recipes.job.Schedule;
+import io.zab.server.http.RawClient;
 import io.zab.server.json.JsonReader;
 import io.zab.server.recipes.ServedCluster;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -12,7 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the output and exit status of {@code queue}, {@code config} and {@code work}. */
+/** Tests the output and exit status of the recipes' commands, except {@code lock}. */
 @Tag("integration")
 class RecipeCommandsTest {
     private static ServedCluster cluster;
@@ -37,6 +44,41 @@ class RecipeCommandsTest {
         assertThat(ok("queue", "take", "mail", "--wait", "50000", "--raw")).isEqualTo("low");
         assertFails(1, "No message is ready", "queue", "take", "mail");
         assertThat(ok("queue", "stats", "mail")).startsWith("ready=0 delayed=1 leased=0 dead=0");
+    }
+
+    @Test
+    void stuckHoldOfAnyKindIsListedAndReleasedByItsToken() throws Exception {
+        Hold stuck = cluster.nodes().get(2).zab().semaphore("stuck", 3).acquireBlocking(2);
+        assertThat(ok("holds", "list", "stuck")).isEqualTo(stuck.token() + "\t2\t2\n");
+        assertFails(1, "No hold has the token", "holds", "release", "stuck", "" + (stuck.token() + 1));
+        assertThat(stuck.isValid()).isTrue();
+
+        ok("holds", "release", "stuck", "" + stuck.token());
+
+        assertThat(stuck.isValid()).isFalse();
+        assertThat(ok("holds", "list", "stuck")).isEmpty();
+    }
+
+    @Test
+    void jobIsPausedTriggeredAndListedWithItsOutcome() throws Exception {
+        assertFails(1, "There is no job", "job", "trigger", "report");
+        Job job = cluster.nodes().get(2).zab().job("report", Schedule.every(Duration.ofDays(300)));
+        try (JobRunner runner = job.run(run -> {
+            throw new IllegalStateException("no printer");
+        })) {
+            RawClient.await("the job", () -> job.status().join().isPresent());
+
+            ok("job", "pause", "report");
+            ok("job", "trigger", "report");
+            RawClient.await(
+                    "the run",
+                    () -> job.status().join().flatMap(JobStatus::lastRun).isPresent());
+
+            assertThat(ok("job", "list")).startsWith("report\t").contains("\ttrue\t", "FAILED");
+            assertThat(ok("job", "status", "report")).contains("no printer");
+            ok("job", "resume", "report");
+            assertThat(job.status().join().orElseThrow().isPaused()).isFalse();
+        }
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.Zxid;
 import io.zab.recipes.Coordination;
+import io.zab.recipes.job.Schedule;
 import io.zab.server.client.NodeClient;
 import io.zab.server.http.HttpServer;
 import io.zab.server.http.RawClient;
@@ -18,6 +19,7 @@ import java.math.BigDecimal;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -69,10 +71,22 @@ class MembersPageTest {
         assertThat(browser.texts(".node .part")).containsExactly("Voter");
         browser.screenshot("fifty-observers");
 
+        browser.awaitText("#cluster-id", leader.node.admin().clusterId());
+
         showsLargeValuesExactly(leader, leaderPage);
         observerFollowsAVoterChange(leader, observer);
+        showsAJobWithItsFailureAsText(leader, leaderPage);
         showsAChangeInProgress(leaderPage);
         assertThat(browser.problems()).isEmpty();
+    }
+
+    private void showsAJobWithItsFailureAsText(Running node, URI page) throws Exception {
+        node.zab.job("report", Schedule.every(Duration.ofSeconds(1))).run(run -> {
+            throw new IllegalStateException("<b>no printer</b>");
+        });
+        browser.open(page);
+        browser.awaitText("#jobs", "failed: java.lang.IllegalStateException: <b>no printer</b>");
+        browser.screenshot("jobs");
     }
 
     /** JavaScript rounds numbers above 2^53, so the page must get zxids only as text or as differences. */

@@ -1,0 +1,72 @@
+package io.zab.server.cli;
+
+import io.zab.server.client.NodeClient.Answer;
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.CommandGroup;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.Terminal;
+import picocli.CommandLine;
+
+/** The {@code holds} command and its subcommands. */
+@CommandLine.Command(
+        name = "holds",
+        description = "List the holds of a lock, semaphore or election, or end a stuck one.")
+final class HoldsCommand extends CommandGroup {
+    private HoldsCommand() {}
+
+    static CommandLine create(Terminal terminal) {
+        return new CommandLine(new HoldsCommand())
+                .addSubcommand(new ListAll(terminal))
+                .addSubcommand(new Release(terminal));
+    }
+
+    private abstract static class OnName extends RecipeCommand {
+        @CommandLine.Parameters(index = "0", paramLabel = "NAME", description = "The lock, semaphore or election.")
+        @SuppressWarnings("NullAway.Init") // picocli sets it
+        private String name;
+
+        OnName(Terminal terminal) {
+            super(terminal);
+        }
+
+        final String path() {
+            return "/holds/" + encoded("name", name);
+        }
+    }
+
+    @CommandLine.Command(name = "list", description = "List the holds: token, node and permits.")
+    private static final class ListAll extends OnName {
+        ListAll(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            return printRows(get(path()), "holds", "token", "node", "permits");
+        }
+    }
+
+    @CommandLine.Command(
+            name = "release",
+            description =
+                    "End the hold with this token. The next hold begins only when this one is no longer valid. The holder's code is not stopped.",
+            defaultValueProvider = ClientCommand.LongerTimeout.class)
+    private static final class Release extends OnName {
+        @CommandLine.Parameters(index = "1", paramLabel = "TOKEN", description = "The token, from holds list.")
+        private long token;
+
+        Release(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            Answer answer = change("DELETE", path() + "/" + inRange("TOKEN", token, 1, Long.MAX_VALUE), NO_BODY);
+            if (!Boolean.TRUE.equals(answer.json().get("released"))) {
+                throw new CommandFailed(
+                        ExitStatus.FAILED, "No hold has the token " + token + ". It may have ended; see holds list");
+            }
+            return print(answer, "");
+        }
+    }
+}
