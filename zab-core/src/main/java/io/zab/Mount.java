@@ -57,7 +57,7 @@ public final class Mount<C, R extends @Nullable Object, S extends TypedStateMach
         this.id = id;
         this.name = name;
         this.version = version;
-        this.codec = Objects.requireNonNull(codec, "codec");
+        this.codec = EvolvingCodec.forCommands(Objects.requireNonNull(codec, "codec"));
         this.machine = Objects.requireNonNull(machine, "machine");
         this.listener = Objects.requireNonNull(listener, "listener");
     }

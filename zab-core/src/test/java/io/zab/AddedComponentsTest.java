@@ -93,6 +93,28 @@ class AddedComponentsTest {
         assertThatThrownBy(() -> EvolvingCodec.forCommands(V1).decode(bytes)).hasMessageContaining("Upgrade this node");
     }
 
+    private static final class Ignoring implements TypedStateMachine<Order1, Boolean> {
+        @Override
+        public Boolean apply(Order1 command, Transaction transaction) {
+            return true;
+        }
+
+        @Override
+        public Snapshot snapshot() {
+            return out -> {};
+        }
+
+        @Override
+        public void restore(DataInputStream in) {}
+    }
+
+    @Test
+    void mountNeverIgnoresAComponentOfACommand() {
+        Codec<Order1> codec = Mount.of(1, "orders", 1, V1, new Ignoring()).codec();
+
+        assertThatThrownBy(() -> codec.decode(V3.encode(NEWEST))).hasMessageContaining("Upgrade this node");
+    }
+
     @Test
     void oldAndNewValuesCanFollowEachOtherInAStream() throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
