@@ -103,7 +103,7 @@ final class LockWorkload implements RecipeWorkload {
         return Duration.ofMillis(1).plusNanos(run.upToLeases(2));
     }
 
-    /** Prefers a valid hold, wherever it is. The call may be delayed, and then finds a later holder. */
+    /** Picks a recent hold of any node. If that has ended, the call must spare the next holder. */
     private void revoke(SimNode node) {
         if (held.isEmpty()) {
             return;
