@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.examples.config.ConfigExample;
 import io.zab.examples.election.ElectionExample;
+import io.zab.examples.job.JobExample;
 import io.zab.examples.lock.LockExample;
 import io.zab.examples.queue.QueueExample;
 import io.zab.examples.typed.TicketsExample;
@@ -31,6 +32,7 @@ class ExamplesTest {
     private static final List<Class<?>> EXAMPLES = List.of(
             LockExample.class,
             ElectionExample.class,
+            JobExample.class,
             QueueExample.class,
             ConfigExample.class,
             WorkExample.class,
@@ -89,6 +91,15 @@ class ExamplesTest {
     void anotherNodeLeadsTheElectionAfterTheKill() throws Exception {
         assertThat(output(ElectionExample.class))
                 .containsPattern("node (\\d) leads.*\\Rkilling node \\1.*\\Rnode (?!\\1)\\d leads");
+    }
+
+    @Test
+    void anotherNodeRunsALaterOccurrenceOfTheJobAfterTheKill() throws Exception {
+        assertThat(output(JobExample.class))
+                .containsPattern(
+                        "node (\\d) starts the report for (\\S+) .*\\Rkilling node \\1.*\\R"
+                                + "node (?!\\1)\\d starts the report for (?!\\2)")
+                .containsPattern("interrupted runs: [1-9]");
     }
 
     @Test

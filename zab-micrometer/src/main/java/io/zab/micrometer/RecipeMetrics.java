@@ -19,7 +19,7 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes held locks, waiters, queue depth and owned work. It needs zab-recipes. Thread-safe.
+ * Publishes held locks, waiters, queue depth, owned work and jobs. It needs zab-recipes. Thread-safe.
  *
  * <p>An application may use any number of names, so a recipe gets its own time series only if its name is passed to the
  * constructor. All others are summed under the tag {@code name="(other)"}.
@@ -53,7 +53,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         }
     }
 
-    private record Reading(long atNanos, Map<String, Counts> byName) {}
+    private record Reading(long atNanos, Map<String, Counts> byName, JobGauges jobs) {}
 
     private static final QueueStats NO_MESSAGES = new QueueStats(0, 0, 0, 0, 0);
 
@@ -72,7 +72,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
      * Creates a binder with separate time series for some names.
      *
      * @param recipes the recipes that are mounted on {@code node}
-     * @param names names of locks, semaphores, queues and work groups, which need not be in use yet
+     * @param names names of locks, semaphores, queues, work groups and jobs, which need not be in use yet
      * @throws IllegalArgumentException if there are more than {@link Overview#ENTRIES_MAX} names, or one is
      *     {@link #OTHER}
      */
@@ -107,6 +107,7 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
         bindDepth(meters, name, "dead", Counts::dead);
         bind(meters, "zab.work.owned", "Work items that this node owns", name, Counts::owned);
         bind(meters, "zab.work.unowned", "Work items in the cluster without an owner", name, Counts::unowned);
+        JobGauges.bind(meters, name, () -> reading().jobs);
     }
 
     private void bind(Meters meters, String meter, String description, String name, ToIntFunction<Counts> value) {
@@ -125,18 +126,21 @@ public final class RecipeMetrics implements MeterBinder, AutoCloseable {
     }
 
     private Counts counts(String name) {
-        Reading reading = latest;
-        if (reading == null || System.nanoTime() - reading.atNanos >= REUSE_NANOS) {
-            Map<String, Counts> byName = read();
-            reading = new Reading(System.nanoTime(), byName);
-            latest = reading;
-        }
-        return reading.byName.getOrDefault(name, Counts.ZERO);
+        return reading().byName.getOrDefault(name, Counts.ZERO);
     }
 
-    private Map<String, Counts> read() {
-        PeerId self = node.status().id();
-        Overview overview = recipes.overview(names);
+    private Reading reading() {
+        Reading reading = latest;
+        if (reading == null || System.nanoTime() - reading.atNanos >= REUSE_NANOS) {
+            PeerId self = node.status().id();
+            Overview overview = recipes.overview(names);
+            reading = new Reading(System.nanoTime(), read(overview, self), new JobGauges(overview, self));
+            latest = reading;
+        }
+        return reading;
+    }
+
+    private static Map<String, Counts> read(Overview overview, PeerId self) {
         Map<String, Counts> byName = new HashMap<>();
         for (Overview.Lock lock : overview.locks()) {
             if (lock.kind() != Overview.LockKind.ELECTION) {

@@ -9,12 +9,14 @@ import io.zab.Codec;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.recipes.Hold;
+import io.zab.recipes.job.Schedule;
 import io.zab.recipes.work.WorkHandler;
 import io.zab.testkit.cluster.TestCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -79,6 +81,36 @@ class RecipeMetricsTest {
             assertThat(registry.getMeters()).hasSize(meters);
         }
         assertThat(registry.getMeters()).isEmpty();
+    }
+
+    @Test
+    void jobsReportTheirRunsAndTheirState() throws Exception {
+        try (TestCluster<Coordination> cluster = start(1);
+                RecipeMetrics metrics = new RecipeMetrics(cluster.node(1), cluster.get(1), List.of("report"))) {
+            metrics.bindTo(registry);
+            Coordination zab = cluster.get(1);
+            Schedule rarely = Schedule.every(Duration.ofDays(36_500));
+            CountDownLatch finish = new CountDownLatch(1);
+            zab.job("report", rarely).run(run -> finish.await());
+            zab.job("broken", rarely).run(run -> {
+                throw new IllegalStateException("expected by the test");
+            });
+            zab.job("old", rarely).pause().get();
+            zab.jobControl("report").trigger().get();
+            zab.jobControl("broken").trigger().get();
+
+            cluster.await(() -> gauge("zab.jobs.running", "report") == 1
+                    && gauge("zab.jobs.runs", "(other)", "outcome", "failed") == 1);
+            assertThat(gauge("zab.jobs.running", "(other)")).isZero();
+            assertThat(gauge("zab.jobs.paused", "(other)")).isEqualTo(1);
+            assertThat(gauge("zab.jobs.undeployed", "(other)")).isEqualTo(1);
+            assertThat(gauge("zab.jobs.last.success", "report")).isZero();
+
+            finish.countDown();
+            cluster.await(() -> gauge("zab.jobs.runs", "report", "outcome", "succeeded") == 1);
+            assertThat(gauge("zab.jobs.runs", "(other)", "outcome", "succeeded")).isZero();
+            assertThat(gauge("zab.jobs.last.success", "report")).isPositive();
+        }
     }
 
     @Test

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
@@ -34,6 +35,9 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ScriptedCluster {
     public static final Duration LEASE = Duration.ofSeconds(3);
+    /** What a correct wall clock shows at first. */
+    public static final Instant START = Instant.parse("2030-01-01T00:00:00.500Z");
+
     private static final long STEP_NANOS = 10_000_000;
 
     private record Request(byte[] record, long deadline, RecipeHost.Completion completion) {}
@@ -61,6 +65,8 @@ public final class ScriptedCluster {
         public boolean callbacksBlocked;
         /** How many of this node's next proposals to reject as not applied. */
         public int rejections;
+        /** How far its wall clock is ahead. */
+        public Duration skew = Duration.ZERO;
 
         private final int id;
         private final Deque<Request> proposals = new ArrayDeque<>();
@@ -85,6 +91,16 @@ public final class ScriptedCluster {
         @Override
         public long nanoTime() {
             return Long.MAX_VALUE - 1_000_000_000 + now; // It wraps, as System.nanoTime may.
+        }
+
+        @Override
+        public long wallMillis() {
+            return time().plus(skew).toEpochMilli();
+        }
+
+        @Override
+        public Set<Integer> voters() {
+            return nodes.keySet();
         }
 
         @Override
@@ -278,6 +294,11 @@ public final class ScriptedCluster {
     public <T> T await(CompletableFuture<T> future) {
         advanceUntil(future);
         return future.join();
+    }
+
+    /** Returns what a correct wall clock shows. */
+    public Instant time() {
+        return START.plusNanos(now);
     }
 
     public int logSize() {

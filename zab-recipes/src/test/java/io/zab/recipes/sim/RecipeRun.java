@@ -52,12 +52,14 @@ final class RecipeRun implements Workload {
     private static final int FILLER_RECORDS = 40;
 
     final SplittableRandom random;
+    final WallClocks wallClocks = new WallClocks(this);
 
     private final Map<Activity, Long> counts = new EnumMap<>(Activity.class);
     private final List<RecipeWorkload> workloads = new ArrayList<>();
     private final Map<Integer, SimNode> nodes = new TreeMap<>();
     private final Map<SimNode, Integer> pending = new HashMap<>();
     private final int leases;
+    private final boolean hasJobs;
     private RunControl control;
     private Reference reference;
     private SessionChecks sessions;
@@ -71,6 +73,7 @@ final class RecipeRun implements Workload {
     /** @param leases the least duration of the faults */
     RecipeRun(long seed, int leases) {
         this.leases = leases;
+        hasJobs = seed % 3 == 0;
         random = Randoms.of(seed, "recipes");
     }
 
@@ -90,6 +93,9 @@ final class RecipeRun implements Workload {
             RECIPES.stream()
                     .filter(recipe -> random.nextInt(5) < 2)
                     .forEach(recipe -> workloads.add(recipe.apply(this)));
+        }
+        if (hasJobs) {
+            workloads.add(new JobWorkload(this));
         }
         note(
                 0,
@@ -236,6 +242,10 @@ final class RecipeRun implements Workload {
 
     long now() {
         return control.now();
+    }
+
+    int peers() {
+        return control.peers();
     }
 
     long leaseNanos() {

@@ -26,6 +26,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Set;
 import java.util.zip.CRC32;
 
 /** The recipes of one simulated process. It does for an {@link Engine} what {@code NodeDriver} does on a real node. */
@@ -183,6 +184,16 @@ final class SimNode implements ProcessClient, RecipeHost {
     @Override
     public long nanoTime() {
         return host.clock();
+    }
+
+    @Override
+    public long wallMillis() {
+        return run.wallClocks.millisOf(id());
+    }
+
+    @Override
+    public Set<Integer> voters() {
+        return run.wallClocks.peers();
     }
 
     @Override

@@ -44,13 +44,9 @@ public sealed interface JobCommand {
     @Tag(5)
     record Control(String name, Action action) implements JobCommand {}
 
-    /**
-     * Asks the voters for their wall clocks. It changes no state.
-     *
-     * @param jumped whether the proposer asks because its own clock has jumped
-     */
+    /** Asks the voters for their wall clocks. It changes no state. */
     @Tag(6)
-    record AskTime(long round, boolean jumped) implements JobCommand {}
+    record AskTime(long round) implements JobCommand {}
 
     /** Reports the proposer's wall clock. It changes no state. */
     @Tag(7)

@@ -39,8 +39,11 @@ final class Occurrences {
         } else if (first > now) {
             // The plan is too late if the clocks were ahead when it was made.
             first = Math.min(first, after(now, started));
-        } else if (started.covering(first) != null) {
-            first = after(first, started);
+        }
+        // A node with an earlier time may have set the plan back. What a later run has passed over is not missed.
+        long passed = started.lastThrough(now);
+        if (first <= passed) {
+            first = after(passed, started);
         }
         long oldest = now - options.startWithin().map(Duration::toMillis).orElse(now);
         if (first < oldest) {

@@ -28,6 +28,7 @@ final class VoterClock {
     /** Clocks that differ by no more than this count as equal. */
     private static final long TOLERANCE_MILLIS = 250;
 
+    private static final long JUMP_MILLIS = 1_000;
     private static final long WARN_MILLIS = 5_000;
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPEAT_MIN_MILLIS = TimeUnit.SECONDS.toMillis(2);
@@ -38,15 +39,13 @@ final class VoterClock {
 
     private static final class Round {
         final long id;
-        final boolean jumped;
         final long beganAt;
         final Map<Integer, Sample> samples = new HashMap<>();
         /** Whether the question has been applied. Earlier reports may come from a replay of the log. */
         boolean open;
 
-        Round(long id, boolean jumped, long beganAt) {
+        Round(long id, long beganAt) {
             this.id = id;
-            this.jumped = jumped;
             this.beganAt = beganAt;
         }
     }
@@ -56,6 +55,7 @@ final class VoterClock {
     private final Runnable onChange;
     private Scheduler.@Nullable Alarm watch;
     private @Nullable Round round;
+    private Map<Integer, Sample> lastSamples = Map.of();
     private long rounds;
     private boolean known;
     private long offset;
@@ -98,7 +98,7 @@ final class VoterClock {
         if (watch == null) {
             ownOffset = client.host().wallMillis() - steadyMillis();
             watch = client.scheduler().after(WATCH_NANOS, this::watch);
-            measure(false);
+            measure();
         }
     }
 
@@ -121,16 +121,16 @@ final class VoterClock {
         long own = client.host().wallMillis() - steadyMillis();
         if (round == null && Math.abs(own - ownOffset) > TOLERANCE_MILLIS) {
             ownOffset = own;
-            measure(true);
+            measure();
         } else if (round == null && steadyMillis() - measuredAt >= repeatAfter) {
-            measure(false);
+            measure();
         }
     }
 
     // ---- Asking
 
-    private void measure(boolean jumped) {
-        Round begun = new Round(client.settings().processId() + ++rounds, jumped, steadyMillis());
+    private void measure() {
+        Round begun = new Round(client.settings().processId() + ++rounds, steadyMillis());
         round = begun;
         ask(begun);
     }
@@ -138,7 +138,7 @@ final class VoterClock {
     private void ask(Round asked) {
         long wait = client.settings().timeouts().followerTimeout().toNanos();
         propose(
-                new JobCommand.AskTime(asked.id, asked.jumped),
+                new JobCommand.AskTime(asked.id),
                 client.settings().proposeTimeout(),
                 (result, failure) -> client.scheduler().after(wait, () -> {
                     if (asked.equals(round) && !conclude(asked, false)) {
@@ -154,14 +154,19 @@ final class VoterClock {
             reportLater();
             if (current != null && current.id == ask.round()) {
                 current.open = true;
-            } else if (ask.jumped()) {
-                doubt();
             }
         } else if (command instanceof JobCommand.ReportTime report && current != null && current.open) {
             long now = steadyMillis();
             current.samples.put(
                     client.state().proposer(), new Sample(bounded(report.time()) - now, now - current.beganAt));
             conclude(current, true);
+        } else if (command instanceof JobCommand.ReportTime report && known) {
+            // A report for another node shows whether that voter's clock has been set since the last round.
+            Sample last = lastSamples.get(client.state().proposer());
+            long expected = steadyMillis() + (last == null ? offset : last.offset);
+            if (Math.abs(bounded(report.time()) - expected) > JUMP_MILLIS) {
+                doubt();
+            }
         }
     }
 
@@ -189,6 +194,7 @@ final class VoterClock {
         repeatAfter = precise ? REPEAT_MAX_MILLIS : backOff;
         backOff = precise ? REPEAT_MIN_MILLIS : Math.min(REPEAT_MAX_MILLIS, 2 * backOff);
         measuredAt = steadyMillis();
+        lastSamples = ending.samples;
         known = true;
         round = null;
         if (precise) {

@@ -1,0 +1,178 @@
+package io.zab.recipes.sim;
+
+import io.zab.recipes.internal.job.JobRow;
+import io.zab.recipes.internal.job.Launcher;
+import io.zab.recipes.internal.job.RunnerClient;
+import io.zab.recipes.job.JobControl;
+import io.zab.recipes.job.JobOptions;
+import io.zab.recipes.job.JobRun;
+import io.zab.recipes.job.JobStatus;
+import io.zab.recipes.job.Schedule;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Runs one job with two schedules, and triggers, pauses and redeploys it while wall clocks jump. In half of the runs
+ * only a fixed minority of the clocks goes wrong.
+ */
+final class JobWorkload implements RecipeWorkload {
+    private static final String NAME = "job";
+    /** More than monotonic clocks drift apart in a run, and less than any jump. */
+    private static final long SLACK_MILLIS = Duration.ofMinutes(30).toMillis();
+
+    private record Attempt(long occurrence, int number) {}
+
+    private final RecipeRun run;
+    private final boolean majorityIsRight;
+    private final int firstWrongPeer;
+    private final long jumpMillis;
+    private final long periodMillis;
+    private final JobOptions options;
+    private final Map<SimNode, RunnerClient> runners = new LinkedHashMap<>();
+    private final Set<Attempt> started = new HashSet<>();
+    private final Map<SimNode, JobRun> lastRuns = new HashMap<>();
+    private long highestToken;
+    private long claimedToken;
+    private boolean settling;
+    private boolean ranOnTime;
+
+    JobWorkload(RecipeRun run) {
+        this.run = run;
+        majorityIsRight = run.oneIn(2);
+        firstWrongPeer = run.random.nextInt(run.peers());
+        jumpMillis = Duration.ofDays(run.oneIn(2) ? 1 : 365).toMillis();
+        periodMillis = Math.max(1, run.leaseNanos() / 1_000_000 / run.random.nextInt(2, 8));
+        options = JobOptions.defaults()
+                .catchUp(run.random.nextInt(1, 4))
+                .retriesAfterCrash(run.random.nextInt(2))
+                .stopTimeout(Duration.ofNanos(run.upToLeases(2)));
+    }
+
+    @Override
+    public void act(SimNode node) {
+        JobControl job = node.zab().jobControl(NAME);
+        if (!runners.containsKey(node)) {
+            deploy(node);
+            return;
+        }
+        switch (run.random.nextInt(12)) {
+            case 0 -> undeploy(node);
+            case 1 -> run.expect(node, job.trigger(), done -> {});
+            case 2 -> run.expect(node, job.pause(), done -> {});
+            case 3, 4, 5, 6 -> run.expect(node, job.resume(), done -> {});
+            default -> setClock(node);
+        }
+    }
+
+    private void setClock(SimNode node) {
+        if (!majorityIsRight || (node.id() + firstWrongPeer) % run.peers() < (run.peers() - 1) / 2) {
+            long error = run.pick(List.of(0L, -3 * periodMillis, jumpMillis, -jumpMillis));
+            run.wallClocks.setError(node.id(), error);
+            run.count(Activity.WALL_CLOCK_JUMPS);
+            run.note(node.id(), "sets", "its wall clock to an error of " + error + " ms");
+        }
+    }
+
+    private void deploy(SimNode node) {
+        Schedule schedule = Schedule.every(Duration.ofMillis(periodMillis * run.random.nextInt(1, 3)));
+        runners.put(node, node.zab().job(NAME, schedule, options).launchWith(new Tasks(node)));
+    }
+
+    private void undeploy(SimNode node) {
+        run.expect(node, runners.remove(node).stop(), stopped -> {});
+    }
+
+    /** Tasks take a random time, and ignore every other interrupt. */
+    private final class Tasks implements Launcher {
+        private final SimNode node;
+        private Runnable end;
+
+        Tasks(SimNode node) {
+            this.node = node;
+        }
+
+        @Override
+        public void launch(JobRun started, Consumer<Throwable> onEnd) {
+            run.guarded(() -> onStart(node, started));
+            boolean[] ended = {false};
+            end = () -> {
+                if (!ended[0]) {
+                    ended[0] = true;
+                    onEnd.accept(null);
+                }
+            };
+            node.after(run.upToLeases(run.isLoaded() && run.oneIn(3) ? 3 : 0.1), end);
+        }
+
+        @Override
+        public void interrupt() {
+            if (run.oneIn(2)) {
+                node.after(0, end);
+            }
+        }
+    }
+
+    private void onStart(SimNode node, JobRun job) {
+        long occurrence = job.scheduledTime().toEpochMilli();
+        long early = occurrence - run.wallClocks.trueMillis();
+        run.count(Activity.JOB_RUNS);
+        run.note(node.id(), "starts", job + ", attempt " + job.attempt());
+        run.check(
+                job.isTriggered() || started.add(new Attempt(occurrence, job.attempt())),
+                "StartsOnce",
+                "%s started twice",
+                job);
+        run.check(job.attempt() <= 1 + options.retriesAfterCrash(), "StartsOnce", "%s was repeated too often", job);
+        if (run.clocksAreSound() && job.isValid()) {
+            lastRuns.forEach((other, last) ->
+                    run.check(!other.isAlive() || !last.isValid(), "RunsDoNotOverlap", "%s overlaps %s", job, last));
+            run.check(job.token() > highestToken, "TokensRise", "%s follows token %d", job, highestToken);
+            run.check(!majorityIsRight || early < SLACK_MILLIS, "NoEarlyRun", "%s is %d ms early", job, early);
+            highestToken = job.token();
+            lastRuns.put(node, job);
+        }
+        ranOnTime |= settling && !job.isTriggered() && Math.abs(early) < SLACK_MILLIS;
+    }
+
+    @Override
+    public void afterRecord(LogEntry entry) {
+        JobRow job = run.reference().engine.jobState().job(NAME);
+        if (job == null || job.current().token() == claimedToken) {
+            return;
+        }
+        if (claimedToken != 0) {
+            run.check(job.past().run().token() == claimedToken, "RunsDoNotOverlap", "a run was replaced in %s", job);
+            if (job.past().outcome() == JobStatus.Outcome.INTERRUPTED) {
+                run.count(Activity.INTERRUPTED_JOB_RUNS);
+            }
+        }
+        claimedToken = job.current().token();
+    }
+
+    /** Once the clocks are corrected, the job must run at the true time again. Then its runners stop. */
+    @Override
+    public String settle() {
+        run.wallClocks.correctAll();
+        settling = true;
+        runners.keySet().removeIf(node -> !node.isOpen());
+        JobStatus status = run.reference().engine.jobState().status(NAME);
+        if (ranOnTime) {
+            List.copyOf(runners.keySet()).forEach(this::undeploy);
+            return status.nodes().isEmpty() && status.currentRun().isEmpty() ? null : status + " has runners";
+        }
+        for (SimNode node : run.openNodes()) {
+            if (!runners.containsKey(node)) {
+                deploy(node);
+            } else if (status != null && status.isPaused() && run.pendingAt(node) == 0) {
+                run.expect(node, node.zab().jobControl(NAME).resume(), done -> {});
+            }
+        }
+        return status + " has not run at the true time since the clocks were corrected";
+    }
+}
