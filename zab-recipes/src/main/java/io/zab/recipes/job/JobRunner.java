@@ -8,13 +8,14 @@ public interface JobRunner extends AutoCloseable {
      * Takes no further runs, and does not wait. A run in progress may continue for the {@linkplain
      * JobOptions#stopTimeout(java.time.Duration) stop timeout}, and is then interrupted.
      *
-     * @return completes when the task has returned and its outcome is recorded, or cannot be recorded any more
+     * @return completes when the task has returned and its outcome is recorded, at the latest a second after the stop
+     *     timeout or when the node closes. It never fails
      */
     CompletableFuture<Void> stop();
 
     /**
-     * Calls {@link #stop()} and waits for it, at most a second longer than the stop timeout. It does not wait if the
-     * runner's own task calls it, or if the calling thread is interrupted.
+     * Calls {@link #stop()} and waits for it. It does not wait if the runner's own task calls it, or if the calling
+     * thread is interrupted.
      */
     @Override
     void close();

@@ -256,12 +256,15 @@ class JobScenarioTest {
         CompletableFuture<Void> stopped = runner.stop();
         job.advanceTo(20);
         assertThat(job.interrupts).isZero();
+        assertThat(stopped).isNotDone();
         job.advanceTo(25);
         assertThat(job.interrupts).isEqualTo(1);
         assertThat(job.starts).hasSize(1);
 
+        assertThat(stopped).isDone();
+
         job.last().end().accept(null);
-        cluster.await(stopped);
+        cluster.run();
         assertThat(job.status().runs(Outcome.INTERRUPTED)).isEqualTo(1);
         assertThat(job.last().node()).isEqualTo(3);
     }

@@ -1,25 +1,17 @@
 package io.zab.recipes.internal.job;
 
-import io.zab.recipes.Coordination;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.job.Job;
 import io.zab.recipes.job.JobOptions;
 import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.JobTask;
 import io.zab.recipes.job.Schedule;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** One job with its schedule. Any thread. */
 public final class JobHandle extends ControlHandle implements Job {
-    private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
-
     private final String description;
     private final JobOptions options;
     private final Occurrences occurrences;
@@ -80,16 +72,12 @@ public final class JobHandle extends ControlHandle implements Job {
             if (threads.isCallersTask()) {
                 return;
             }
-            Duration wait = options.stopTimeout().plusSeconds(1);
             try {
-                stopped.get(wait.toNanos(), TimeUnit.NANOSECONDS);
+                stopped.get();
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-            } catch (ExecutionException | TimeoutException e) {
-                LOG.warn(
-                        "The runner of {} has not stopped within {} ms. It stops when its task has returned",
-                        JobState.named(name),
-                        wait.toMillis());
+            } catch (ExecutionException e) {
+                throw new IllegalStateException("Stopping a runner cannot fail", e);
             }
         }
     }

@@ -106,7 +106,7 @@ public final class Jobs implements StateListener {
 
     @Override
     public void onClose(NodeClosedException closed) {
-        all().forEach(RunnerClient::beginStop);
+        all().forEach(RunnerClient::onNodeClosed);
         List.copyOf(deferred.keySet()).forEach(this::runDeferred);
         clock.stop();
     }

@@ -29,6 +29,7 @@ public final class RunnerClient extends Claim {
     private static final Logger LOG = LoggerFactory.getLogger(Coordination.class);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long SLOW_RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long GIVE_UP_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** Each runner waits this much longer than the one before it, so that usually only one proposes a start. */
     private static final long STAGGER_MILLIS = 50;
 
@@ -360,11 +361,12 @@ public final class RunnerClient extends Claim {
         return stopped.subscribe();
     }
 
-    void beginStop() {
+    private void beginStop() {
         if (!stopping) {
             stopping = true;
             stopAlarm = client.scheduler().after(options.stopTimeout().toNanos(), () -> {
                 overdue = true;
+                stopAlarm = client.scheduler().after(GIVE_UP_NANOS, this::giveUpWaiting);
                 if (active != null) {
                     launcher.interrupt();
                 }
@@ -372,6 +374,19 @@ public final class RunnerClient extends Claim {
             });
             advance();
         }
+    }
+
+    private void giveUpWaiting() {
+        if (active != null) {
+            LOG.warn("The task of {} ignores its interrupt. No other run starts until it returns", JobState.named(name));
+        }
+        stopped.complete(null);
+    }
+
+    /** No alarm fires after the node has closed, so nothing would end a wait for the task. */
+    void onNodeClosed() {
+        beginStop();
+        stopped.complete(null);
     }
 
     private void leaveIfIdle() {
@@ -382,10 +397,12 @@ public final class RunnerClient extends Claim {
         }
         left = true;
         joined = false;
-        if (stopAlarm != null) {
-            stopAlarm.cancel();
-        }
         jobs.remove(this);
-        client.claims().withdraw(this, failure -> stopped.complete(null));
+        client.claims().withdraw(this, failure -> {
+            if (stopAlarm != null) {
+                stopAlarm.cancel();
+            }
+            stopped.complete(null);
+        });
     }
 }
