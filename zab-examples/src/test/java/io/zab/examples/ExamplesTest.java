@@ -96,9 +96,8 @@ class ExamplesTest {
     @Test
     void anotherNodeRunsALaterOccurrenceOfTheJobAfterTheKill() throws Exception {
         assertThat(output(JobExample.class))
-                .containsPattern(
-                        "node (\\d) starts the report for (\\S+) .*\\Rkilling node \\1.*\\R"
-                                + "node (?!\\1)\\d starts the report for (?!\\2)")
+                .containsPattern("node (\\d) starts the report for (\\S+) .*\\Rkilling node \\1.*\\R"
+                        + "node (?!\\1)\\d starts the report for (?!\\2)")
                 .containsPattern("interrupted runs: [1-9]");
     }
 

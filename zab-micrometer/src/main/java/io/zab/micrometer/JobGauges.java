@@ -22,9 +22,19 @@ final class JobGauges {
     }
 
     static void bind(Meters meters, String name, Supplier<JobGauges> latest) {
-        meters.gauge("zab.jobs.running", "Runs in progress on this node", () -> latest.get().running(name), "name", name);
+        meters.gauge(
+                "zab.jobs.running",
+                "Runs in progress on this node",
+                () -> latest.get().running(name),
+                "name",
+                name);
         meters.gauge("zab.jobs.paused", "Paused jobs", () -> latest.get().paused(name), "name", name);
-        meters.gauge("zab.jobs.undeployed", "Jobs that no node runs", () -> latest.get().undeployed(name), "name", name);
+        meters.gauge(
+                "zab.jobs.undeployed",
+                "Jobs that no node runs",
+                () -> latest.get().undeployed(name),
+                "name",
+                name);
         for (JobStatus.Outcome outcome : JobStatus.Outcome.values()) {
             meters.gauge(
                     "zab.jobs.runs",
@@ -71,6 +81,9 @@ final class JobGauges {
     private long value(String name, long total, ToLongFunction<JobStatus> ofJob) {
         return name.equals(RecipeMetrics.OTHER)
                 ? total - named.stream().mapToLong(ofJob).sum()
-                : named.stream().filter(job -> job.name().equals(name)).mapToLong(ofJob).sum();
+                : named.stream()
+                        .filter(job -> job.name().equals(name))
+                        .mapToLong(ofJob)
+                        .sum();
     }
 }

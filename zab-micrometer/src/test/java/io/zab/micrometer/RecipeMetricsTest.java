@@ -108,7 +108,8 @@ class RecipeMetricsTest {
 
             finish.countDown();
             cluster.await(() -> gauge("zab.jobs.runs", "report", "outcome", "succeeded") == 1);
-            assertThat(gauge("zab.jobs.runs", "(other)", "outcome", "succeeded")).isZero();
+            assertThat(gauge("zab.jobs.runs", "(other)", "outcome", "succeeded"))
+                    .isZero();
             assertThat(gauge("zab.jobs.last.success", "report")).isPositive();
         }
     }

@@ -24,7 +24,9 @@ public final class JobExample {
         try (TestCluster<Coordination> cluster = TestCluster.start(3, JobExample::addRecipes)) {
             for (int id : cluster.ids()) {
                 // The runner ends with the node, or when you close it.
-                cluster.get(id).job("report", Schedule.every(Duration.ofSeconds(1))).run(run -> write(id, run, writer));
+                cluster.get(id)
+                        .job("report", Schedule.every(Duration.ofSeconds(1)))
+                        .run(run -> write(id, run, writer));
             }
             cluster.await("a node writes the report", () -> writer.get() != 0);
 
@@ -33,8 +35,11 @@ public final class JobExample {
             cluster.kill(first);
             cluster.await("another node writes the report", () -> writer.get() != first);
 
-            JobStatus status =
-                    cluster.get(writer.get()).jobControl("report").status().get().orElseThrow();
+            JobStatus status = cluster.get(writer.get())
+                    .jobControl("report")
+                    .status()
+                    .get()
+                    .orElseThrow();
             System.out.println("interrupted runs: " + status.runs(JobStatus.Outcome.INTERRUPTED));
         }
     }

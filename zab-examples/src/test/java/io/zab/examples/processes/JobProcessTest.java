@@ -41,11 +41,11 @@ class JobProcessTest {
         }
     }
 
-    private final List<Integer> ports = FreePorts.find(IDS.size());
     private final Map<Integer, ChildJvm> processes = new TreeMap<>();
     private final Map<Integer, Duration> errors = new TreeMap<>(Map.of(1, YEAR, 2, Duration.ZERO, 3, Duration.ZERO));
     private final List<Line> starts = new ArrayList<>();
     private final List<Line> valid = new ArrayList<>();
+    private List<Integer> ports;
     private int launches;
 
     @TempDir
@@ -53,6 +53,7 @@ class JobProcessTest {
 
     @Test
     void noOccurrenceStartsTwiceUnderKillsPausesAndWrongClocks() throws Exception {
+        ports = FreePorts.find(IDS.size());
         for (int id : IDS) {
             launch(id);
         }
@@ -85,7 +86,9 @@ class JobProcessTest {
 
         synchronized (this) {
             assertThat(starts).extracting(Line::occurrence).doesNotHaveDuplicates();
-            assertThat(valid.stream().sorted(Comparator.comparingLong(Line::nanos)).map(Line::token))
+            assertThat(valid.stream()
+                            .sorted(Comparator.comparingLong(Line::nanos))
+                            .map(Line::token))
                     .as("the tokens of valid runs, by time")
                     .isNotEmpty()
                     .isSorted();
@@ -111,7 +114,11 @@ class JobProcessTest {
         ChildJvm jvm = new ChildJvm(
                 System.getProperty("java.class.path"),
                 JobNode.class.getName(),
-                List.of("" + id, peers, directory.resolve("data-" + id).toString(), errors.get(id).toString()),
+                List.of(
+                        "" + id,
+                        peers,
+                        directory.resolve("data-" + id).toString(),
+                        errors.get(id).toString()),
                 directory.resolve(++launches + ".log"),
                 true);
         processes.put(id, jvm);

@@ -48,7 +48,10 @@ class JobScenarioTest {
         job.advanceTo(35);
 
         assertThat(job.seconds()).containsExactly(10L, 20L, 30L);
-        assertThat(job.starts).extracting(start -> start.run().token()).isSorted().doesNotHaveDuplicates();
+        assertThat(job.starts)
+                .extracting(start -> start.run().token())
+                .isSorted()
+                .doesNotHaveDuplicates();
         assertThat(cluster.logSize() - records).isEqualTo(6);
         JobStatus status = job.status();
         assertThat(status.nodes()).hasSize(3);

@@ -71,8 +71,9 @@ class JobTest {
         try (TestCluster<Coordination> cluster = start(1)) {
             CompletableFuture<JobRunner> runner = new CompletableFuture<>();
             JobOptions patient = JobOptions.defaults().stopTimeout(Duration.ofDays(1));
-            runner.complete(
-                    cluster.get(1).job("job", OFTEN, patient).run(run -> runner.get().close()));
+            runner.complete(cluster.get(1)
+                    .job("job", OFTEN, patient)
+                    .run(run -> runner.get().close()));
 
             cluster.await(() -> status(cluster.get(1)).nodes().isEmpty());
             assertThat(status(cluster.get(1)).runs(Outcome.SUCCEEDED)).isEqualTo(1);
@@ -82,16 +83,21 @@ class JobTest {
     @Test
     void closeWaitsForTheRunInProgress() throws Exception {
         try (TestCluster<Coordination> cluster = start(1)) {
-            Thread closer = Thread.currentThread();
+            CountDownLatch finish = new CountDownLatch(1);
             CountDownLatch running = new CountDownLatch(1);
             JobOptions patient = JobOptions.defaults().stopTimeout(Duration.ofDays(1));
             JobRunner runner = cluster.get(1).job("job", OFTEN, patient).run(run -> {
                 running.countDown();
-                cluster.await(() -> closer.getState() == Thread.State.TIMED_WAITING);
+                finish.await();
             });
             running.await();
 
-            runner.close();
+            Thread closer = new Thread(runner::close);
+            closer.start();
+            cluster.await(
+                    () -> closer.getState() == Thread.State.WAITING || closer.getState() == Thread.State.TIMED_WAITING);
+            finish.countDown();
+            closer.join();
 
             JobStatus status = cluster.get(1).overview().jobs().get(0);
             assertThat(status.lastRun().orElseThrow().outcome()).contains(Outcome.SUCCEEDED);

@@ -378,7 +378,8 @@ public final class RunnerClient extends Claim {
 
     private void giveUpWaiting() {
         if (active != null) {
-            LOG.warn("The task of {} ignores its interrupt. No other run starts until it returns", JobState.named(name));
+            LOG.warn(
+                    "The task of {} ignores its interrupt. No other run starts until it returns", JobState.named(name));
         }
         stopped.complete(null);
     }

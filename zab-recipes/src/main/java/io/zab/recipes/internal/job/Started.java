@@ -31,7 +31,11 @@ public record Started(List<Span> spans) {
 
     /** Returns the end of the last span that begins by this time; -1 if there is none. */
     long lastThrough(long time) {
-        return spans.stream().filter(span -> span.from <= time).mapToLong(Span::to).max().orElse(-1);
+        return spans.stream()
+                .filter(span -> span.from <= time)
+                .mapToLong(Span::to)
+                .max()
+                .orElse(-1);
     }
 
     /** Adds an occurrence that no span covers. */
