@@ -19,7 +19,7 @@ final class TaskThreads implements Launcher {
 
     @Override
     public void launch(JobRun run, Consumer<@Nullable Throwable> onEnd) {
-        Thread started = new Thread(null, () -> onEnd.accept(perform(run)), threadName, 0, false);
+        Thread started = new Thread(() -> onEnd.accept(perform(run)), threadName);
         started.setDaemon(true);
         started.setContextClassLoader(loader);
         thread = started;
