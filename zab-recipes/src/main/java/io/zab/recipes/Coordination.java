@@ -105,7 +105,7 @@ public final class Coordination {
         return queue(name, codec, QueueOptions.defaults());
     }
 
-    /** Returns the queue with this name. All its users must name the same options. */
+    /** Returns the queue with this name. The options apply to the requests of this handle. */
     public <T> WorkQueue<T> queue(String name, Codec<T> codec, QueueOptions options) {
         return engine.queue(name, codec, options);
     }
