@@ -10,6 +10,8 @@ import io.zab.recipes.Limits;
  * The bounds include delayed, leased and dead messages.
  */
 public final class QueueOptions {
+    private static final QueueOptions INHERITED = defaults();
+
     private final int maxMessages;
     private final long maxBytes;
     private final int maxAttempts;
@@ -25,6 +27,19 @@ public final class QueueOptions {
     /** Returns the defaults: 100,000 messages, 64 MiB, 10 attempts and 100,000 offer keys. */
     public static QueueOptions defaults() {
         return new QueueOptions(100_000, 64L << 20, 10, 100_000);
+    }
+
+    /**
+     * Returns options for a tool that uses another application's queue. Its requests follow the bounds that the queue was
+     * created with, or the defaults if it does not exist. A setter returns ordinary options.
+     */
+    public static QueueOptions inherited() {
+        return INHERITED;
+    }
+
+    /** Returns whether these are the {@link #inherited()} options. */
+    public boolean isInherited() {
+        return INHERITED.equals(this);
     }
 
     /** Sets the most messages that the queue holds; at least 1. */

@@ -5,6 +5,7 @@ import io.zab.recipes.Coordination;
 import io.zab.recipes.Limits;
 import io.zab.recipes.queue.DeadLetter;
 import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.QueueOptions;
 import io.zab.recipes.queue.WorkQueue;
 import io.zab.server.http.Response;
 import io.zab.server.json.Json;
@@ -79,7 +80,7 @@ final class QueueRoutes {
     }
 
     private WorkQueue<byte[]> queue(Call call) {
-        return zab.queue(name(call), Codec.bytes());
+        return zab.queue(name(call), Codec.bytes(), QueueOptions.inherited());
     }
 
     private static Duration delay(Call call) {

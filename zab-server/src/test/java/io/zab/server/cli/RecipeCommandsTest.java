@@ -2,12 +2,14 @@ package io.zab.server.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.Codec;
 import io.zab.recipes.Hold;
 import io.zab.recipes.Limits;
 import io.zab.recipes.job.Job;
 import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.job.Schedule;
+import io.zab.recipes.queue.QueueOptions;
 import io.zab.server.http.RawClient;
 import io.zab.server.json.JsonReader;
 import io.zab.server.recipes.ServedCluster;
@@ -79,6 +81,21 @@ class RecipeCommandsTest {
             ok("job", "resume", "report");
             assertThat(job.status().join().orElseThrow().isPaused()).isFalse();
         }
+    }
+
+    @Test
+    void commandsKeepToTheBoundsOfAnApplicationsQueue() throws Exception {
+        cluster.nodes()
+                .get(2)
+                .zab()
+                .queue("small", Codec.bytes(), QueueOptions.defaults().maxMessages(2))
+                .offer(new byte[] {'a'})
+                .join();
+
+        ok("queue", "offer", "small", "b");
+
+        assertFails(1, "small", "queue", "offer", "small", "c");
+        assertThat(ok("queue", "take", "small", "--wait", "50000")).isEqualTo("a\n");
     }
 
     @Test

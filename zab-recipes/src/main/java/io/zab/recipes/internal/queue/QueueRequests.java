@@ -33,6 +33,7 @@ final class QueueRequests {
     final QueueState queues;
     final String name;
     private final Bounds bounds;
+    private final boolean inherits;
     /** Bounded by the limits on operations and claims. */
     private final Queue<Runnable> waiting = new ArrayDeque<>(0);
 
@@ -46,6 +47,9 @@ final class QueueRequests {
         this.queues = queues;
         this.name = name;
         this.bounds = new Bounds(options.maxMessages(), options.maxBytes(), options.maxAttempts());
+        this.inherits = options.isInherited();
+        // Such a handle always names the queue's bounds, so it never needs version 2.
+        this.heldBack = inherits;
     }
 
     String label() {
@@ -61,11 +65,15 @@ final class QueueRequests {
         return created == null ? bounds : created;
     }
 
+    private Bounds requested() {
+        return inherits ? boundsInUse() : bounds;
+    }
+
     /** Returns the record of a take. The caller holds the monitor. */
     byte[] take(ClaimId claim, long leaseNanos, boolean waits) {
         if (hasVersion2()) {
             return queues.encodeExtended(
-                    new ExtendedCommand.Take(new QueueCommand.Take(claim, name, bounds, leaseNanos, waits)));
+                    new ExtendedCommand.Take(new QueueCommand.Take(claim, name, requested(), leaseNanos, waits)));
         }
         Bounds named = heldBack ? boundsInUse() : bounds;
         if (!named.equals(bounds)) {
@@ -75,7 +83,7 @@ final class QueueRequests {
     }
 
     QueueCommand.Offer offerCommand(int priority, long delayNanos, byte[] value) {
-        return new QueueCommand.Offer(name, bounds, priority, delayNanos, value);
+        return new QueueCommand.Offer(name, requested(), priority, delayNanos, value);
     }
 
     /** Proposes an offer without a key. The caller must not hold the monitor. */
@@ -130,7 +138,7 @@ final class QueueRequests {
     }
 
     private void ask() {
-        if (asking) {
+        if (asking || inherits) {
             return;
         }
         asking = true;
