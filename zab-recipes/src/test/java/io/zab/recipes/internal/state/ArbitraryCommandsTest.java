@@ -9,11 +9,16 @@ import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.barrier.BarrierState;
 import io.zab.recipes.internal.config.ConfigCommand;
 import io.zab.recipes.internal.counter.CounterState;
+import io.zab.recipes.internal.job.JobCommand;
+import io.zab.recipes.internal.job.JobState;
 import io.zab.recipes.internal.latch.LatchState;
+import io.zab.recipes.internal.lock.LockExtension;
 import io.zab.recipes.internal.lock.LockState;
+import io.zab.recipes.internal.queue.ExtendedCommand;
 import io.zab.recipes.internal.queue.QueueCommand;
 import io.zab.recipes.internal.queue.QueueState;
 import io.zab.recipes.internal.work.WorkCommand;
+import io.zab.recipes.internal.work.WorkExtension;
 import io.zab.recipes.internal.work.WorkState;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -28,45 +33,59 @@ import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** No command from any node makes the state machine throw, and a restored state behaves like the original. */
 class ArbitraryCommandsTest {
     /** The command types, by the code of their part. */
-    private static final List<Class<?>> COMMANDS = List.of(
-            Timers.Tick.class,
-            Sessions.Command.class,
-            LockState.Acquire.class,
-            QueueCommand.class,
-            ConfigCommand.class,
-            WorkCommand.class,
-            CounterState.Command.class,
-            LatchState.Command.class,
-            BarrierState.Command.class);
+    private static final SortedMap<Integer, Class<?>> COMMANDS = new TreeMap<>(Map.ofEntries(
+            Map.entry(0, Timers.Tick.class),
+            Map.entry(1, Sessions.Command.class),
+            Map.entry(2, LockState.Acquire.class),
+            Map.entry(3, QueueCommand.class),
+            Map.entry(4, ConfigCommand.class),
+            Map.entry(5, WorkCommand.class),
+            Map.entry(6, CounterState.Command.class),
+            Map.entry(7, LatchState.Command.class),
+            Map.entry(8, BarrierState.Command.class),
+            Map.entry(16, JobCommand.class),
+            Map.entry(18, LockExtension.Command.class),
+            Map.entry(19, ExtendedCommand.class),
+            Map.entry(21, WorkExtension.Command.class)));
+
+    /** Jobs need several steps before a command has an effect, so they are drawn more often. */
+    private static final Integer[] CODES =
+            Stream.concat(COMMANDS.keySet().stream(), Stream.of(16, 16, 16, 2)).toArray(Integer[]::new);
 
     private final ScriptedCluster engines = new ScriptedCluster();
     private Random random;
     private long counter;
     private int peer;
+    private int code;
     private ReplicatedState live;
 
     @Test
     void arbitraryCommandsNeverThrowAndRefusalsChangeNothing() throws Exception {
         Set<Class<?>> accepted = new HashSet<>();
-        for (int seed = 0; seed < 15; seed++) {
+        for (int seed = 0; seed < 10; seed++) {
             random = new Random(seed);
             counter = 0;
             live = newState();
             ReplicatedState restored = newState();
-            for (int i = 0; i < 500; i++) {
+            for (int i = 0; i < 800; i++) {
                 peer = 1 + random.nextInt(2);
-                int code = random.nextInt(COMMANDS.size());
+                code = pick(CODES);
                 Object command = arbitrary(COMMANDS.get(code), "");
-                byte[] record = record(code, command);
+                byte[] record = record(command);
                 Transaction transaction =
                         new Transaction(Zxid.of(1, ++counter), PeerId.of(peer), Instant.EPOCH, ByteBuffer.wrap(record));
                 byte[] before = tables(live);
@@ -87,7 +106,14 @@ class ArbitraryCommandsTest {
                 }
             }
         }
-        assertThat(accepted).as("kinds of command that changed the state").hasSizeGreaterThan(20);
+        assertThat(accepted)
+                .as("kinds of command that changed the state")
+                .hasSizeGreaterThan(30)
+                .contains(
+                        JobCommand.Finish.class,
+                        LockExtension.Command.Revoke.class,
+                        ExtendedCommand.KeyedOffer.class,
+                        WorkExtension.Command.JoinAs.class);
     }
 
     private ReplicatedState newState() {
@@ -108,8 +134,8 @@ class ArbitraryCommandsTest {
     }
 
     @SuppressWarnings("unchecked")
-    private byte[] record(int code, Object command) {
-        byte[] record = ((RecipeState<Object>) live.parts().get(code)).encode(command);
+    private byte[] record(Object command) {
+        byte[] record = ((RecipeState<Object>) live.part(code)).encode(command);
         return switch (random.nextInt(30)) {
             case 0 -> Arrays.copyOf(record, random.nextInt(record.length + 2));
             case 1 -> {
@@ -143,7 +169,9 @@ class ArbitraryCommandsTest {
             constructor.setAccessible(true);
             return constructor.newInstance(values);
         } else if (plain.isEnum()) {
-            return odd ? pick(plain.getEnumConstants()) : pick(Kind.LOCK, Kind.SEMAPHORE, Kind.SEMAPHORE);
+            return odd || plain != Kind.class
+                    ? pick(plain.getEnumConstants())
+                    : pick(Kind.LOCK, Kind.SEMAPHORE, Kind.SEMAPHORE);
         } else if (plain == long.class) {
             return odd ? pick(-1L, 0L, Long.MIN_VALUE, Long.MAX_VALUE) : arbitraryLong(name);
         } else if (plain == int.class) {
@@ -151,7 +179,9 @@ class ArbitraryCommandsTest {
                     ? pick(-1, 0, Integer.MIN_VALUE, Integer.MAX_VALUE)
                     : name.startsWith("max") ? 2 : 1 + random.nextInt(2);
         } else if (plain == String.class) {
-            return odd ? pick("", "x".repeat(600), "name") : name + random.nextInt(name.equals("name") ? 12 : 2);
+            return odd
+                    ? pick("", "x".repeat(600), "name")
+                    : name + random.nextInt(name.equals("name") && code != 16 ? 12 : 2);
         }
         return plain == boolean.class ? random.nextBoolean() : new byte[random.nextInt(3)];
     }
@@ -160,13 +190,30 @@ class ArbitraryCommandsTest {
         List<Sessions.Session> own = live.sessions().matching(session -> session.peer() == peer);
         Sessions.Session session = own.isEmpty() ? null : own.get(own.size() - 1);
         List<Long> known = new ArrayList<>(List.of(0L));
-        ((QueueState) live.parts().get(3))
+        ((QueueState) live.part(3))
                 .messages()
                 .forEach(row -> known.add(name.equals("token") ? row.value().token() : row.key()));
-        ((WorkState) live.parts().get(5))
+        ((WorkState) live.part(5))
                 .items()
                 .forEach(row -> known.add(name.equals("token") ? row.value().token() : row.key()));
+        ((LockState) live.part(2))
+                .requests()
+                .forEach(row -> known.add(row.value().token()));
+        List<Long> revisions = new ArrayList<>();
+        JobState jobs = (JobState) live.part(16);
+        if (code == 16) {
+            known.retainAll(List.of(0L));
+            jobs.jobs().forEach(row -> {
+                revisions.add(row.value().revision());
+                jobs.status(row.key())
+                        .currentRun()
+                        .ifPresent(run -> known.addAll(Collections.nCopies(20, run.token())));
+            });
+        }
         return switch (name) {
+            case "revision" -> revisions.isEmpty() ? 0 : revisions.get(random.nextInt(revisions.size()));
+            case "occurrence" -> random.nextInt(20);
+            case "next" -> 20 + random.nextInt(20);
             case "epoch" -> 1;
             case "time" -> counter;
             case "seen" -> live.zxid();
@@ -174,7 +221,7 @@ class ArbitraryCommandsTest {
             case "suspicion" -> session == null ? 0 : session.suspicion();
             case "request" -> random.nextInt(4);
             case "nonce", "key" -> random.nextInt(3);
-            case "maxBytes", "restNanos", "leaseNanos" -> 30;
+            case "maxBytes", "restNanos", "leaseNanos", "graceNanos", "retentionNanos" -> 30;
             case "delayNanos", "delta", "expected", "value" -> random.nextInt(3);
             default -> known.get(random.nextInt(known.size()));
         };
