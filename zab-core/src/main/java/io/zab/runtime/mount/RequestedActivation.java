@@ -27,6 +27,8 @@ public final class RequestedActivation {
     private final Map<PeerId, Announcement> replies = new HashMap<>();
     private int active;
     private boolean requesting;
+    private boolean requestSent;
+    private boolean requestApplied;
     private long requestedAt;
     private long announceAt;
     private boolean replyDue;
@@ -56,7 +58,9 @@ public final class RequestedActivation {
         }
         if (announcement.kind() == Announcement.Kind.REQUEST && theirs.version() > active) {
             replyDue = true;
-        } else if (announcement.kind() == Announcement.Kind.REPLY && requesting) {
+            // Earlier replies may be replayed ones, whose lists of observers are out of date.
+            requestApplied |= requestSent && peer.equals(self);
+        } else if (announcement.kind() == Announcement.Kind.REPLY && requestApplied) {
             replies.put(peer, announcement);
         }
     }
@@ -86,11 +90,14 @@ public final class RequestedActivation {
         List<Announcement> due = new ArrayList<>();
         if (requesting && (active >= own.version() || nowNanos - requestedAt > REQUEST_NANOS)) {
             requesting = false;
+            requestSent = false;
+            requestApplied = false;
             replies.clear();
         }
         if (requesting && nowNanos - announceAt >= 0) {
             announceAt = nowNanos + MountActivation.REPEAT_NANOS;
             activationProposed = false;
+            requestSent = true;
             due.add(new Announcement(own, Announcement.Kind.REQUEST, List.of()));
         }
         if (replyDue) {

@@ -42,9 +42,11 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** No command from any node makes the state machine throw, and a restored state behaves like the original. */
+@Tag("long")
 class ArbitraryCommandsTest {
     /** The command types, by the code of their part. */
     private static final SortedMap<Integer, Class<?>> COMMANDS = new TreeMap<>(Map.ofEntries(
@@ -219,7 +221,7 @@ class ArbitraryCommandsTest {
             case "seen" -> live.zxid();
             case "session" -> session == null ? 0 : session.id();
             case "suspicion" -> session == null ? 0 : session.suspicion();
-            case "request" -> random.nextInt(4);
+            case "request" -> code == 16 ? 4 : random.nextInt(4);
             case "nonce", "key" -> random.nextInt(3);
             case "maxBytes", "restNanos", "leaseNanos", "graceNanos", "retentionNanos" -> 30;
             case "delayNanos", "delta", "expected", "value" -> random.nextInt(3);

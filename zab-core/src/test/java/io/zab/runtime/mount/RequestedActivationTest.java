@@ -1,0 +1,70 @@
+package io.zab.runtime.mount;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.PeerId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RequestedActivationTest {
+    private static final MountVersion OWN = new MountVersion(1, "a", 2);
+    private static final PeerId SELF = PeerId.of(1);
+    private static final PeerId OTHER = PeerId.of(2);
+    private static final PeerId OBSERVER = PeerId.of(9);
+    private static final List<PeerId> VOTERS = List.of(SELF, OTHER);
+
+    private final RequestedActivation activation = new RequestedActivation(SELF, OWN);
+
+    private static Announcement reply(PeerId... observers) {
+        return new Announcement(OWN, Announcement.Kind.REPLY, List.of(observers));
+    }
+
+    private void requestAndReply() {
+        activation.request(0);
+        activation.poll(List.of(), 0).forEach(request -> activation.onAnnouncement(SELF, request));
+        activation.onAnnouncement(SELF, reply());
+    }
+
+    @Test
+    void observerThatOnlyAnotherVoterSeesHoldsTheActivationBack() {
+        requestAndReply();
+        activation.onAnnouncement(OTHER, reply(OBSERVER));
+        assertThat(activation.takeActivation(VOTERS)).isFalse();
+
+        activation.onAnnouncement(OBSERVER, reply());
+
+        assertThat(activation.takeActivation(VOTERS)).isTrue();
+    }
+
+    @Test
+    void replayedReplyToAnEarlierRequestDoesNotCount() {
+        activation.request(0);
+        activation.onAnnouncement(OTHER, reply());
+
+        requestAndReply();
+
+        assertThat(activation.takeActivation(VOTERS)).isFalse();
+    }
+
+    @Test
+    void replyOfARestartedPeerDoesNotCount() {
+        requestAndReply();
+        activation.onAnnouncement(OTHER, reply());
+
+        activation.onRegistration(OTHER);
+
+        assertThat(activation.takeActivation(VOTERS)).isFalse();
+    }
+
+    @Test
+    void replyKeepsItsBytesAndStartsWithAPlainAnnouncement() throws IOException {
+        byte[] bytes = reply(OBSERVER).encode(128);
+
+        assertThat(HexFormat.of().formatHex(bytes)).isEqualTo("000100016100000002" + "0200010009");
+        assertThat(Announcement.decode(ByteBuffer.wrap(bytes))).isEqualTo(reply(OBSERVER));
+        assertThat(MountVersion.decode(ByteBuffer.wrap(bytes))).isEqualTo(OWN);
+    }
+}
