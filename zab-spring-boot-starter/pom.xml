@@ -17,18 +17,21 @@
     <!-- The starter is compiled for the older version. ConsumerProjectTest runs applications on both. -->
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-boot-4.version>4.0.10</spring-boot-4.version>
-    <!-- The version that Spring Boot 3.5 manages. -->
+    <!-- The versions that Spring Boot 3.5 manages. -->
     <spring-integration.version>6.5.10</spring-integration.version>
+    <spring-framework.version>6.2.19</spring-framework.version>
+    <jackson-2.version>2.21.4</jackson-2.version>
+    <!-- The version that Spring Boot 4.0 manages. -->
+    <jackson-3.version>3.1.8</jackson-3.version>
+    <!-- ShedLock 6 is made for Spring Boot 3, and ShedLock 7 for Spring Boot 4. -->
+    <shedlock.version>6.10.0</shedlock.version>
+    <shedlock-7.version>7.10.1</shedlock-7.version>
   </properties>
 
   <dependencies>
     <dependency>
       <groupId>io.zab</groupId>
-      <artifactId>zab-recipes</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.zab</groupId>
-      <artifactId>zab-transport-netty</artifactId>
+      <artifactId>zab-embedded</artifactId>
     </dependency>
     <!-- Metrics are enabled only if the application has Micrometer. -->
     <dependency>
@@ -55,7 +58,7 @@
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator</artifactId>
+      <artifactId>spring-boot-actuator-autoconfigure</artifactId>
       <version>${spring-boot.version}</version>
       <optional>true</optional>
     </dependency>
@@ -85,6 +88,31 @@
       <version>${spring-integration.version}</version>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson-2.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson-3.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-core</artifactId>
+      <version>${shedlock.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <!-- For @AutoConfigureZab. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-test</artifactId>
+      <version>${spring-framework.version}</version>
+      <optional>true</optional>
+    </dependency>
 
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -93,10 +121,16 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-actuator-autoconfigure</artifactId>
-      <version>${spring-boot.version}</version>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-test-support</artifactId>
+      <version>6.6.1</version>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.zab</groupId>
@@ -111,6 +145,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
+          <!-- Actuator maps a request to an operation's parameters by their names. -->
+          <parameters>true</parameters>
           <annotationProcessorPaths combine.children="append">
             <!-- Writes the metadata from which IDEs complete the properties. -->
             <path>

@@ -13,7 +13,7 @@ spec:
       labels:
         app: billing-observer
     spec:
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 90
       securityContext:
         fsGroup: 1000
       containers:

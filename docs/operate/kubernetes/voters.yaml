@@ -30,7 +30,7 @@ spec:
       labels:
         app: billing
     spec:
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 90
       securityContext:
         fsGroup: 1000
         fsGroupChangePolicy: OnRootMismatch

@@ -6,6 +6,7 @@ import io.zab.micrometer.RecipeMetrics;
 import io.zab.micrometer.TlsMetrics;
 import io.zab.micrometer.ZabMetrics;
 import io.zab.recipes.Coordination;
+import io.zab.spring.internal.method.ListenerMetrics;
 import io.zab.transport.netty.NettyTransport;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -34,6 +35,11 @@ final class ActuatorConfiguration {
                     "zab.metrics.recipe-names",
                     () -> new RecipeMetrics(
                             node, coordination, properties.metrics().recipeNames()));
+        }
+
+        @Bean
+        ListenerMetrics zabListenerMetrics(ZabNode node) {
+            return new ListenerMetrics(node);
         }
 
         @Bean

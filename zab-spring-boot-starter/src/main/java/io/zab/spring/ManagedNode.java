@@ -3,20 +3,32 @@ package io.zab.spring;
 import io.zab.StartException;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.embedded.Standalone;
 import io.zab.recipes.Coordination;
 import io.zab.transport.Transport;
 import java.time.Duration;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The running node, its recipes and its transport. The public beans derive from this one.
+ * The running node, its recipes and its transport, which a standalone node lacks. The public beans derive from this one.
  *
  * <p>The node's life is that of this bean, not a lifecycle phase. Spring creates a bean before its dependents and
  * destroys it after them, so they can use the node in their constructors and destroy methods. Spring destroys beans
  * only after the web server has finished its requests.
  */
-record ManagedNode(ZabNode node, Coordination coordination, Transport transport) implements AutoCloseable {
-    /** Starts the node. If that fails, nothing is left running. */
+record ManagedNode(
+        ZabNode node, Coordination coordination, @Nullable Transport transport) implements AutoCloseable {
+    /** Starts a node without a network, and returns when it is ready. */
+    static ManagedNode standalone(ZabProperties properties, ZabNodeBuilder builder, Coordination coordination) {
+        try {
+            return new ManagedNode(Standalone.start(builder.mount(coordination.mount())), coordination, null);
+        } catch (StartException e) {
+            throw PropertyException.translate(e, properties);
+        }
+    }
+
+    /** Starts a member of a cluster. If that fails, nothing is left running. */
     static ManagedNode start(
             ZabProperties properties, ZabNodeBuilder builder, Coordination coordination, Transport transport)
             throws InterruptedException {
@@ -57,7 +69,9 @@ record ManagedNode(ZabNode node, Coordination coordination, Transport transport)
         try {
             node.close();
         } finally {
-            transport.close();
+            if (transport != null) {
+                transport.close();
+            }
         }
     }
 }

@@ -1,14 +1,18 @@
 package io.zab.spring;
 
+import io.zab.StartException;
 import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.embedded.OwnId;
+import io.zab.embedded.Standalone;
 import io.zab.recipes.CoordinationOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.NumberUtils;
@@ -17,6 +21,8 @@ import org.springframework.util.unit.DataSize;
 
 /** Converts the properties to the options of the node and of the recipes. The library checks their ranges. */
 final class NodeOptions {
+    private static final String STANDALONE_DIRECTORY = "zab-data";
+
     private NodeOptions() {}
 
     /** Reports all missing properties together, so that a first start shows everything that is needed. */
@@ -26,21 +32,11 @@ final class NodeOptions {
             // The binder accepts "off", "no" and "0" as false, but the auto-configuration's condition does not.
             problems.add("zab.enabled must be true or false");
         }
-        if (!StringUtils.hasText(properties.id()) && !properties.observer()) {
-            problems.add("zab.id is missing. Set it to this node's id in zab.peers, or set zab.observer=true for a node"
-                    + " that does not vote");
+        if (properties.standalone()) {
+            checkStandalone(properties, problems);
+        } else {
+            checkMember(properties, hasTransportBean, problems);
         }
-        if (properties.observer() && Boolean.FALSE.equals(properties.dynamicMembership())) {
-            problems.add("zab.observer is true, but zab.dynamic-membership is false. Observers need dynamic membership,"
-                    + " so set zab.dynamic-membership=true on every node");
-        }
-        if (properties.peers() == null || properties.peers().isEmpty()) {
-            problems.add("zab.peers is missing. List all voters, such as 1=host1:7400,2=host2:7400,3=host3:7400");
-        }
-        if (!StringUtils.hasText(properties.dataDir())) {
-            problems.add("zab.data-dir is missing. Give this node its own directory on a local disk");
-        }
-        Transports.check(properties.tls(), hasTransportBean, problems);
         if ((properties.outstandingMax().requests() == null)
                 != (properties.outstandingMax().size() == null)) {
             problems.add("Only one of zab.outstanding-max.requests and zab.outstanding-max.size is set. Set both");
@@ -58,14 +54,46 @@ final class NodeOptions {
         }
     }
 
+    private static void checkMember(ZabProperties properties, boolean hasTransportBean, List<String> problems) {
+        if (properties.observer() && Boolean.FALSE.equals(properties.dynamicMembership())) {
+            problems.add("zab.observer is true, but zab.dynamic-membership is false. Observers need dynamic membership,"
+                    + " so set zab.dynamic-membership=true on every node");
+        }
+        if (peers(properties).isEmpty()) {
+            problems.add("zab.peers is missing. List all voters, such as 1=host1:7400,2=host2:7400,3=host3:7400,"
+                    + " or set zab.standalone=true if this is the only instance");
+        }
+        if (!StringUtils.hasText(properties.dataDir())) {
+            problems.add("zab.data-dir is missing. Give this node its own directory on a local disk");
+        }
+        Transports.check(properties.tls(), hasTransportBean, problems);
+    }
+
+    /** Each of these properties shows that there are other instances, each of which would grant every lock. */
+    private static void checkStandalone(ZabProperties properties, List<String> problems) {
+        BiConsumer<String, Boolean> refuse = (property, isSet) -> {
+            if (isSet) {
+                problems.add("zab.standalone is true, but " + property + " describes a cluster. Remove one of the two");
+            }
+        };
+        refuse.accept("zab.peers", !peers(properties).isEmpty());
+        refuse.accept("zab.observer", properties.observer());
+        refuse.accept("zab.id", Objects.requireNonNullElse(id(properties.id()), Standalone.ID) != Standalone.ID);
+        refuse.accept("zab.cluster-id", StringUtils.hasText(properties.clusterId()));
+        refuse.accept("zab.join-only", properties.joinOnly());
+        refuse.accept("zab.dynamic-membership", Boolean.TRUE.equals(properties.dynamicMembership()));
+    }
+
     /** Returns a builder with everything but the transport and the state machines. */
     static ZabNodeBuilder builder(ZabProperties properties) {
         ZabNodeBuilder builder = ZabNode.builder()
-                .peers(String.join(",", Objects.requireNonNull(properties.peers())))
-                .dataDir(path("zab.data-dir", Objects.requireNonNull(properties.dataDir())))
+                .dataDir(path("zab.data-dir", dataDir(properties)))
                 .timeouts(timeouts(properties.timeouts()))
                 .waitForRoom(properties.waitForRoom());
-        ifSet(id(properties.id()), builder::id);
+        if (!properties.standalone()) {
+            builder.peers(peers(properties));
+            ifSet(idOrOwnEntry(properties), builder::id);
+        }
         if (properties.observer()) {
             builder.observer();
         }
@@ -124,6 +152,28 @@ final class NodeOptions {
         }
     }
 
+    private static String peers(ZabProperties properties) {
+        return properties.peers() == null ? "" : String.join(",", properties.peers());
+    }
+
+    /** Only a standalone node gets here without a directory. */
+    private static String dataDir(ZabProperties properties) {
+        String directory = properties.dataDir();
+        return directory == null || directory.isBlank() ? STANDALONE_DIRECTORY : directory;
+    }
+
+    private static @Nullable Integer idOrOwnEntry(ZabProperties properties) {
+        Integer id = id(properties.id());
+        if (id != null || properties.observer()) {
+            return id;
+        }
+        try {
+            return OwnId.find(peers(properties));
+        } catch (StartException e) {
+            throw new PropertyException(PropertyException.withPropertyNames(String.valueOf(e.getMessage())), e);
+        }
+    }
+
     private static @Nullable Integer id(@Nullable String text) {
         if (text == null || text.isBlank()) {
             return null;
@@ -132,7 +182,7 @@ final class NodeOptions {
             return NumberUtils.parseNumber(text, Integer.class);
         } catch (NumberFormatException e) {
             throw new PropertyException(
-                    "zab.id is \"" + text + "\". Use this node's number in zab.peers, or no id on an observer", e);
+                    "zab.id is \"" + text + "\". Use this node's number in zab.peers, or remove the property", e);
         }
     }
 

@@ -5,11 +5,16 @@ import io.zab.Mount;
 import io.zab.StateMachine;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
+import io.zab.spring.internal.method.MethodLifecycle;
+import io.zab.spring.shedlock.ZabLockProvider;
 import io.zab.transport.Transport;
 import java.util.List;
+import net.javacrumbs.shedlock.core.LockProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -18,6 +23,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -26,8 +32,8 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Starts a node from the {@code zab.*} properties, and provides the {@link ZabNode}, {@link Coordination} and
- * {@link ClusterAdmin} beans.
+ * Starts a node from the {@code zab.*} properties, and provides the {@link Zab}, {@link ZabNode},
+ * {@link Coordination}, {@link ClusterAdmin} and {@link JsonCodecs} beans.
  *
  * <p>The node gets every {@link Mount} bean of the context, and its {@link StateMachine} bean if there is one. A
  * {@link Transport} bean replaces the TCP transport. Set {@code zab.enabled=false} to start no node.
@@ -35,7 +41,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 @AutoConfiguration
 @ConditionalOnProperty(name = "zab.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ZabProperties.class)
-@Import(ActuatorConfiguration.class)
+@Import({ActuatorConfiguration.class, EndpointConfiguration.class})
 public final class ZabAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(ZabAutoConfiguration.class);
 
@@ -66,10 +72,14 @@ public final class ZabAutoConfiguration {
         ZabNodeBuilder builder = NodeOptions.builder(properties).listener(events);
         mounts.orderedStream().forEach(builder::mount);
         stateMachine.ifAvailable(builder::stateMachine);
+        Coordination coordination = Coordination.create(NodeOptions.recipes(properties.recipes()));
+        if (properties.standalone()) {
+            return ManagedNode.standalone(properties, builder, coordination);
+        }
         return ManagedNode.start(
                 properties,
                 builder,
-                Coordination.create(NodeOptions.recipes(properties.recipes())),
+                coordination,
                 given != null ? given : Transports.create(properties, bundles.getIfAvailable()));
     }
 
@@ -87,6 +97,32 @@ public final class ZabAutoConfiguration {
     @ConditionalOnMissingBean
     ClusterAdmin zabClusterAdmin(ManagedNode managed) {
         return managed.node().admin();
+    }
+
+    @Bean(destroyMethod = "")
+    @ConditionalOnMissingBean
+    Zab zabEmbedded(ManagedNode managed) {
+        return Zab.of(managed.node(), managed.coordination());
+    }
+
+    @Bean
+    JsonCodecs zabJsonCodecs(BeanFactory beans) {
+        return new JsonCodecs(beans);
+    }
+
+    @Bean
+    MethodLifecycle zabMethodLifecycle(ConfigurableApplicationContext context, ManagedNode managed) {
+        return new MethodLifecycle(context, managed.coordination());
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LockProvider.class)
+    static class ShedLock {
+        @Bean
+        @ConditionalOnMissingBean(LockProvider.class)
+        ZabLockProvider zabShedLockProvider(Coordination coordination) {
+            return new ZabLockProvider(coordination);
+        }
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -12,12 +12,16 @@ import org.springframework.util.unit.DataSize;
  * descriptions as plain text, so they contain no Javadoc tags.
  *
  * @param enabled Whether to start a zab node.
- * @param id Id of this node. It must appear in zab.peers. Required, except on an observer.
- * @param peers All voters of the cluster as id=host:port, including this node unless it is an observer. Required.
+ * @param standalone Whether to run one node without a network, for a laptop or a single instance. It cannot be combined
+ *     with zab.peers.
+ * @param id Id of this node in zab.peers. By default a voter finds its entry by host name or address.
+ * @param peers All voters of the cluster as id=host:port, including this node unless it is an observer. Required,
+ *     except on a standalone node.
  * @param observer Whether this node is an observer, which never votes, opens no port and needs no id.
  * @param dynamicMembership Whether the cluster admits observers and voter changes. Set it on every voter. The default
  *     is false, except on an observer.
- * @param dataDir Directory on a local disk that only this node uses. It is created if it is missing. Required.
+ * @param dataDir Directory on a local disk that only this node uses. It is created if it is missing. Required,
+ *     except on a standalone node, whose default is "zab-data".
  * @param cluster Name of the cluster, which must be the same on every node. The default is "default".
  * @param joinOnly Whether this node never creates a cluster. Set it on every node after the cluster's first start.
  * @param clusterId Id of the only cluster that this node may join, as the health details and the log show it.
@@ -36,6 +40,7 @@ import org.springframework.util.unit.DataSize;
 @ConfigurationProperties(prefix = "zab", ignoreUnknownFields = false)
 record ZabProperties(
         @DefaultValue("true") boolean enabled,
+        @DefaultValue("false") boolean standalone,
         // Text, because Spring Boot reports an empty number as an unknown property, and an observer may clear its id.
         @Nullable String id,
         @Nullable List<String> peers,
@@ -133,7 +138,8 @@ record ZabProperties(
     /**
      * The options of the metrics.
      *
-     * @param recipeNames Names of the locks, queues and work groups that get their own time series. All others are summed.
+     * @param recipeNames Names of the locks, queues, work groups and jobs that get their own time series.
+     *     All others are summed.
      */
     record Metrics(@DefaultValue List<String> recipeNames) {}
 }

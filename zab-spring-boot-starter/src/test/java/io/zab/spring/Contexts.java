@@ -25,6 +25,12 @@ public final class Contexts {
                 .withConfiguration(AutoConfigurations.of(ZabAutoConfiguration.class, SslAutoConfiguration.class));
     }
 
+    static ApplicationContextRunner standalone(Path directory) {
+        return unconfigured()
+                .withPropertyValues("zab.standalone=true", "zab.data-dir=" + directory)
+                .withPropertyValues("zab.propose-timeout=1m", "zab.recipes.lease=1m");
+    }
+
     static ApplicationContextRunner singleNode(Path directory) {
         return node(1, peers(1), directory);
     }

@@ -29,13 +29,18 @@ class DocumentedSettingsTest {
     private static final Pattern PROPERTY = Pattern.compile("`(zab\\.[a-z.-]+)`");
 
     @Test
-    void firstExampleSetsExactlyTheFourRequiredProperties() throws IOException {
-        assertThat(bindExample(0, 4).id()).isEqualTo("1");
+    void firstExampleIsAStandaloneNodeWithOneProperty() throws IOException {
+        assertThat(bindExample(0, 1).standalone()).isTrue();
     }
 
     @Test
-    void secondExampleIsAnObserverWithoutAnId() throws IOException {
-        assertThat(bindExample(1, 4))
+    void secondExampleSetsExactlyTheThreeRequiredProperties() throws IOException {
+        assertThat(bindExample(1, 3).id()).isNull();
+    }
+
+    @Test
+    void thirdExampleIsAnObserverWithoutAnId() throws IOException {
+        assertThat(bindExample(2, 4))
                 .extracting(ZabProperties::observer, ZabProperties::id)
                 .containsExactly(true, null);
     }
@@ -63,7 +68,7 @@ class DocumentedSettingsTest {
 
         assertThat(Path.of("src/test/consumer/billing/src/main/resources/application.yaml"))
                 .content(UTF_8)
-                .contains(examples.subList(2, examples.size()));
+                .contains(examples.subList(3, examples.size()));
     }
 
     @Test

@@ -123,6 +123,7 @@ class LifecycleTest {
     void optionalLibrariesMayBeAbsent() {
         singleNode(directory)
                 .withClassLoader(new FilteredClassLoader(
+                        "net.javacrumbs",
                         "io.micrometer",
                         "org.springframework.integration",
                         "org.springframework.boot.actuate",
@@ -134,7 +135,10 @@ class LifecycleTest {
                                 "zabManagedNode",
                                 "zabNode",
                                 "zabCoordination",
-                                "zabClusterAdmin"));
+                                "zabClusterAdmin",
+                                "zabEmbedded",
+                                "zabJsonCodecs",
+                                "zabMethodLifecycle"));
     }
 
     @Test

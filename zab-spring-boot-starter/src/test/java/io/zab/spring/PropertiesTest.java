@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.Timeouts;
 import io.zab.ZabNode;
+import io.zab.embedded.Zab;
 import io.zab.recipes.CoordinationOptions;
 import io.zab.transport.Transport;
 import io.zab.transport.netty.NettyTransport;
@@ -31,10 +32,10 @@ class PropertiesTest {
     Path directory;
 
     @Test
-    void startWithoutPropertiesListsTheFourRequiredOnes() {
+    void startWithoutPropertiesListsTheThreeRequiredOnes() {
         assertThat(failureOf(Contexts.unconfigured()).lines())
                 .map(line -> line.substring(0, line.indexOf(" is missing")))
-                .containsExactly("zab.id", "zab.peers", "zab.data-dir", "zab.tls.shared-key or zab.tls.bundle");
+                .containsExactly("zab.peers", "zab.data-dir", "zab.tls.shared-key or zab.tls.bundle");
     }
 
     @ParameterizedTest
@@ -44,7 +45,14 @@ class PropertiesTest {
             zab.id=2                             | zab.id=2 is not in zab.peers
             zab.id=2                             | or use zab.observer=true for a node that does not vote
             zab.id=billing-7f9c                  | zab.id is "billing-7f9c"
-            zab.id=                              | or set zab.observer=true
+            zab.id= zab.peers=1=127.0.0.1:1,2=127.0.0.1:2                      | several entries of zab.peers match
+            zab.standalone=true                  | zab.standalone is true, but zab.peers describes a cluster
+            zab.standalone=true zab.peers= zab.observer=true                   | but zab.observer describes a cluster
+            zab.standalone=true zab.peers= zab.id=2                            | but zab.id describes a cluster
+            zab.standalone=true zab.peers= zab.join-only=true                  | but zab.join-only describes a cluster
+            zab.standalone=true zab.peers= zab.cluster-id=a                    | but zab.cluster-id describes a cluster
+            zab.standalone=true zab.peers= zab.dynamic-membership=true         | but zab.dynamic-membership describes
+            zab.peers=                           | zab.peers is missing
             zab.observer=true                    | zab.observer=true is set, but zab.id=1 is in zab.peers
             zab.observer=true zab.id= zab.dynamic-membership=false             | but zab.dynamic-membership is false
             zab.peers=localhost:7400             | zab.peers: "localhost:7400"
@@ -92,6 +100,27 @@ class PropertiesTest {
         singleNode(directory)
                 .withPropertyValues(name + "=" + value)
                 .run(context -> assertThat(context).getFailure().hasStackTraceContaining(name));
+    }
+
+    @Test
+    void voterWithoutAnIdFindsItsEntry() {
+        Contexts.node(1, Contexts.peers(1).replace("1=", "7="), directory)
+                .withPropertyValues("zab.id=")
+                .run(context -> assertThat(
+                                context.getBean(ZabNode.class).status().id().value())
+                        .isEqualTo(7));
+    }
+
+    @Test
+    void standaloneNodeIsReadyAtOnceAndKeepsItsData() {
+        for (long expected : new long[] {1, 2}) {
+            Contexts.standalone(directory).run(context -> {
+                assertThat(context.getBean(ZabNode.class).health().ready().ok()).isTrue();
+                var counter = context.getBean(Zab.class).counter("starts");
+                counter.addAndGet(1).get();
+                assertThat(counter.get().get()).isEqualTo(expected);
+            });
+        }
     }
 
     @Test

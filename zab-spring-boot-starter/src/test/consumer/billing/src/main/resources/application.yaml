@@ -24,3 +24,15 @@ management:
           include: livenessState,zabLiveness
         readiness:
           include: readinessState,zab
+---
+management:
+  endpoints:
+    web:
+      exposure:
+        include: health,metrics,zab,zabbackup
+  endpoint:
+    zab:
+      access: unrestricted
+    zabbackup:
+      access: unrestricted
+      directory: /var/backups/billing

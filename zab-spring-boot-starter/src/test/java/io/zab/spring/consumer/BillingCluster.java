@@ -9,9 +9,6 @@ import io.zab.spring.TestIdentity;
 import io.zab.transport.netty.NettyTransport;
 import io.zab.transport.netty.Tls;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,14 +22,10 @@ import java.util.stream.Collectors;
 
 /** The billing application as node 1, and two plain nodes in this JVM. All links use mutual TLS. */
 final class BillingCluster implements AutoCloseable {
-    private static final Pattern PORT = Pattern.compile("Tomcat started on port (\\d+)");
-
     final ChildProcess application;
 
     private final Path directory;
     private final String peers = Contexts.peers(3);
-    private final HttpClient http =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<NettyTransport> transports = new ArrayList<>();
     private final List<ZabNode> nodes = new ArrayList<>();
 
@@ -60,7 +53,7 @@ final class BillingCluster implements AutoCloseable {
                 "--spring.lifecycle.timeout-per-shutdown-phase=2m",
                 "--spring.ssl.bundle.watch.file.quiet-period=500ms",
                 "--management.endpoint.health.show-details=always",
-                "--management.endpoints.web.exposure.include=health,metrics");
+                "--management.endpoint.zabbackup.directory=backups");
     }
 
     void writeApplicationKeys(TestIdentity identity) throws IOException {
@@ -107,22 +100,8 @@ final class BillingCluster implements AutoCloseable {
         return epoch[0];
     }
 
-    int port() throws Exception {
-        application.awaitOutput("Started BillingApplication");
-        Matcher port = PORT.matcher(application.output());
-        if (!port.find()) {
-            throw new AssertionError("No port in:\n" + application.output());
-        }
-        return Integer.parseInt(port.group(1));
-    }
-
     HttpResponse<String> send(String method, String path) throws Exception {
-        return http.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port() + path))
-                        .method(method, HttpRequest.BodyPublishers.noBody())
-                        .timeout(Contexts.DEADLINE)
-                        .build(),
-                HttpResponse.BodyHandlers.ofString());
+        return application.send(method, path, "");
     }
 
     /** Returns the first measurement of a meter, as Actuator reports it. */

@@ -5,14 +5,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.spring.Contexts;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** A process that writes its output to a file in its working directory. Closing kills it. */
 final class ChildProcess implements AutoCloseable {
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
     private static final List<String> QUICK_START = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
     /** Long enough for Maven to download two versions of Spring Boot. */
@@ -76,6 +85,27 @@ final class ChildProcess implements AutoCloseable {
     /** Sends SIGTERM. */
     void terminate() {
         process.destroy();
+    }
+
+    /** Waits until a web application has started, and returns its port. */
+    int port() throws Exception {
+        awaitOutput("(process running for");
+        Matcher port = Pattern.compile("Tomcat started on port (\\d+)").matcher(output());
+        if (!port.find()) {
+            throw new AssertionError("No port in:\n" + output());
+        }
+        return Integer.parseInt(port.group(1));
+    }
+
+    /** Sends a request to a web application. An empty body has no content type. */
+    HttpResponse<String> send(String method, String path, String json) throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port() + path))
+                .method(method, HttpRequest.BodyPublishers.ofString(json))
+                .timeout(Contexts.DEADLINE);
+        if (!json.isEmpty()) {
+            request.header("Content-Type", "application/json");
+        }
+        return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
     @Override

@@ -17,6 +17,7 @@ final class ConsumerProject {
             "zab-core",
             "zab-transport-netty",
             "zab-recipes",
+            "zab-embedded",
             "zab-testkit",
             "zab-micrometer",
             "zab-spring-boot-starter");
@@ -112,6 +113,7 @@ final class ConsumerProject {
         for (String boot : bootVersions()) {
             modules.add(copyApplication("minimal", boot));
             modules.add(copyApplication("billing", boot));
+            modules.add(copyApplication("shop", boot));
         }
         Path consumer = directory.resolve("consumer");
         Files.writeString(consumer.resolve("pom.xml"), """
@@ -128,12 +130,18 @@ final class ConsumerProject {
         ChildProcess.maven(consumer, repository, "package");
     }
 
-    private String copyApplication(String name, String boot) throws IOException {
+    private String copyApplication(String name, String boot) throws Exception {
+        String shedLock =
+                read(MODULE.resolve("pom.xml"), boot.startsWith("3.") ? "shedlock.version" : "shedlock-7.version");
         String module = boot.isEmpty() ? name : name + "-" + boot;
         Path pom = directory.resolve(Path.of("consumer", module, "pom.xml"));
         copy(MODULE.resolve("src/test/consumer").resolve(name), pom.getParent());
         Files.writeString(
-                pom, Files.readString(pom).replace("@zab.version@", version).replace("@boot.version@", boot));
+                pom,
+                Files.readString(pom)
+                        .replace("@zab.version@", version)
+                        .replace("@boot.version@", boot)
+                        .replace("@shedlock.version@", shedLock));
         return module;
     }
 

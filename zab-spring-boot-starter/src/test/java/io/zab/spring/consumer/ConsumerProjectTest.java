@@ -5,6 +5,7 @@ import static io.zab.spring.Contexts.await;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.Backups;
 import io.zab.recipes.Coordination;
 import io.zab.spring.Contexts;
 import io.zab.spring.TestIdentity;
@@ -16,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -97,14 +99,15 @@ class ConsumerProjectTest {
 
     @ParameterizedTest
     @MethodSource(BOOT_VERSIONS)
-    void dependencyAndFourPropertiesAreEnough(String boot) throws Exception {
+    void dependencyAndThreePropertiesAreEnough(String boot) throws Exception {
         assertThat(entries(jar("minimal", boot)))
                 .contains("BOOT-INF/lib/spring-boot-" + boot + ".jar")
                 .anyMatch(name -> name.contains("/netty-common-" + (boot.startsWith("3.") ? "4.1." : "4.2.")))
-                .noneMatch(name -> name.matches(
-                        ".*/(junit|assertj|micrometer-core|spring-integration|spring-boot-(health|actuator)).*"));
+                .noneMatch(
+                        name -> name.matches(
+                                ".*/(junit|assertj|micrometer-core|jackson|shedlock|spring-(integration|test|boot-health|boot-actuator)).*"));
 
-        try (ChildProcess minimal = startMinimal(boot, "--zab.id=1")) {
+        try (ChildProcess minimal = startMinimal(boot, "--zab.id=")) {
             assertThat(minimal.awaitExit(0)).contains("Migrated with token").doesNotContain(" ERROR ");
         }
     }
@@ -133,7 +136,9 @@ class ConsumerProjectTest {
             assertThat(cluster.send("GET", "/actuator/health/readiness").statusCode())
                     .isEqualTo(503);
             assertThat(cluster.send("GET", "/actuator/health/zab").body()).contains("OUT_OF_SERVICE", "\"reason\"");
-            assertThat(cluster.send("POST", "/admin/voters?remove=3").statusCode())
+            assertThat(cluster.application
+                            .send("POST", "/actuator/zab", "{\"remove\":\"3\",\"timeout\":\"1s\"}")
+                            .statusCode())
                     .isEqualTo(409);
             double expiry = cluster.metric("zab.tls.certificate.expiry");
             cluster.writeApplicationKeys(identities.get(3));
@@ -144,6 +149,9 @@ class ConsumerProjectTest {
                     "it is ready",
                     () -> cluster.send("GET", "/actuator/health/readiness").statusCode() == 200);
             assertThat(cluster.send("POST", "/invoices").body()).startsWith("Created with fencing token");
+            cluster.send("POST", "/reminders");
+            cluster.send("POST", "/reminders");
+            assertThat(cluster.application.output()).containsOnlyOnce("Sending the reminders");
             assertThat(cluster.metric("zab.epoch")).isPositive();
 
             await(
@@ -151,8 +159,18 @@ class ConsumerProjectTest {
                     () -> cluster.metric("zab.tls.certificate.expiry")
                             > expiry + Duration.ofDays(99).toSeconds());
 
-            assertThat(changeVoters(cluster, "remove=3")).isEqualTo("The voters are [1, 2]");
-            assertThat(changeVoters(cluster, "add=2,3")).isEqualTo("The voters are [1, 2, 3]");
+            assertThat(changeVoters(cluster, "{\"remove\":\"3\"}")).contains("\"voters\":[1,2]");
+            assertThat(changeVoters(cluster, "{\"add\":\"2,3\",\"settingsUpdated\":true}"))
+                    .contains("\"voters\":[1,2,3]");
+            assertThat(cluster.send("GET", "/actuator/zab").body()).contains("\"clusterId\"", "\"3\":\"127.0.0.1:");
+            assertThat(cluster.application
+                            .send("POST", "/actuator/zabbackup", "{\"file\":\"chosen\"}")
+                            .body())
+                    .contains("\"zxid\"")
+                    .doesNotContain("chosen");
+            assertThat(ConsumerProject.list(directory.resolve("backups")))
+                    .hasSize(1)
+                    .allSatisfy(Backups::verify);
             assertThat(cluster.send("GET", "/actuator/health/zab").body()).contains("\"voters\":[1,2,3]");
 
             long epoch = cluster.letApplicationLead();
@@ -167,12 +185,57 @@ class ConsumerProjectTest {
         }
     }
 
-    /** Repeats the request until the application has led throughout it, and returns the answer. */
-    private static String changeVoters(BillingCluster cluster, String query) throws Exception {
+    @ParameterizedTest
+    @MethodSource(BOOT_VERSIONS)
+    void standaloneApplicationRunsAJobAListenerAndASetting(String boot) throws Exception {
+        String id = UUID.randomUUID().toString();
+        String order = "{\"id\":\"" + id + "\",\"items\":20,\"placed\":\"2030-01-02T03:04:05Z\"}";
+        try (ChildProcess shop = ChildProcess.java(
+                directory,
+                "-jar",
+                jar("shop", boot).toString(),
+                "--zab.standalone=true",
+                "--reports.cron=* * * * * *",
+                "--server.address=127.0.0.1",
+                "--server.port=0",
+                "--server.tomcat.max-keep-alive-requests=1",
+                "--management.endpoints.web.exposure.include=*")) {
+            assertThat(shop.send("POST", "/orders", order).statusCode()).isEqualTo(400);
+            shop.send("PUT", "/max-items", "20");
+            await(
+                    "the new limit applies",
+                    () -> shop.send("POST", "/orders", order).statusCode() == 200);
+            shop.awaitOutput("Shipping Order[id=" + id + ", items=20, placed=2030-01-02T03:04:05Z]");
+            shop.awaitOutput("Writing the report");
+
+            // Exposing all endpoints grants no more than reading.
+            assertThat(shop.send("GET", "/actuator/zab", "").body()).contains("\"voters\":[1]");
+            assertThat(shop.send("POST", "/actuator/zab", "{\"add\":\"2\"}").statusCode())
+                    .isEqualTo(405);
+            assertThat(shop.send("POST", "/actuator/zabbackup", "{}").statusCode())
+                    .isEqualTo(404);
+
+            shop.terminate();
+            assertThat(shop.awaitExit(SIGTERM_STATUS)).doesNotContain(" ERROR ");
+            assertThat(directory.resolve("zab-data")).isNotEmptyDirectory();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource(BOOT_VERSIONS)
+    void applicationsOwnTestsPassWithSeveralCachedContexts(String boot) throws IOException {
+        assertThat(ConsumerProject.list(project.target("shop-" + boot).resolve("surefire-reports")))
+                .filteredOn(report -> report.toString().endsWith(".txt"))
+                .hasSize(3)
+                .allSatisfy(report ->
+                        assertThat(report).content().contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0"));
+    }
+
+    /** Repeats the request until it succeeds, because a busy machine may lose its leader, and returns the answer. */
+    private static String changeVoters(BillingCluster cluster, String json) throws Exception {
         String[] body = new String[1];
-        await("the change " + query + " succeeds", () -> {
-            cluster.letApplicationLead();
-            HttpResponse<String> response = cluster.send("POST", "/admin/voters?" + query);
+        await("the change " + json + " succeeds", () -> {
+            HttpResponse<String> response = cluster.application.send("POST", "/actuator/zab", json);
             body[0] = response.body();
             return response.statusCode() == 200;
         });
@@ -181,7 +244,7 @@ class ConsumerProjectTest {
 
     /** Sends the body of a request only after the shutdown has begun. The application stores the body in zab. */
     private static void uploadDuringShutdown(BillingCluster cluster, Coordination other) throws Exception {
-        try (Socket socket = new Socket("127.0.0.1", cluster.port())) {
+        try (Socket socket = new Socket("127.0.0.1", cluster.application.port())) {
             socket.setSoTimeout((int) DEADLINE.toMillis());
             socket.getOutputStream()
                     .write("POST /reports HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: 2\r\n\r\n"

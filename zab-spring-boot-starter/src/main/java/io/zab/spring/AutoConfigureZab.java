@@ -1,0 +1,24 @@
+package io.zab.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+
+/**
+ * Gives a test's application context a standalone node of its own. Use it beside {@code @SpringBootTest} or a test
+ * slice.
+ *
+ * <p>The node opens no port and is ready when the context has started. Its temporary directory is deleted when the
+ * context closes. The application's settings for the cluster, the network and the directory are overridden, so a test
+ * never joins a real cluster. Test classes that share a cached context share the node and its state.
+ */
+@Target(ElementType.TYPE)
+@Retention(RetentionPolicy.RUNTIME)
+@Documented
+@Inherited
+@ImportAutoConfiguration(ZabAutoConfiguration.class)
+public @interface AutoConfigureZab {}

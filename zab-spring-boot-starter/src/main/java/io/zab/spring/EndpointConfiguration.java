@@ -1,0 +1,54 @@
+package io.zab.spring;
+
+import io.zab.ZabNode;
+import io.zab.spring.internal.actuate.BackupEndpoint;
+import io.zab.spring.internal.actuate.MembersEndpoint;
+import java.util.Arrays;
+import java.util.Objects;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/** Adds the Actuator endpoints that the application exposes and grants access to. */
+@Configuration(proxyBeanMethods = false)
+@ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
+final class EndpointConfiguration {
+    @Bean
+    @ConditionalOnAvailableEndpoint
+    @Conditional(NoOwnZabEndpoint.class)
+    MembersEndpoint zabMembersWebEndpoint(ZabNode node) {
+        return new MembersEndpoint(node, PropertyException::withPropertyNames);
+    }
+
+    @Bean
+    @ConditionalOnAvailableEndpoint
+    BackupEndpoint zabBackupWebEndpoint(ZabNode node, Environment environment) {
+        String directory = Binder.get(environment)
+                .bind(BackupEndpoint.DIRECTORY, String.class)
+                .orElse("");
+        return new BackupEndpoint(
+                node,
+                directory.isBlank() ? null : NodeOptions.path(BackupEndpoint.DIRECTORY, directory),
+                PropertyException::withPropertyNames);
+    }
+
+    /** Yields to an endpoint "zab" of the application, because two endpoints with one id fail the start. */
+    static final class NoOwnZabEndpoint implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            ConfigurableListableBeanFactory beans = Objects.requireNonNull(context.getBeanFactory());
+            return Arrays.stream(beans.getBeanNamesForType(Object.class, true, false))
+                    .map(name -> beans.findAnnotationOnBean(name, Endpoint.class, false))
+                    .noneMatch(endpoint -> endpoint != null && endpoint.id().equals("zab"));
+        }
+    }
+}

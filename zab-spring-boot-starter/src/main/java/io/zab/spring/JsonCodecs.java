@@ -1,0 +1,35 @@
+package io.zab.spring;
+
+import io.zab.Codec;
+import io.zab.spring.internal.json.JacksonCodecs;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.core.ParameterizedTypeReference;
+
+/**
+ * Creates codecs that store values as JSON, with the application's own Jackson mapper. Inject this bean.
+ *
+ * <p>It uses the mapper bean of Jackson 3 if there is one, and otherwise that of Jackson 2. A codec stores a 32-bit
+ * length and the JSON in UTF-8.
+ */
+public final class JsonCodecs {
+    private final BeanFactory beans;
+
+    JsonCodecs(BeanFactory beans) {
+        this.beans = beans;
+    }
+
+    /**
+     * Returns a codec for a class.
+     *
+     * @throws IllegalArgumentException if the mapper cannot read the class or one of its properties
+     * @throws IllegalStateException if the application has no mapper
+     */
+    public <T> Codec<T> of(Class<T> type) {
+        return JacksonCodecs.create(beans, type);
+    }
+
+    /** Like {@link #of(Class)}, for a generic type such as {@code List<Order>}. */
+    public <T> Codec<T> of(ParameterizedTypeReference<T> type) {
+        return JacksonCodecs.create(beans, type.getType());
+    }
+}

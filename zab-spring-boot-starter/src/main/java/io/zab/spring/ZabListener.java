@@ -1,0 +1,37 @@
+package io.zab.spring;
+
+import io.zab.Codec;
+import io.zab.recipes.queue.ConsumerOptions;
+import io.zab.recipes.queue.Delivery;
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Passes the messages of a queue to a bean's method. Returning acknowledges a message, and throwing has it delivered
+ * again after a back-off.
+ *
+ * <p>The method returns void, and takes either the payload or a {@link Delivery} of it. All attributes may contain
+ * {@code ${...}} placeholders.
+ */
+@Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
+@Retention(RetentionPolicy.RUNTIME)
+@Documented
+public @interface ZabListener {
+    /** The name of the queue. */
+    String value();
+
+    /** The most messages that this instance handles at once. */
+    String concurrency() default "1";
+
+    /** How often a message is delivered before it becomes a dead letter. The default is the queue's, 10. */
+    String maxAttempts() default "";
+
+    /** The name of a {@link Codec} bean. The default is {@linkplain JsonCodecs JSON}. */
+    String codec() default "";
+
+    /** The name of a {@link ConsumerOptions} bean. */
+    String options() default "";
+}

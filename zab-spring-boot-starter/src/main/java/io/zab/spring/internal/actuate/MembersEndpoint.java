@@ -1,0 +1,95 @@
+package io.zab.spring.internal.actuate;
+
+import io.zab.ClusterAdmin;
+import io.zab.Members;
+import io.zab.NodeStatus;
+import io.zab.PeerId;
+import io.zab.VoterChange;
+import io.zab.ZabNode;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import org.springframework.boot.actuate.endpoint.Access;
+import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
+import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+import org.springframework.lang.Nullable;
+
+/** Lists the members, and changes the voters if the application grants unrestricted access. */
+@WebEndpoint(id = "zab", defaultAccess = Access.READ_ONLY)
+public final class MembersEndpoint {
+    private final ZabNode node;
+    private final ClusterAdmin admin;
+    private final Responses responses;
+
+    /** Creates the endpoint. {@code wording} restates the library's messages in terms of properties. */
+    public MembersEndpoint(ZabNode node, UnaryOperator<String> wording) {
+        this.node = node;
+        this.admin = node.admin();
+        this.responses = new Responses(wording);
+    }
+
+    /** Returns the members as this node sees them. */
+    @ReadOperation
+    public Map<String, Object> members() {
+        return describe(admin.members());
+    }
+
+    /** Changes the voters. Actuator 3.5 needs Spring's own annotation on an optional parameter. */
+    @WriteOperation
+    public WebEndpointResponse<Map<String, Object>> changeVoters(
+            @Nullable List<String> add,
+            @Nullable List<String> remove,
+            @Nullable Boolean settingsUpdated,
+            @Nullable Duration timeout) {
+        return responses.await(timeout, deadline -> {
+            VoterChange change = VoterChange.create().add(ids("add", add)).remove(ids("remove", remove));
+            if (change.equals(VoterChange.create())) {
+                throw new IllegalArgumentException(
+                        "The request names no voter. Send ids in \"add\" or \"remove\", such as {\"add\":\"4,5\"}");
+            }
+            return admin.change(Boolean.TRUE.equals(settingsUpdated) ? change.settingsUpdated() : change, deadline)
+                    .thenApply(this::describe);
+        });
+    }
+
+    private static int[] ids(String parameter, @Nullable List<String> ids) {
+        try {
+            return ids == null
+                    ? new int[0]
+                    : ids.stream().mapToInt(Integer::parseInt).toArray();
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(parameter + " is " + ids + ". Use node ids, such as \"4,5\"", e);
+        }
+    }
+
+    private Map<String, Object> describe(Members members) {
+        NodeStatus status = node.status();
+        Map<String, Object> body = new LinkedHashMap<>();
+        String clusterId = admin.clusterId();
+        if (clusterId != null) {
+            body.put("clusterId", clusterId);
+        }
+        body.put("id", status.id().value());
+        PeerId leader = status.leader();
+        if (leader != null) {
+            body.put("leader", leader.value());
+        }
+        body.put("voters", values(members.voters()));
+        body.put("pendingVoters", values(members.pendingVoters()));
+        body.put("observers", values(members.observers()));
+        Map<String, String> addresses = new LinkedHashMap<>();
+        admin.addresses().forEach((id, address) -> addresses.put(String.valueOf(id.value()), address.hostAndPort()));
+        body.put("addresses", addresses);
+        body.put("featureLevel", members.level());
+        return body;
+    }
+
+    private static List<Integer> values(Set<PeerId> ids) {
+        return ids.stream().map(PeerId::value).toList();
+    }
+}

@@ -1,0 +1,47 @@
+package io.zab.spring.internal.actuate;
+
+import io.zab.OutcomeUnknownException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+
+/** Maps the outcome of an operation to a response. It carries the reason, which Spring Boot's error page hides. */
+record Responses(UnaryOperator<String> wording) {
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(1);
+    private static final Duration MAX_TIMEOUT = Duration.ofHours(1);
+    private static final int CONFLICT = 409;
+    private static final int GATEWAY_TIMEOUT = 504;
+
+    /** Starts an operation with a deadline, and waits for it. */
+    WebEndpointResponse<Map<String, Object>> await(
+            @Nullable Duration timeout, Function<Duration, CompletableFuture<Map<String, Object>>> operation) {
+        try {
+            return new WebEndpointResponse<>(operation.apply(deadline(timeout)).join());
+        } catch (IllegalArgumentException e) {
+            return error(e, WebEndpointResponse.STATUS_BAD_REQUEST);
+        } catch (CompletionException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            return error(cause, cause instanceof OutcomeUnknownException ? GATEWAY_TIMEOUT : CONFLICT);
+        }
+    }
+
+    private static Duration deadline(@Nullable Duration timeout) {
+        if (timeout == null) {
+            return DEFAULT_TIMEOUT;
+        }
+        if (timeout.compareTo(Duration.ZERO) <= 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
+            throw new IllegalArgumentException("timeout is " + timeout + ". Use more than 0s and at most 1h");
+        }
+        return timeout;
+    }
+
+    private WebEndpointResponse<Map<String, Object>> error(Throwable cause, int status) {
+        return new WebEndpointResponse<>(Map.of("error", wording.apply(String.valueOf(cause.getMessage()))), status);
+    }
+}

@@ -1,0 +1,88 @@
+package io.zab.spring.internal.method;
+
+import static io.zab.spring.internal.method.BeanMethod.require;
+
+import io.zab.Codec;
+import io.zab.recipes.Coordination;
+import io.zab.recipes.Limits;
+import io.zab.recipes.queue.ConsumerOptions;
+import io.zab.recipes.queue.Delivery;
+import io.zab.recipes.queue.MessageHandler;
+import io.zab.recipes.queue.QueueOptions;
+import io.zab.recipes.queue.WorkQueue;
+import io.zab.spring.ZabListener;
+import io.zab.spring.internal.json.JacksonCodecs;
+import java.util.Arrays;
+import org.springframework.core.ResolvableType;
+import org.springframework.util.ClassUtils;
+
+/** Makes queue consumers of {@link ZabListener} methods. */
+final class ListenerMethods {
+    /** Ends the recursion for a type whose bound names the type itself. */
+    private static final int NESTING_MAX = 8;
+
+    private ListenerMethods() {}
+
+    static Binding bind(BeanMethod method, ZabListener annotation, Coordination zab) {
+        require(
+                method.parameterCount() == 1,
+                "The method has " + method.parameterCount() + " parameters. Declare one: the payload or a Delivery");
+        boolean takesDelivery = method.parameter().toClass() == Delivery.class;
+        ResolvableType payload = takesDelivery ? method.parameter().getGeneric(0) : method.parameter();
+        require(payload.resolve() != null, "The payload's type is unknown. Name it, as in Delivery<Order>");
+
+        String name = method.resolve(annotation.value());
+        int concurrency = count("concurrency", method.resolve(annotation.concurrency()), Limits.CLAIMS_PER_SESSION / 2);
+        String attempts = method.resolve(annotation.maxAttempts());
+        QueueOptions bounds = attempts.isEmpty()
+                ? QueueOptions.defaults()
+                : QueueOptions.defaults().maxAttempts(count("maxAttempts", attempts, Integer.MAX_VALUE));
+        ConsumerOptions options =
+                method.reference(annotation.options(), ConsumerOptions.class, ConsumerOptions.defaults());
+        WorkQueue<Object> queue = zab.queue(name, codec(method, method.resolve(annotation.codec()), payload), bounds);
+        MessageHandler<Object> handler = delivery -> method.invoke(takesDelivery ? delivery : delivery.value());
+        return new Binding(name, () -> new Binding.Consuming(queue.consume(concurrency, options, handler)));
+    }
+
+    @SuppressWarnings("unchecked") // The consumer only reads with the codec.
+    private static Codec<Object> codec(BeanMethod method, String beanName, ResolvableType payload) {
+        if (beanName.isEmpty()) {
+            return JacksonCodecs.create(
+                    method.beans(), concrete(payload, NESTING_MAX).getType());
+        }
+        Codec<Object> codec = method.beans().getBean(beanName, Codec.class);
+        if (method.beans().containsBeanDefinition(beanName)) {
+            Class<?> decoded = method.beans()
+                    .getMergedBeanDefinition(beanName)
+                    .getResolvableType()
+                    .as(Codec.class)
+                    .resolveGeneric(0);
+            require(
+                    decoded == null || ClassUtils.isAssignable(payload.toClass(), decoded),
+                    "The codec \"" + beanName + "\" reads " + decoded + ", but the payload is " + payload
+                            + ". Change one of them");
+        }
+        return codec;
+    }
+
+    /** Replaces the type variables of a generic superclass, whose values Jackson would read as maps. */
+    private static ResolvableType concrete(ResolvableType type, int levels) {
+        if (type.isArray() && type.getComponentType().hasGenerics()) {
+            return type;
+        }
+        if (!type.hasGenerics() || levels == 0) {
+            return ResolvableType.forClass(type.toClass());
+        }
+        return ResolvableType.forClassWithGenerics(
+                type.toClass(),
+                Arrays.stream(type.getGenerics())
+                        .map(each -> concrete(each, levels - 1))
+                        .toArray(ResolvableType[]::new));
+    }
+
+    private static int count(String attribute, String text, int max) {
+        long value = text.matches("\\d{1,10}") ? Long.parseLong(text) : 0;
+        require(value >= 1 && value <= max, attribute + " is \"" + text + "\". Use a number from 1 to " + max);
+        return (int) value;
+    }
+}

@@ -1,0 +1,73 @@
+package io.zab.spring.internal.test;
+
+import static java.util.Map.entry;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.MutablePropertySources;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * Sets the properties of a test's node. It is a record because it is part of the key of the context cache.
+ *
+ * @param annotated whether the test has {@code @AutoConfigureZab}. If not, only a standalone node's default directory is
+ *     replaced, which cached contexts and the running application would otherwise compete for
+ */
+record TestNodeCustomizer(boolean annotated) implements ContextCustomizer {
+    private static final String NAME = "zabTestNode";
+    private static final String DATA_DIR = "zab.data-dir";
+
+    /** A standalone node ignores some of these, but production often sets them from variables that a test lacks. */
+    private static final Map<String, String> STANDALONE = Map.ofEntries(
+            entry("zab.enabled", "true"),
+            entry("zab.standalone", "true"),
+            entry("zab.id", ""),
+            entry("zab.peers", ""),
+            entry("zab.observer", "false"),
+            entry("zab.dynamic-membership", "false"),
+            entry("zab.join-only", "false"),
+            entry("zab.cluster", "test"),
+            entry("zab.cluster-id", ""),
+            entry("zab.priority", "0"),
+            entry("zab.tls.enabled", "false"),
+            entry("zab.transport.bind-port", "0"));
+
+    @Override
+    public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+        MutablePropertySources sources = context.getEnvironment().getPropertySources();
+        if (annotated) {
+            Map<String, Object> properties = new HashMap<>(STANDALONE);
+            properties.put(DATA_DIR, temporaryDirectory(context));
+            sources.addFirst(new MapPropertySource(NAME, properties));
+            return;
+        }
+        Binder binder = Binder.get(context.getEnvironment());
+        if (binder.bind("zab.standalone", String.class).isBound()
+                && !binder.bind(DATA_DIR, String.class).isBound()) {
+            sources.addLast(new MapPropertySource(NAME, Map.of(DATA_DIR, temporaryDirectory(context))));
+        }
+    }
+
+    private static String temporaryDirectory(ConfigurableApplicationContext context) {
+        try {
+            Path directory = Files.createTempDirectory("zab-test-");
+            if (context.getBeanFactory() instanceof DefaultSingletonBeanRegistry beans) {
+                // Spring destroys beans in the reverse order of registration, so this runs after the node has closed.
+                beans.registerDisposableBean(NAME, () -> FileSystemUtils.deleteRecursively(directory));
+            }
+            return directory.toString();
+        } catch (IOException e) {
+            throw new UncheckedIOException("Cannot create a temporary directory for the test's zab node", e);
+        }
+    }
+}

@@ -1,0 +1,88 @@
+package io.zab.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.embedded.Zab;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.test.context.TestContext;
+import org.springframework.test.context.TestContextManager;
+
+/** Loads the contexts of the nested classes as Spring's test framework does, through its cache. */
+@Tag("integration")
+class AutoConfigureZabTest {
+    /** The module has the health types of both Spring Boot versions, whose beans have the same names. */
+    private static final String NO_HEALTH = "management.health.zab.enabled=false";
+
+    @Configuration
+    static class Empty {}
+
+    @Configuration
+    @ImportAutoConfiguration(ZabAutoConfiguration.class)
+    static class WithZab {}
+
+    @SpringBootTest(classes = Empty.class, properties = NO_HEALTH)
+    @AutoConfigureZab
+    static class Plain {}
+
+    static class Inheriting extends Plain {}
+
+    @SpringBootTest(
+            classes = Empty.class,
+            properties = {
+                NO_HEALTH,
+                "zab.enabled=false",
+                "zab.id=${POD_INDEX}",
+                "zab.peers[0]=${FIRST}",
+                "zab.peers[1]=${SECOND}",
+                "zab.observer=true",
+                "zab.dynamicMembership=true",
+                "zab.join-only=true",
+                "zab.cluster=${CLUSTER}",
+                "zab.cluster-id=${CLUSTER_ID}",
+                "zab.data-dir=${DATA}",
+                "zab.tls.bundle=cluster",
+                "zab.transport.bind-port=${PORT_OF_ZAB}"
+            })
+    @AutoConfigureZab
+    static class Production {}
+
+    @SpringBootTest(
+            classes = WithZab.class,
+            properties = {NO_HEALTH, "zab.standalone=true"})
+    static class Laptop {}
+
+    @Test
+    void eachCachedContextHasItsOwnNodeAndDeletesItsDirectory() {
+        List<TestContext> tests = List.of(load(Plain.class), load(Production.class), load(Laptop.class));
+        List<Path> directories = tests.stream()
+                .map(test ->
+                        Path.of(test.getApplicationContext().getEnvironment().getProperty("zab.data-dir")))
+                .toList();
+        try {
+            assertThat(tests)
+                    .map(test -> zab(test).node().admin().clusterId())
+                    .doesNotContainNull()
+                    .doesNotHaveDuplicates();
+            assertThat(zab(load(Inheriting.class))).isSameAs(zab(tests.get(0)));
+            assertThat(directories)
+                    .allSatisfy(directory -> assertThat(directory).isNotEmptyDirectory());
+        } finally {
+            tests.forEach(test -> test.markApplicationContextDirty(null));
+        }
+        assertThat(directories).allSatisfy(directory -> assertThat(directory).doesNotExist());
+    }
+
+    private static TestContext load(Class<?> testClass) {
+        return new TestContextManager(testClass).getTestContext();
+    }
+
+    private static Zab zab(TestContext test) {
+        return test.getApplicationContext().getBean(Zab.class);
+    }
+}

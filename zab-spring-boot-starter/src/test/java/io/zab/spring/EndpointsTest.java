@@ -1,0 +1,106 @@
+package io.zab.spring;
+
+import static io.zab.spring.Contexts.standalone;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.Backups;
+import io.zab.ClusterAdmin;
+import io.zab.spring.internal.actuate.BackupEndpoint;
+import io.zab.spring.internal.actuate.MembersEndpoint;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
+import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
+
+/** Calls the endpoints as beans. {@code ConsumerProjectTest} calls them over HTTP, where access levels apply. */
+@Tag("integration")
+class EndpointsTest {
+    private static final String EXPOSE_ALL = "management.endpoints.web.exposure.include=*";
+    private static final String ALLOW_BACKUPS = "management.endpoint.zabbackup.access=UNRESTRICTED";
+
+    @TempDir
+    Path directory;
+
+    @WebEndpoint(id = "zab")
+    static class OwnEndpoint {}
+
+    @Test
+    void endpointsNeedExposureAndBackupsAlsoNeedAccess() {
+        standalone(directory)
+                .withPropertyValues(ALLOW_BACKUPS)
+                .run(context -> assertThat(context)
+                        .doesNotHaveBean(MembersEndpoint.class)
+                        .doesNotHaveBean(BackupEndpoint.class));
+        standalone(directory)
+                .withPropertyValues(EXPOSE_ALL)
+                .run(context ->
+                        assertThat(context).hasSingleBean(MembersEndpoint.class).doesNotHaveBean(BackupEndpoint.class));
+    }
+
+    @Test
+    void applicationKeepsItsOwnEndpointWithTheSameId() {
+        standalone(directory)
+                .withPropertyValues(EXPOSE_ALL)
+                .withBean(OwnEndpoint.class)
+                .run(context -> assertThat(context).doesNotHaveBean(MembersEndpoint.class));
+    }
+
+    @Test
+    void membersIncludeTheClusterIdAndTheAddresses() {
+        String peers = Contexts.peers(1);
+        Contexts.node(1, peers, directory)
+                .withPropertyValues(EXPOSE_ALL, "zab.startup-timeout=1m")
+                .run(context -> assertThat(
+                                context.getBean(MembersEndpoint.class).members())
+                        .containsEntry(
+                                "clusterId", context.getBean(ClusterAdmin.class).clusterId())
+                        .containsEntry("voters", List.of(1))
+                        .containsEntry("addresses", Map.of("1", peers.substring("1=".length()))));
+    }
+
+    @Test
+    void rejectedVoterChangeGivesItsReason() {
+        Contexts.singleNode(directory)
+                .withPropertyValues(EXPOSE_ALL, "zab.startup-timeout=1m")
+                .run(context -> {
+                    MembersEndpoint endpoint = context.getBean(MembersEndpoint.class);
+                    List<String> two = List.of("2");
+
+                    assertError(endpoint.changeVoters(null, null, null, null), 400, "names no voter");
+                    assertError(endpoint.changeVoters(List.of("two"), null, null, null), 400, "add is [two]");
+                    assertError(endpoint.changeVoters(two, two, null, null), 400, "both added and removed");
+                    assertError(endpoint.changeVoters(two, null, null, Duration.ZERO), 400, "timeout is PT0S");
+                    assertError(endpoint.changeVoters(two, null, null, null), 409, "zab.dynamic-membership=true");
+                });
+    }
+
+    @Test
+    void eachBackupIsANewFileInTheConfiguredDirectory() {
+        Path backups = directory.resolve("backups");
+        var runner = standalone(directory.resolve("data")).withPropertyValues(EXPOSE_ALL, ALLOW_BACKUPS);
+
+        runner.run(context ->
+                assertError(context.getBean(BackupEndpoint.class).backup(null), 409, BackupEndpoint.DIRECTORY));
+        runner.withPropertyValues(BackupEndpoint.DIRECTORY + "=" + backups).run(context -> {
+            for (int i = 0; i < 2; i++) {
+                Map<String, Object> body =
+                        context.getBean(BackupEndpoint.class).backup(null).getBody();
+                Path file = Path.of((String) body.get("file"));
+
+                assertThat(file).hasParentRaw(backups);
+                assertThat(Backups.verify(file)).hasToString((String) body.get("zxid"));
+            }
+        });
+        assertThat(backups.toFile().list()).hasSize(2);
+    }
+
+    private static void assertError(WebEndpointResponse<Map<String, Object>> response, int status, String reason) {
+        assertThat((String) response.getBody().get("error")).contains(reason);
+        assertThat(response.getStatus()).isEqualTo(status);
+    }
+}
