@@ -27,6 +27,20 @@ public interface JobControl {
     CompletableFuture<Void> resume();
 
     /**
+     * Ends the run with this token, for example because its task hangs. No later run has that token, so the call is safe
+     * to repeat.
+     *
+     * <p>The run becomes invalid and its thread is interrupted as soon as its node learns of the call. It is recorded as
+     * {@linkplain JobStatus.Outcome#INTERRUPTED interrupted} when the task returns, or a second later. If that node does
+     * not answer, the cluster waits until its lease must have run out. So the next run is never valid together with this
+     * one. The task may still be executing, so it must pass on its token.
+     *
+     * @param token the token of {@link JobStatus#currentRun()}
+     * @return completes with true when the run has ended, or with false if no run in progress has this token
+     */
+    CompletableFuture<Boolean> forceRelease(long token);
+
+    /**
      * Deletes a job that is no longer deployed, with its status and its record of started occurrences.
      *
      * @return fails with {@link NotAppliedException} if a node still runs the job

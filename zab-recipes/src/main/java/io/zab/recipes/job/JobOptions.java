@@ -16,20 +16,27 @@ public final class JobOptions {
     private final @Nullable Duration startWithin;
     private final int retriesAfterCrash;
     private final Duration stopTimeout;
+    private final @Nullable Duration maxRunTime;
 
-    private JobOptions(int catchUp, @Nullable Duration startWithin, int retriesAfterCrash, Duration stopTimeout) {
+    private JobOptions(
+            int catchUp,
+            @Nullable Duration startWithin,
+            int retriesAfterCrash,
+            Duration stopTimeout,
+            @Nullable Duration maxRunTime) {
         this.catchUp = catchUp;
         this.startWithin = startWithin;
         this.retriesAfterCrash = retriesAfterCrash;
         this.stopTimeout = stopTimeout;
+        this.maxRunTime = maxRunTime;
     }
 
     /**
      * Returns the defaults: the latest missed occurrence runs however late it is, an interrupted run is not repeated,
-     * and the stop timeout is 10 s.
+     * a run may last for any time, and the stop timeout is 10 s.
      */
     public static JobOptions defaults() {
-        return new JobOptions(1, null, 0, Duration.ofSeconds(10));
+        return new JobOptions(1, null, 0, Duration.ofSeconds(10), null);
     }
 
     /**
@@ -39,7 +46,8 @@ public final class JobOptions {
      * @param occurrences 1 to 1,000
      */
     public JobOptions catchUp(int occurrences) {
-        return new JobOptions(checked("catchUp", occurrences, 1), startWithin, retriesAfterCrash, stopTimeout);
+        return new JobOptions(
+                checked("catchUp", occurrences, 1), startWithin, retriesAfterCrash, stopTimeout, maxRunTime);
     }
 
     /** Returns the most overdue occurrences that run. */
@@ -48,12 +56,13 @@ public final class JobOptions {
     }
 
     /**
-     * Skips an occurrence that cannot start within this time. Leave a few seconds for a change of the leader.
+     * Skips an occurrence that cannot start within this time. Leave a few seconds for a change of the leader. The
+     * limit also applies to {@linkplain #retriesAfterCrash(int) retries}, and counts from the scheduled time.
      *
      * @param lateness 1 second to 365 days
      */
     public JobOptions startWithin(Duration lateness) {
-        return new JobOptions(catchUp, checked("startWithin", lateness, 1), retriesAfterCrash, stopTimeout);
+        return new JobOptions(catchUp, checked("startWithin", lateness, 1), retriesAfterCrash, stopTimeout, maxRunTime);
     }
 
     /** Returns how late an occurrence may start; empty if there is no limit. */
@@ -68,7 +77,7 @@ public final class JobOptions {
      * @param retries 0 to 1,000
      */
     public JobOptions retriesAfterCrash(int retries) {
-        return new JobOptions(catchUp, startWithin, checked("retriesAfterCrash", retries, 0), stopTimeout);
+        return new JobOptions(catchUp, startWithin, checked("retriesAfterCrash", retries, 0), stopTimeout, maxRunTime);
     }
 
     /** Returns how often an interrupted run is repeated. */
@@ -78,12 +87,28 @@ public final class JobOptions {
 
     /** Sets how long a run may continue after {@link JobRunner#stop()} before its thread is interrupted. */
     public JobOptions stopTimeout(Duration timeout) {
-        return new JobOptions(catchUp, startWithin, retriesAfterCrash, checked("stopTimeout", timeout, 0));
+        return new JobOptions(catchUp, startWithin, retriesAfterCrash, checked("stopTimeout", timeout, 0), maxRunTime);
     }
 
     /** Returns the stop timeout. */
     public Duration stopTimeout() {
         return stopTimeout;
+    }
+
+    /**
+     * Ends a run that lasts this long. It becomes invalid, its thread is interrupted, and it is recorded as {@linkplain
+     * JobStatus.Outcome#INTERRUPTED interrupted}. The job continues when the task returns, or a second later. So a task
+     * that ignores the interrupt may still be executing during the next run, and must pass on its token.
+     *
+     * @param time 1 second to 365 days
+     */
+    public JobOptions maxRunTime(Duration time) {
+        return new JobOptions(catchUp, startWithin, retriesAfterCrash, stopTimeout, checked("maxRunTime", time, 1));
+    }
+
+    /** Returns how long a run may last; empty if there is no limit. */
+    public Optional<Duration> maxRunTime() {
+        return Optional.ofNullable(maxRunTime);
     }
 
     private static int checked(String option, int value, int min) {

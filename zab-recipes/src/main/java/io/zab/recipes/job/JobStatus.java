@@ -14,8 +14,8 @@ public interface JobStatus {
         /** The task threw an exception. */
         FAILED,
         /**
-         * Its node crashed, closed or lost its session, or the stop timeout passed. The task may have done none, some
-         * or all of its work.
+         * Its node crashed, closed or lost its session, the stop timeout or the maximum run time passed, or it was
+         * released by force. The task may have done none, some or all of its work.
          */
         INTERRUPTED
     }

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.NotAppliedException;
 import io.zab.PeerId;
+import io.zab.recipes.Limits;
 import io.zab.recipes.Overview;
+import io.zab.recipes.config.ConfigStore;
 import io.zab.recipes.internal.ScriptedCluster;
 import io.zab.recipes.internal.job.RunnerClient;
 import io.zab.recipes.job.JobStatus.Outcome;
@@ -137,6 +139,60 @@ class JobScenarioTest {
         assertThat(job.seconds()).containsExactly(10L, 10L);
         assertThat(job.last().run().attempt()).isEqualTo(2);
         assertThat(job.last().run().token()).isGreaterThan(lost.run().token());
+    }
+
+    @Test
+    void retryThatCannotStartInTimeIsSkipped() {
+        cutOffDuringARun(DEFAULTS.retriesAfterCrash(1).startWithin(Duration.ofSeconds(15)));
+        cluster.await(job.control().pause());
+        job.advanceTo(45);
+        cluster.await(job.control().resume());
+        job.advanceTo(51);
+
+        assertThat(job.seconds()).containsExactly(10L, 50L);
+    }
+
+    @Test
+    void runThatIsTriggeredDuringAPauseReplacesTheRetry() {
+        cutOffDuringARun(DEFAULTS.retriesAfterCrash(1));
+        cluster.await(job.control().pause());
+        job.advanceTo(25);
+        cluster.await(job.control().trigger());
+        cluster.await(job.control().resume());
+        job.advanceTo(31);
+
+        assertThat(job.seconds()).containsExactly(10L, 25L, 30L);
+    }
+
+    @Test
+    void knownJobGetsItsRunnerBackWhileTheMemoryBudgetIsUsedUp() {
+        RunnerClient runner = job.deploy(1, TEN_SECONDS, DEFAULTS);
+        job.advanceTo(1);
+        cluster.await(runner.stop());
+        cluster.node(2).connected = false;
+        cluster.node(3).connected = false;
+        useUpMemoryBudget();
+
+        job.deploy(1, TEN_SECONDS, DEFAULTS);
+        cluster.zab(1).job("new", TEN_SECONDS, DEFAULTS).launchWith(job.launcher(1));
+
+        assertThat(job.status().nodes()).containsExactly(PeerId.of(1));
+        assertThat(cluster.await(cluster.zab(1).jobControl("new").status())).isEmpty();
+    }
+
+    /** Rollbacks are charged in full but share their value, which saves heap. */
+    private void useUpMemoryBudget() {
+        ConfigStore store = cluster.zab(1).config();
+        for (int size = Limits.VALUE_BYTES, keys = 0; size > 0; keys++) {
+            String key = "k" + keys;
+            CompletableFuture<Long> put = store.put(key, new byte[size]);
+            cluster.advanceUntil(put);
+            size = put.isCompletedExceptionally() ? size / 2 : size;
+            for (int version = 1; version < Limits.KEY_VERSIONS && !put.isCompletedExceptionally(); version++) {
+                long revision = store.getLocal(key).join().orElseThrow().revision();
+                cluster.advanceUntil(store.rollback(key, put.join(), revision));
+            }
+        }
     }
 
     @Test

@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Runs one job with two schedules, and triggers, pauses and redeploys it while wall clocks jump. In half of the runs
+ * Runs one job with two schedules, and triggers, pauses, releases and redeploys it while wall clocks jump. In half of the runs
  * only a fixed minority of the clocks goes wrong.
  */
 final class JobWorkload implements RecipeWorkload {
@@ -37,6 +37,7 @@ final class JobWorkload implements RecipeWorkload {
     private final Map<SimNode, RunnerClient> runners = new LinkedHashMap<>();
     private final Set<Attempt> started = new HashSet<>();
     private final Map<SimNode, JobRun> lastRuns = new HashMap<>();
+    private int hangsLeft;
     private long highestToken;
     private long claimedToken;
     private boolean settling;
@@ -48,10 +49,14 @@ final class JobWorkload implements RecipeWorkload {
         firstWrongPeer = run.random.nextInt(run.peers());
         jumpMillis = Duration.ofDays(run.oneIn(2) ? 1 : 365).toMillis();
         periodMillis = Math.max(1, run.leaseNanos() / 1_000_000 / run.random.nextInt(2, 8));
-        options = JobOptions.defaults()
+        JobOptions unlimited = JobOptions.defaults()
                 .catchUp(run.random.nextInt(1, 4))
                 .retriesAfterCrash(run.random.nextInt(2))
                 .stopTimeout(Duration.ofNanos(run.upToLeases(2)));
+        options = run.oneIn(3)
+                ? unlimited
+                : unlimited.maxRunTime(Duration.ofSeconds(1).plusNanos(run.upToLeases(1)));
+        hangsLeft = options.maxRunTime().isPresent() ? 2 : 0;
     }
 
     @Override
@@ -61,13 +66,28 @@ final class JobWorkload implements RecipeWorkload {
             deploy(node);
             return;
         }
-        switch (run.random.nextInt(12)) {
+        switch (run.random.nextInt(14)) {
             case 0 -> undeploy(node);
             case 1 -> run.expect(node, job.trigger(), done -> {});
             case 2 -> run.expect(node, job.pause(), done -> {});
             case 3, 4, 5, 6 -> run.expect(node, job.resume(), done -> {});
+            case 7, 8 -> forceRelease(node, job);
             default -> setClock(node);
         }
+    }
+
+    private void forceRelease(SimNode node, JobControl job) {
+        long token = claimedToken;
+        run.expect(node, job.forceRelease(token), ended -> {
+            if (ended) {
+                run.count(Activity.RELEASED_JOB_RUNS);
+                lastRuns.forEach((owner, last) -> run.check(
+                        last.token() != token || !owner.isAlive() || !last.isValid() || !run.clocksAreSound(),
+                        "RevokedIsInvalid",
+                        "%s is valid after its forced release",
+                        last));
+            }
+        });
     }
 
     private void setClock(SimNode node) {
@@ -88,7 +108,7 @@ final class JobWorkload implements RecipeWorkload {
         run.expect(node, runners.remove(node).stop(), stopped -> {});
     }
 
-    /** Tasks take a random time, and ignore every other interrupt. */
+    /** Tasks take a random time, and ignore every other interrupt. With a maximum run time, a few never return. */
     private final class Tasks implements Launcher {
         private final SimNode node;
         private Runnable end;
@@ -100,6 +120,12 @@ final class JobWorkload implements RecipeWorkload {
         @Override
         public void launch(JobRun started, Consumer<Throwable> onEnd) {
             run.guarded(() -> onStart(node, started));
+            if (hangsLeft > 0 && run.isLoaded() && run.oneIn(4)) {
+                hangsLeft--;
+                run.count(Activity.HUNG_JOB_RUNS);
+                end = () -> {};
+                return;
+            }
             boolean[] ended = {false};
             end = () -> {
                 if (!ended[0]) {

@@ -47,6 +47,7 @@ final class RouteRights {
             rule(Need.READ, "GET", "/jobs", "/jobs/{}"),
             rule(Need.WRITE, "POST", "/jobs/{}/(trigger|pause|resume)"),
             rule(Need.WRITE, "DELETE", "/jobs/{}"),
+            rule(Need.ADMIN, "DELETE", "/jobs/{}/runs/{}"),
             rule(Need.READ, "GET", "/queues/{}", "/queues/{}/dead"),
             rule(Need.WRITE, "POST", "/queues/{}", "/queues/{}/(ack|nack|extend)/{}"),
             rule(Need.WRITE, "POST DELETE", "/queues/{}/dead/{}"),

@@ -1,7 +1,9 @@
 package io.zab.server.cli;
 
 import io.zab.server.client.NodeClient.Answer;
+import io.zab.server.program.CommandFailed;
 import io.zab.server.program.CommandGroup;
+import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import picocli.CommandLine;
 
@@ -15,7 +17,8 @@ final class JobCommand extends CommandGroup {
     static CommandLine create(Terminal terminal) {
         CommandLine job = new CommandLine(new JobCommand())
                 .addSubcommand(new ListAll(terminal))
-                .addSubcommand(new Status(terminal));
+                .addSubcommand(new Status(terminal))
+                .addSubcommand(new Release(terminal));
         add(job, "trigger", "Ask for one extra run.", new Control(terminal, "POST", "/trigger"));
         add(job, "pause", "Start no further occurrences.", new Control(terminal, "POST", "/pause"));
         add(job, "resume", "Continue with the next occurrence.", new Control(terminal, "POST", "/resume"));
@@ -61,7 +64,9 @@ final class JobCommand extends CommandGroup {
         }
     }
 
-    @CommandLine.Command(name = "status", description = "Print one job as list does, and why its last run failed.")
+    @CommandLine.Command(
+            name = "status",
+            description = "Print one job as list does, why its last run failed, and the running token.")
     private static final class Status extends OnJob {
         Status(Terminal terminal) {
             super(terminal);
@@ -70,7 +75,31 @@ final class JobCommand extends CommandGroup {
         @Override
         protected int run() throws Exception {
             Answer answer = get(path());
-            return print(answer, row(answer.json(), COLUMNS) + "\t" + row(answer.json(), "failure"));
+            return print(answer, row(answer.json(), COLUMNS) + "\t" + row(answer.json(), "failure", "token"));
+        }
+    }
+
+    @CommandLine.Command(
+            name = "release",
+            description =
+                    "End the run with this token and interrupt its task. The next run begins only when this one is no longer valid.",
+            defaultValueProvider = ClientCommand.LongerTimeout.class)
+    private static final class Release extends OnJob {
+        @CommandLine.Parameters(index = "1", paramLabel = "TOKEN", description = "The token, from job status.")
+        private long token;
+
+        Release(Terminal terminal) {
+            super(terminal);
+        }
+
+        @Override
+        protected int run() throws Exception {
+            Answer answer = change("DELETE", path() + "/runs/" + inRange("TOKEN", token, 1, Long.MAX_VALUE), NO_BODY);
+            if (!Boolean.TRUE.equals(answer.json().get("released"))) {
+                throw new CommandFailed(
+                        ExitStatus.FAILED, "No run has the token " + token + ". It may have ended; see job status");
+            }
+            return print(answer, "");
         }
     }
 

@@ -177,6 +177,7 @@ final class NodeCommand extends Command {
                     .or(HealthRoutes.of(node))
                     .or(new KvRoutes(node, store))
                     .or(AdminGuard.before("DELETE", "/holds/"))
+                    .or(guardJobRuns())
                     .or(recipes)
                     .or(BackupRoute.of(node, Path.of(System.getProperty("java.io.tmpdir"))))
                     .or(new MembersRoute(node, membership.isDynamic()))
@@ -320,5 +321,13 @@ final class NodeCommand extends Command {
                 "stdin");
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** Releasing a job's run needs the right to administer. Removing the job, whose path ends at its name, does not. */
+    private static Routes guardJobRuns() {
+        String prefix = "/jobs/";
+        Routes guard = AdminGuard.before("DELETE", prefix);
+        return (request, threads) ->
+                request.path().indexOf('/', prefix.length()) < 0 ? null : guard.handle(request, threads);
     }
 }

@@ -27,6 +27,7 @@ final class JobRoutes {
                 Route.of("GET", "/jobs", call -> () -> CompletableFuture.supplyAsync(this::list, call.threads())),
                 Route.of("GET", "/jobs/{name}", this::status),
                 Route.of("DELETE", "/jobs/{name}", call -> control(call, JobControl::remove)),
+                Route.of("DELETE", "/jobs/{name}/runs/{token}", this::release),
                 Route.of("POST", "/jobs/{name}/trigger", call -> control(call, JobControl::trigger)),
                 Route.of("POST", "/jobs/{name}/pause", call -> control(call, JobControl::pause)),
                 Route.of("POST", "/jobs/{name}/resume", call -> control(call, JobControl::resume)));
@@ -52,6 +53,14 @@ final class JobRoutes {
                 .thenApply(done -> Call.ok("job", name));
     }
 
+    private Route.Action release(Call call) {
+        String name = call.name(0, "job name");
+        long token = call.id(1);
+        return () -> call.inTime(
+                        require(name).thenCompose(known -> zab.jobControl(name).forceRelease(token)))
+                .thenApply(released -> Call.ok("released", released));
+    }
+
     private CompletableFuture<JobStatus> require(String name) {
         return zab.jobControl(name)
                 .status()
@@ -66,6 +75,7 @@ final class JobRoutes {
                 "nodes", job.nodes().stream().map(PeerId::value).toList(),
                 "paused", job.isPaused(),
                 "runningOn", job.currentRun().map(run -> run.node().value()).orElse(null),
+                "token", Json.large(job.currentRun().map(JobStatus.Run::token).orElse(null)),
                 "next", job.nextTime().orElse(null),
                 "last", last.map(JobStatus.Run::scheduledTime).orElse(null),
                 "outcome", last.flatMap(JobStatus.Run::outcome).orElse(null),

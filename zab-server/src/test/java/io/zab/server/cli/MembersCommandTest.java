@@ -106,6 +106,12 @@ class MembersCommandTest {
         shell.json("put a 1 --server 8081");
         assertThat(standalone.err()).contains("runs standalone");
         try (RawClient client = new RawClient(shell.port(8081))) {
+            assertThat(client.ask("DELETE /jobs/a/runs/1", "X-Forwarded-For: 192.0.2.1")
+                            .status())
+                    .isEqualTo(403);
+            assertThat(client.ask("DELETE /jobs/a", "X-Forwarded-For: 192.0.2.1")
+                            .status())
+                    .isEqualTo(404);
             assertThat(client.ask("DELETE /holds/a/1", "X-Forwarded-For: 192.0.2.1")
                             .status())
                     .isEqualTo(403);

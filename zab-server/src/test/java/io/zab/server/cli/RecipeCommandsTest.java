@@ -6,6 +6,7 @@ import io.zab.Codec;
 import io.zab.recipes.Hold;
 import io.zab.recipes.Limits;
 import io.zab.recipes.job.Job;
+import io.zab.recipes.job.JobRun;
 import io.zab.recipes.job.JobRunner;
 import io.zab.recipes.job.JobStatus;
 import io.zab.recipes.job.Schedule;
@@ -15,6 +16,9 @@ import io.zab.server.json.JsonReader;
 import io.zab.server.recipes.ServedCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -81,6 +85,28 @@ class RecipeCommandsTest {
             ok("job", "resume", "report");
             assertThat(job.status().join().orElseThrow().isPaused()).isFalse();
         }
+    }
+
+    @Test
+    void stuckRunIsReleasedByTheTokenInItsStatus() throws Exception {
+        assertFails(1, "There is no job", "job", "release", "stuck", "1");
+        CompletableFuture<JobRun> started = new CompletableFuture<>();
+        Job job = cluster.nodes().get(2).zab().job("stuck", Schedule.every(Duration.ofDays(300)));
+        try (JobRunner runner = job.run(run -> {
+            started.complete(run);
+            new CountDownLatch(1).await();
+        })) {
+            job.trigger().join();
+            JobRun run = started.get(60, TimeUnit.SECONDS);
+            assertThat(ok("job", "status", "stuck")).endsWith("\t" + run.token() + "\n");
+            assertFails(1, "No run has the token", "job", "release", "stuck", "" + (run.token() + 1));
+
+            ok("job", "release", "stuck", "" + run.token());
+
+            assertThat(run.isValid()).isFalse();
+            assertThat(ok("job", "status", "stuck")).contains("INTERRUPTED");
+        }
+        ok("job", "remove", "stuck");
     }
 
     @Test

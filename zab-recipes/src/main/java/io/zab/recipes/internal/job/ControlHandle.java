@@ -53,6 +53,28 @@ public class ControlHandle implements JobControl {
         return control(Action.REMOVE, true);
     }
 
+    @Override
+    public CompletableFuture<Boolean> forceRelease(long token) {
+        byte[] record = jobs.state.encode(new JobCommand.Revoke(name, token));
+        return afterRead(
+                completion -> {
+                    if (jobs.state.job(name) == null) {
+                        completion.complete(JobState.unknown(name), null);
+                    } else if (!jobs.state.isInProgress(name, token)) {
+                        completion.complete(false, null);
+                    } else {
+                        propose(record, (result, failure) -> {
+                            if (Boolean.TRUE.equals(result)) {
+                                ForcedRelease.await(jobs, name, token, completion);
+                            } else {
+                                completion.complete(result, failure);
+                            }
+                        });
+                    }
+                },
+                Boolean.class::cast);
+    }
+
     /** Reads first, so that a mistyped name neither creates a job nor activates version 2 of the mount. */
     final CompletableFuture<Void> control(Action action, boolean mustExist) {
         byte[] record = jobs.state.encode(new JobCommand.Control(name, action));

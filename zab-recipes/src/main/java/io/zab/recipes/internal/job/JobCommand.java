@@ -51,4 +51,8 @@ public sealed interface JobCommand {
     /** Reports the proposer's wall clock. It changes no state. */
     @Tag(7)
     record ReportTime(long time) implements JobCommand {}
+
+    /** Begins the forced release of a run. The result tells whether the run in progress has this token. */
+    @Tag(8)
+    record Revoke(String name, long token) implements JobCommand {}
 }

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * The replicated state of jobs. It reads no clock and knows schedules only by their descriptions: runners compute the
  * times, and this part ensures that no occurrence starts twice and no runs overlap. A runner is a claim, and its run
  * ends with it. Jobs have a namespace of their own.
+ *
+ * <p>A revoked run stays in progress until its node reports its end, or a timer of 1.25 of that node's leases fires. As
+ * with a revoked lock, the run is invalid by then.
  */
 public final class JobState extends RecipeState<JobCommand> {
     static final int FAILURE_CHARS_MAX = 200;
@@ -38,7 +41,11 @@ public final class JobState extends RecipeState<JobCommand> {
             new Table<>(Codec.strings(), Codec.records(JobRow.class), JobState::charge);
     private final Table<ClaimId, Runner> runners =
             new Table<>(ClaimId.CODEC, Codec.records(Runner.class), (claim, runner) -> charge(runner));
-    private final List<Table<?, ?>> tables = List.of(jobs, runners);
+    /** The job of each revoked run, by the run's token, which is also the id of its timer. */
+    private final Table<Long, String> revoked =
+            new Table<>(Codec.longs(), Codec.strings(), (token, name) -> Table.charge(name));
+
+    private final List<Table<?, ?>> tables = List.of(jobs, runners, revoked);
     /** The runners of each job that has any, by schedule. */
     private final Map<String, TreeMap<String, TreeSet<ClaimId>>> deployed = new HashMap<>();
 
@@ -125,6 +132,23 @@ public final class JobState extends RecipeState<JobCommand> {
                 : bySchedule.values().stream().flatMap(TreeSet::stream).toList();
     }
 
+    /** Returns whether the job's run in progress has this token. */
+    boolean isInProgress(String name, long token) {
+        JobRow job = jobs.get(name);
+        return job != null && job.current().exists() && job.current().token() == token;
+    }
+
+    boolean isRevoked(long token) {
+        return revoked.get(token) != null;
+    }
+
+    /** Returns how long the cluster waits for the node of the job's run in progress, once that run is revoked. */
+    long expiryNanos(String name) {
+        long session = jobs.require(name).current().runner().session();
+        long lease = Objects.requireNonNull(state.sessions().get(session)).leaseNanos();
+        return lease + lease / 4;
+    }
+
     /** Returns the last command about wall clocks, once. */
     @Nullable
     JobCommand takeTimeCommand() {
@@ -147,6 +171,8 @@ public final class JobState extends RecipeState<JobCommand> {
             return finish(finish);
         } else if (command instanceof JobCommand.Control control) {
             return control(control.name(), control.action());
+        } else if (command instanceof JobCommand.Revoke revoke) {
+            return revoke(revoke.name(), revoke.token());
         }
         timeCommand = command;
         return true;
@@ -157,11 +183,14 @@ public final class JobState extends RecipeState<JobCommand> {
         JobRow old = jobs.get(name);
         JobRow job = withSchedule(old == null ? JobRow.NEW : old, join.schedule());
         Runner runner = new Runner(name, join.schedule());
+        // A known job may be the one that frees memory. The limit on a session's claims bounds the excess.
+        boolean known = old != null && old.schedules().contains(join.schedule());
+        long moreBytes = known ? 0 : charge(runner) + charge(name, job) - (old == null ? 0 : charge(name, old));
         Refusal refusal = Checks.first(
                 state.checkNewClaim(join.runner()),
                 Checks.name("name", name),
                 Checks.name("schedule's description", join.schedule()),
-                state.checkMemory(charge(runner) + charge(name, job) - (old == null ? 0 : charge(name, old))));
+                state.checkMemory(moreBytes));
         if (refusal != null) {
             return refusal;
         }
@@ -269,8 +298,29 @@ public final class JobState extends RecipeState<JobCommand> {
         return true;
     }
 
+    private boolean revoke(String name, long token) {
+        if (!isInProgress(name, token)) {
+            return false;
+        }
+        // A repeated command must not start the timer again.
+        if (!isRevoked(token)) {
+            revoked.put(token, name);
+            state.timers().start(this, token, expiryNanos(name));
+            state.markChanged(jobs.require(name).current().runner());
+        }
+        return true;
+    }
+
+    @Override
+    protected void onTimer(long token) {
+        endRun(revoked.require(token), Outcome.INTERRUPTED, JobRow.NEVER, "");
+    }
+
     private void endRun(String name, Outcome outcome, long time, String failure) {
         JobRow job = jobs.require(name);
+        if (revoked.remove(job.current().token()) != null) {
+            state.timers().cancel(this, job.current().token());
+        }
         JobRow.Past past = job.past().with(job.current(), outcome, time, failure);
         put(name, new JobRow(state.zxid(), job.schedules(), job.agenda(), job.started(), JobRow.Run.NONE, past));
     }

@@ -6,8 +6,10 @@ import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.StateListener;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +24,7 @@ public final class Jobs implements StateListener {
     final JobState state;
     final VoterClock clock;
     final Slots slots;
+    final Set<ForcedRelease> releases = new LinkedHashSet<>();
 
     private final Map<String, List<RunnerClient>> runners = new LinkedHashMap<>();
     private final Map<String, List<Runnable>> deferred = new LinkedHashMap<>();
@@ -108,6 +111,7 @@ public final class Jobs implements StateListener {
     public void onClose(NodeClosedException closed) {
         all().forEach(RunnerClient::onNodeClosed);
         List.copyOf(deferred.keySet()).forEach(this::runDeferred);
+        List.copyOf(releases).forEach(ForcedRelease::poll);
         clock.stop();
     }
 }

@@ -4,7 +4,10 @@ import io.zab.recipes.job.JobRun;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Executes the runs of one runner, one at a time. A real node uses threads, and the simulator uses events. */
+/**
+ * Executes the runs of one runner. An abandoned run may still be executing when the next begins. A real node uses
+ * threads, and the simulator uses events.
+ */
 public interface Launcher {
     /**
      * Begins a run and returns at once. The caller holds the client's monitor.
@@ -13,6 +16,6 @@ public interface Launcher {
      */
     void launch(JobRun run, Consumer<@Nullable Throwable> onEnd);
 
-    /** Asks the run in progress to stop. The caller holds the client's monitor. */
+    /** Asks the latest run to stop. The caller holds the client's monitor. */
     void interrupt();
 }

@@ -34,6 +34,9 @@ public final class RunnerClient extends Claim {
     private static final long STAGGER_MILLIS = 50;
 
     private static final int STAGGER_PLACES_MAX = 4;
+    /** Bounds the threads that tasks which never return can use up. */
+    private static final int ABANDONED_MAX = 8;
+
     private static final long SLEEP_MAX_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     private enum Step {
@@ -61,9 +64,17 @@ public final class RunnerClient extends Claim {
     private long confirmed = -1;
 
     private @Nullable ActiveRun active;
+    /** Takes the active run from its task at the maximum run time, and then ends the wait for that task. */
+    private Scheduler.@Nullable Alarm runAlarm;
+
+    private long runDeadline;
+    private boolean runTaken;
+    /** The number of tasks whose runs have ended without them. */
+    private int abandoned;
+
     private long lastToken;
     private boolean joined;
-    private boolean finishing;
+    private int finishing;
     private boolean stopping;
     private boolean overdue;
     private boolean left;
@@ -154,6 +165,10 @@ public final class RunnerClient extends Claim {
         if (run.runner().equals(claimId()) && run.token() != lastToken) {
             begin(run);
         }
+        // A snapshot may have skipped from before the revocation to after the run's end.
+        if (active != null && (active.token() != run.token() || jobs.state.isRevoked(run.token()))) {
+            takeFromTask(active, "it was released by force");
+        }
         if (step == Step.JOINING) {
             endStep(0);
         } else {
@@ -204,11 +219,17 @@ public final class RunnerClient extends Claim {
                 || !schedule.equals(jobs.state.scheduleInForce(name))) {
             return;
         }
+        if (abandoned >= ABANDONED_MAX) {
+            jobs.warnOfDelay(
+                    name, abandoned + " of its tasks ignore their interrupts. Restart this process to end them");
+            return;
+        }
         JobRow.Agenda agenda = job.agenda();
         long now = jobs.clock.now();
         if (!agenda.paused()
                 && job.past().outcome() == Outcome.INTERRUPTED
-                && job.past().run().attempt() <= options.retriesAfterCrash()) {
+                && job.past().run().attempt() <= options.retriesAfterCrash()
+                && !isTooLate(job.past().run().occurrence(), now)) {
             startExtraRun(job, Cause.RETRY, now);
         } else if (agenda.triggered()) {
             startExtraRun(job, Cause.TRIGGER, now);
@@ -221,6 +242,12 @@ public final class RunnerClient extends Claim {
                 consultSchedule(job, now);
             }
         }
+    }
+
+    private boolean isTooLate(long occurrence, long now) {
+        return options.startWithin()
+                .filter(limit -> now - occurrence > limit.toMillis())
+                .isPresent();
     }
 
     private void startExtraRun(JobRow job, Cause cause, long now) {
@@ -258,9 +285,7 @@ public final class RunnerClient extends Claim {
             endStep(0);
         } else if (decision.start() != JobRow.NEVER) {
             long now = Math.max(decidedAt, jobs.clock.now());
-            if (options.startWithin()
-                    .filter(limit -> now - decision.start() > limit.toMillis())
-                    .isPresent()) {
+            if (isTooLate(decision.start(), now)) {
                 endStep(0);
                 return;
             }
@@ -297,39 +322,86 @@ public final class RunnerClient extends Claim {
         SessionHold hold = new SessionHold(client, lease(), claimId(), 0, row.token(), waiter -> waiter.done(null));
         ActiveRun run = new ActiveRun(name, row, lease(), hold);
         active = run;
+        runTaken = false;
+        runDeadline = Long.MAX_VALUE;
+        options.maxRunTime().ifPresent(limit -> {
+            runDeadline = client.scheduler().now() + limit.toNanos();
+            hold.expireAt(runDeadline);
+            runAlarm = client.scheduler()
+                    .at(runDeadline, () -> takeFromTask(run, "it reached its maximum run time of " + limit));
+        });
+        if (jobs.state.isRevoked(row.token())) {
+            hold.lose();
+        }
         client.beginManagedTask();
         launcher.launch(run, thrown -> onTaskEnd(run, thrown));
+    }
+
+    /** Invalidates the active run, and ends it when its task returns or a second later. */
+    private void takeFromTask(ActiveRun run, String because) {
+        if (runTaken) {
+            return;
+        }
+        runTaken = true;
+        LOG.warn("Interrupting {} with token {}: {}", run, run.token(), because);
+        run.hold().lose();
+        cancelRunAlarm();
+        runAlarm = client.scheduler().after(GIVE_UP_NANOS, () -> {
+            LOG.warn("The task ignores its interrupt in {}. The job continues without it", run);
+            abandoned++;
+            end(run, "");
+        });
+        launcher.interrupt();
+    }
+
+    private void cancelRunAlarm() {
+        if (runAlarm != null) {
+            runAlarm.cancel();
+            runAlarm = null;
+        }
     }
 
     /** Any thread. The exception's methods are the application's code, so they run without the monitor. */
     private void onTaskEnd(ActiveRun run, @Nullable Throwable thrown) {
         String failure = thrown == null ? "" : describe(thrown);
         try {
-            if (thrown != null
-                    && !(thrown instanceof InterruptedException && !run.lease().isValid())) {
+            if (thrown != null && !(thrown instanceof InterruptedException && !run.isValid())) {
                 LOG.warn("The task threw an exception in {}. Later occurrences run as usual", run, thrown);
             }
         } finally {
-            client.runLocked(() -> end(run, failure));
+            client.runLocked(() -> {
+                if (run.equals(active)) {
+                    end(run, failure);
+                } else {
+                    abandoned--;
+                    advance();
+                }
+            });
         }
     }
 
     private void end(ActiveRun run, String failure) {
         active = null;
+        cancelRunAlarm();
         client.endManagedTask();
+        boolean lost = runTaken || client.scheduler().now() >= runDeadline;
+        if (lost) {
+            run.hold().lose();
+        }
         if (joined && run.lease().isValid()) {
             run.hold().invalidate();
-            Outcome outcome = overdue ? Outcome.INTERRUPTED : failure.isEmpty() ? Outcome.SUCCEEDED : Outcome.FAILED;
+            Outcome outcome =
+                    overdue || lost ? Outcome.INTERRUPTED : failure.isEmpty() ? Outcome.SUCCEEDED : Outcome.FAILED;
             JobCommand finish = new JobCommand.Finish(
                     claimId(), run.token(), jobs.clock.now(), outcome, outcome == Outcome.FAILED ? failure : "");
-            finishing = true;
+            finishing++;
             client.outbox().send(jobs.state.encode(finish), notRecorded -> {
-                finishing = false;
+                finishing--;
                 advance();
             });
         } else {
             run.hold().lose();
-            // The task has ended, so the next run need not wait for the old session to expire.
+            // The run is invalid, so the next run need not wait for the old session to expire.
             client.claims().withdraw(run.row().runner(), Outbox.Waiter.NONE);
         }
         jobs.slots.releaseIf(step == Step.NONE, this);
@@ -379,7 +451,8 @@ public final class RunnerClient extends Claim {
     private void giveUpWaiting() {
         if (active != null) {
             LOG.warn(
-                    "The task of {} ignores its interrupt. No other run starts until it returns", JobState.named(name));
+                    "The task of {} ignores its interrupt. No other run starts until it returns or its run is released",
+                    JobState.named(name));
         }
         stopped.complete(null);
     }
@@ -393,7 +466,7 @@ public final class RunnerClient extends Claim {
     private void leaveIfIdle() {
         // A start that is in flight may win, and leaving now would lose that occurrence.
         boolean mayStart = step == Step.PROPOSING && joined && !overdue;
-        if (left || active != null || finishing || mayStart) {
+        if (left || active != null || finishing > 0 || mayStart) {
             return;
         }
         left = true;

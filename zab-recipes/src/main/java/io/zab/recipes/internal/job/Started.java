@@ -44,14 +44,18 @@ public record Started(List<Span> spans) {
         all.add(new Span(occurrence, occurrence));
         all.sort(Comparator.comparingLong(Span::from));
         if (all.size() > SPANS_MAX) {
+            // Closing a gap in the future skips occurrences that never ran, so that is the last resort.
+            int later =
+                    (int) all.stream().filter(span -> span.from > occurrence).count();
+            int gaps = all.size() - 1 - (2 * later > all.size() ? 0 : later);
             int closed = 0;
-            for (int gap = 1; gap < all.size() - 1; gap++) {
+            for (int gap = 1; gap < gaps; gap++) {
                 if (worth(all, gap, occurrence) < worth(all, closed, occurrence)) {
                     closed = gap;
                 }
             }
-            Span later = all.remove(closed + 1);
-            all.set(closed, new Span(all.get(closed).from, later.to));
+            Span merged = all.remove(closed + 1);
+            all.set(closed, new Span(all.get(closed).from, merged.to));
         }
         return new Started(List.copyOf(all));
     }

@@ -73,4 +73,37 @@ class JobStateTest {
         }
         assertThat(started.spans()).hasSize(Started.SPANS_MAX);
     }
+
+    @Test
+    void gapBetweenTwoFutureSpansStaysOpen() {
+        long minute = 60_000;
+        Started started = Started.NONE.with(540 * minute).with(600 * minute);
+        for (long time = 61 * minute; time < 700 * minute; time += minute) {
+            boolean ranEarly = time == 540 * minute || time == 600 * minute;
+            assertThat(started.covering(time) != null)
+                    .as("minute %d", time / minute)
+                    .isEqualTo(ranEarly);
+            started = ranEarly ? started : started.with(time);
+        }
+    }
+
+    @Test
+    void revokedRunBlocksTheNextUntilItsTimerFiresAndLeavesNothingBehind() {
+        long bytes = cluster.usedBytes();
+        start(10);
+        long token = state.job("job").current().token();
+        assertThat(apply(new JobCommand.Revoke("job", token + 1))).isEqualTo(false);
+        assertThat(apply(new JobCommand.Revoke("other", token))).isEqualTo(false);
+
+        assertThat(apply(new JobCommand.Revoke("job", token))).isEqualTo(true);
+        cluster.advance(ScriptedCluster.LEASE);
+        assertThat(start(20)).isEqualTo(false);
+        assertThat(apply(new JobCommand.Revoke("job", token))).isEqualTo(true);
+        cluster.advance(ScriptedCluster.LEASE.dividedBy(2));
+
+        assertThat(state.job("job").past().outcome()).isEqualTo(JobStatus.Outcome.INTERRUPTED);
+        assertThat(apply(new JobCommand.Revoke("job", 0))).isEqualTo(false);
+        assertThat(cluster.usedBytes()).isEqualTo(bytes);
+        assertThat(start(20)).isEqualTo(true);
+    }
 }
