@@ -15,13 +15,14 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Logs and snapshots of mount version 1 keep their meaning. The fixture must never be regenerated: a change that fails
+ * Logs and snapshots of each mount version keep their meaning. The fixtures must never be regenerated: a change that fails
  * this test needs a new mount version.
  *
- * <p>The fixture is a count of runs. A run is a count of records, each record's proposer and bytes, and the snapshot
+ * <p>A fixture is a count of runs. A run is a count of records, each record's proposer and bytes, and the snapshot
  * after the last one. The records are arbitrary commands of every kind, including malformed ones.
  */
 class StoredFormatTest {
@@ -37,10 +38,11 @@ class StoredFormatTest {
         return bytes.toByteArray();
     }
 
-    @Test
-    void storedLogsReplayToTheirStoredSnapshots() throws IOException {
-        try (DataInputStream in =
-                new DataInputStream(new GZIPInputStream(getClass().getResourceAsStream("/mount-version-1.gz")))) {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void storedLogsReplayToTheirStoredSnapshots(int version) throws IOException {
+        try (DataInputStream in = new DataInputStream(
+                new GZIPInputStream(getClass().getResourceAsStream("/mount-version-" + version + ".gz")))) {
             int runs = in.readInt();
             assertThat(runs).isPositive();
             for (int run = 0; run < runs; run++) {
