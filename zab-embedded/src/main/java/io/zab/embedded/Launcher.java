@@ -121,6 +121,7 @@ final class Launcher {
         for (Key key : List.of(Key.OBSERVER, Key.JOIN_ONLY, Key.DYNAMIC_MEMBERSHIP)) {
             refuseWithStandalone(key, values.flag(key, false));
         }
+        refuseWithStandalone(Key.TLS_SHARED_KEY, values.flag(Key.TLS_ENABLED, true) && values.has(Key.TLS_SHARED_KEY));
         refuseWithStandalone(Key.ID, values.integer(Key.ID).orElse(Standalone.ID) != Standalone.ID);
     }
 

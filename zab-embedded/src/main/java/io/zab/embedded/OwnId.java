@@ -38,7 +38,8 @@ public final class OwnId {
      * lookups take at most ten seconds together.
      *
      * @param peers the value of {@code zab.peers}
-     * @throws StartException if the list is invalid, or if no entry or several match; the message names the key to set
+     * @throws StartException if the list is invalid or has only one entry, or if no entry or several match; the message
+     *     names the key to set
      */
     public static int find(String peers) {
         return find(peers, new ThisMachine());
@@ -50,6 +51,12 @@ public final class OwnId {
             entries = Peers.parse(peers);
         } catch (StartException e) {
             throw new StartException(PropertyNames.replaceOptions(String.valueOf(e.getMessage())), e);
+        }
+        if (entries.size() == 1) {
+            // An entry such as localhost matches on every replica, and each would be the only voter of its own cluster.
+            throw new StartException(
+                    "zab.id is missing, and zab.peers has only the entry " + entries.get(0)
+                            + ". List all voters. If this is the only instance, set zab.id, or use zab.standalone=true instead");
         }
         long deadline = System.nanoTime() + LOOKUP_NANOS;
         Future<String> nameLookup = lookUp(machine::name);

@@ -233,6 +233,14 @@ public final class Zab implements AutoCloseable {
     }
 
     /**
+     * Stops the consumers and job runners that were started through this object, and waits for each within its own
+     * timeout. The node keeps running. Call it before you close what their handlers use.
+     */
+    public void finishBackgroundWork() {
+        background.finish();
+    }
+
+    /**
      * Lets the consumers and job runners that were started through this object finish, each within its own timeout. It
      * then gives up the node's holds, closes the node {@linkplain ZabNode#close() gracefully}, and closes the transport.
      * Idempotent.

@@ -47,14 +47,13 @@ class GrowthTest {
     }
 
     @Test
-    void nodeFindsItsIdAndReleasesItsPortAndDirectoryAfterAStartupTimeout() throws Exception {
+    void nodeReleasesItsPortAndDirectoryAfterAStartupTimeout() throws Exception {
         String peers = freePeers();
         Properties properties = settings(1, peers);
         properties.setProperty("zab.tls.enabled", "false");
         properties.setProperty("zab.startup-timeout", "50ms");
         assertThatThrownBy(() -> Zab.start(properties)).hasMessageContaining("zab.startup-timeout of 50 ms");
 
-        properties.remove("zab.id");
         properties.remove("zab.join-only");
         properties.setProperty("zab.peers", peers.split(",")[0]);
         properties.setProperty("zab.bootstrap-wait", "0");

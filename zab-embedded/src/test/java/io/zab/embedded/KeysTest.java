@@ -114,6 +114,19 @@ class KeysTest {
     }
 
     @Test
+    void standaloneIsRefusedBesideAKeyUnlessTlsIsDisabled() {
+        Properties properties = new Properties();
+        properties.setProperty("zab.standalone", "true");
+        properties.setProperty("zab.data-dir", directory.toString());
+        properties.setProperty("zab.tls.shared-key", "zab.key");
+        assertThatThrownBy(() -> Zab.start(properties).close())
+                .hasMessageContaining("zab.tls.shared-key describes a cluster");
+
+        properties.setProperty("zab.tls.enabled", "false");
+        Zab.start(properties).close();
+    }
+
+    @Test
     void variablesOfKubernetesAndOfTheCommandsAreIgnored() {
         Map<String, String> environment = Map.of(
                 "ZAB_STANDALONE", "true",

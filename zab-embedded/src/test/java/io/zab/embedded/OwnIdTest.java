@@ -36,8 +36,14 @@ class OwnIdTest {
     }
 
     @Test
-    void noMatchNamesTheKeyEvenWithASingleEntry() {
-        assertThatThrownBy(() -> OwnId.find("1=a:1", new Machine("b", "")))
+    void singleEntryIsRefusedBecauseEveryReplicaCouldMatchIt() {
+        assertThatThrownBy(() -> OwnId.find("1=localhost:1", new Machine("a", "localhost")))
+                .hasMessageContainingAll("set zab.id", "zab.standalone=true");
+    }
+
+    @Test
+    void noMatchNamesTheKey() {
+        assertThatThrownBy(() -> OwnId.find("1=a:1,2=c:1", new Machine("b", "")))
                 .hasMessageContainingAll("zab.id", "no entry", "(b)");
     }
 

@@ -20,5 +20,5 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
 @Inherited
-@ImportAutoConfiguration(ZabAutoConfiguration.class)
+@ImportAutoConfiguration({ZabAutoConfiguration.class, ShedLockAutoConfiguration.class})
 public @interface AutoConfigureZab {}

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.actuate.autoconfigure.endpoint.condition.ConditionalOnAvailableEndpoint;
+import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -25,8 +26,11 @@ final class EndpointConfiguration {
     @Bean
     @ConditionalOnAvailableEndpoint
     @Conditional(NoOwnZabEndpoint.class)
-    MembersEndpoint zabMembersWebEndpoint(ZabNode node) {
-        return new MembersEndpoint(node, PropertyException::withPropertyNames);
+    MembersEndpoint zabMembersWebEndpoint(ZabNode node, Environment environment) {
+        Access access = Binder.get(environment)
+                .bind(MembersEndpoint.ACCESS, Access.class)
+                .orElse(Access.READ_ONLY);
+        return new MembersEndpoint(node, access == Access.UNRESTRICTED, PropertyException::withPropertyNames);
     }
 
     @Bean

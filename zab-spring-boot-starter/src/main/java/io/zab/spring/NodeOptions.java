@@ -82,6 +82,9 @@ final class NodeOptions {
         refuse.accept("zab.cluster-id", StringUtils.hasText(properties.clusterId()));
         refuse.accept("zab.join-only", properties.joinOnly());
         refuse.accept("zab.dynamic-membership", Boolean.TRUE.equals(properties.dynamicMembership()));
+        ZabProperties.Tls tls = properties.tls();
+        refuse.accept("zab.tls.shared-key", tls.enabled() && StringUtils.hasText(tls.sharedKey()));
+        refuse.accept("zab.tls.bundle", tls.enabled() && StringUtils.hasText(tls.bundle()));
     }
 
     /** Returns a builder with everything but the transport and the state machines. */

@@ -8,10 +8,8 @@ import io.zab.ZabNodeBuilder;
 import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
 import io.zab.spring.internal.method.MethodLifecycle;
-import io.zab.spring.shedlock.ZabLockProvider;
 import io.zab.transport.Transport;
 import java.util.List;
-import net.javacrumbs.shedlock.core.LockProvider;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -111,18 +109,8 @@ public final class ZabAutoConfiguration {
     }
 
     @Bean
-    MethodLifecycle zabMethodLifecycle(ConfigurableApplicationContext context, ManagedNode managed) {
-        return new MethodLifecycle(context, managed.coordination());
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(LockProvider.class)
-    static class ShedLock {
-        @Bean
-        @ConditionalOnMissingBean(LockProvider.class)
-        ZabLockProvider zabShedLockProvider(Coordination coordination) {
-            return new ZabLockProvider(coordination);
-        }
+    MethodLifecycle zabMethodLifecycle(ConfigurableApplicationContext context) {
+        return new MethodLifecycle(context, "zabCoordination");
     }
 
     @Configuration(proxyBeanMethods = false)

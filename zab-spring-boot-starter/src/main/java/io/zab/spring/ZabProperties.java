@@ -13,7 +13,7 @@ import org.springframework.util.unit.DataSize;
  *
  * @param enabled Whether to start a zab node.
  * @param standalone Whether to run one node without a network, for a laptop or a single instance. It cannot be combined
- *     with zab.peers.
+ *     with zab.peers or a TLS key.
  * @param id Id of this node in zab.peers. By default a voter finds its entry by host name or address.
  * @param peers All voters of the cluster as id=host:port, including this node unless it is an observer. Required,
  *     except on a standalone node.

@@ -4,6 +4,7 @@ import static io.zab.spring.Contexts.DEADLINE;
 import static io.zab.spring.Contexts.await;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -20,6 +21,7 @@ import io.zab.transport.Transport;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
@@ -40,6 +42,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Lazy;
 
 /** Runs {@link ZabScheduled} and {@link ZabListener} methods. */
 @Tag("integration")
@@ -350,6 +353,46 @@ class AnnotatedMethodsTest {
         application()
                 .run(context -> assertThat(context.getBean(Zab.class).overview().queues())
                         .isEmpty());
+    }
+
+    @Test
+    void consumerThatTheApplicationStartedEndsBeforeOtherBeansStop() {
+        application()
+                .withBean(Events.class, () -> events)
+                .withBean(Database.class)
+                .run(context -> {
+                    offer(context);
+                    context.getBean(Zab.class).queue("orders", Codec.bytes()).consume(1, delivery -> {
+                        events.add("shipping");
+                        await("the shutdown waits for this handler", AnnotatedMethodsTest::isFinishingWork);
+                        events.add("shipped");
+                    });
+                    assertThat(List.of(events.next(), events.next())).containsExactly("started", "shipping");
+                });
+
+        assertThat(events.queue).containsExactly("shipped", "stopped", "destroyed");
+    }
+
+    private static boolean isFinishingWork() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getClassName().equals(Zab.class.getName()));
+    }
+
+    static class HiddenListener {
+        @Bean
+        @Lazy
+        Shipper shipper() {
+            return new Shipping(new Events());
+        }
+    }
+
+    @Test
+    void lazyBeanWhoseDeclaredTypeHidesAListenerIsRefused() {
+        application()
+                .withUserConfiguration(HiddenListener.class)
+                .run(context -> assertThatThrownBy(() -> context.getBean("shipper"))
+                        .hasMessageContainingAll("Shipping.ship of bean \"shipper\"", "Declare it as Shipping"));
     }
 
     private ApplicationContextRunner application() {

@@ -22,7 +22,8 @@ public final class Contexts {
                 // The module compiles against the health types of both versions, but these tests run on Spring Boot
                 // 3.5.
                 .withClassLoader(new FilteredClassLoader("org.springframework.boot.health"))
-                .withConfiguration(AutoConfigurations.of(ZabAutoConfiguration.class, SslAutoConfiguration.class));
+                .withConfiguration(AutoConfigurations.of(
+                        ZabAutoConfiguration.class, ShedLockAutoConfiguration.class, SslAutoConfiguration.class));
     }
 
     static ApplicationContextRunner standalone(Path directory) {

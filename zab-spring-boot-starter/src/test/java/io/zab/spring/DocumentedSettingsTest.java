@@ -29,8 +29,11 @@ class DocumentedSettingsTest {
     private static final Pattern PROPERTY = Pattern.compile("`(zab\\.[a-z.-]+)`");
 
     @Test
-    void firstExampleIsAStandaloneNodeWithOneProperty() throws IOException {
-        assertThat(bindExample(0, 1).standalone()).isTrue();
+    void firstExampleIsAStandaloneNodeInADevelopmentProfile() throws IOException {
+        assertThat(bindExample(0, 2).standalone()).isTrue();
+        Object example =
+                new Yaml().load(matches(YAML, page("develop/spring-boot.md")).get(0));
+        assertThat(at(example, "spring.config.activate.on-profile")).isEqualTo("dev");
     }
 
     @Test

@@ -64,8 +64,21 @@ class EndpointsTest {
     }
 
     @Test
+    void defaultAccessOfAllEndpointsAllowsNoVoterChange() {
+        for (String grant : List.of("access.default=UNRESTRICTED", "enabled-by-default=true")) {
+            standalone(directory)
+                    .withPropertyValues(EXPOSE_ALL, "management.endpoints." + grant)
+                    .run(context -> assertError(
+                            context.getBean(MembersEndpoint.class).changeVoters(List.of("2"), null, null, null),
+                            403,
+                            "management.endpoint.zab.access=unrestricted"));
+        }
+    }
+
+    @Test
     void rejectedVoterChangeGivesItsReason() {
         Contexts.singleNode(directory)
+                .withPropertyValues("management.endpoint.zab.access=UNRESTRICTED")
                 .withPropertyValues(EXPOSE_ALL, "zab.startup-timeout=1m")
                 .run(context -> {
                     MembersEndpoint endpoint = context.getBean(MembersEndpoint.class);

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.DependsOn;
+import org.springframework.context.support.GenericApplicationContext;
 
 @Tag("integration")
 class LifecycleTest {
@@ -110,6 +113,23 @@ class LifecycleTest {
                 .withInitializer(context ->
                         context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
                 .run(context -> assertThat(directory.resolve("node-1")).isNotEmptyDirectory());
+    }
+
+    @Test
+    void beanThatTheNodeNeedsMayRefreshAChildContext() {
+        Contexts.standalone(directory)
+                .withUserConfiguration(WithChildContext.class)
+                .run(context -> assertThat(context).hasNotFailed());
+    }
+
+    static class WithChildContext {
+        @Bean
+        StateMachine echo(ApplicationContext parent) {
+            try (GenericApplicationContext child = new GenericApplicationContext(parent)) {
+                child.refresh();
+            }
+            return new Echo();
+        }
     }
 
     @Test

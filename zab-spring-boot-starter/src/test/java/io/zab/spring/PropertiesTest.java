@@ -7,6 +7,7 @@ import io.zab.Timeouts;
 import io.zab.ZabNode;
 import io.zab.embedded.Zab;
 import io.zab.recipes.CoordinationOptions;
+import io.zab.transport.InMemoryNetwork;
 import io.zab.transport.Transport;
 import io.zab.transport.netty.NettyTransport;
 import java.io.IOException;
@@ -52,6 +53,9 @@ class PropertiesTest {
             zab.standalone=true zab.peers= zab.join-only=true                  | but zab.join-only describes a cluster
             zab.standalone=true zab.peers= zab.cluster-id=a                    | but zab.cluster-id describes a cluster
             zab.standalone=true zab.peers= zab.dynamic-membership=true         | but zab.dynamic-membership describes
+            zab.standalone=true zab.peers= zab.tls.enabled=true zab.tls.shared-key=a | but zab.tls.shared-key describes
+            zab.standalone=true zab.peers= zab.tls.enabled=true zab.tls.bundle=a     | but zab.tls.bundle describes
+            zab.id=                              | zab.peers has only the entry
             zab.peers=                           | zab.peers is missing
             zab.observer=true                    | zab.observer=true is set, but zab.id=1 is in zab.peers
             zab.observer=true zab.id= zab.dynamic-membership=false             | but zab.dynamic-membership is false
@@ -104,7 +108,9 @@ class PropertiesTest {
 
     @Test
     void voterWithoutAnIdFindsItsEntry() {
-        Contexts.node(1, Contexts.peers(1).replace("1=", "7="), directory)
+        Contexts.node(1, "7=127.0.0.1:1,8=203.0.113.8:1", directory)
+                // Nothing is sent to these addresses.
+                .withBean(Transport.class, () -> new InMemoryNetwork().transport(7))
                 .withPropertyValues("zab.id=")
                 .run(context -> assertThat(
                                 context.getBean(ZabNode.class).status().id().value())

@@ -20,12 +20,16 @@ import org.jspecify.annotations.Nullable;
  * of the write.
  *
  * <p>Each operation reads the row and then writes it only if it is unchanged. An owner is never reused, so an operation
- * that is repeated after an unknown outcome recognizes its own write.
+ * that is repeated after an unknown outcome recognizes its own write. That write may have expired since, so the
+ * operation renews it.
  */
 final class LockTable {
     private static final String LOCKS = "shedlock/locks/";
     private static final String CLOCK = "shedlock/clock";
     private static final int ATTEMPTS = 3;
+
+    /** ShedLock expects a provider to grant even a lock of a few milliseconds, which no round trip can keep up with. */
+    private static final Duration PROMPT = Duration.ofSeconds(1);
 
     private record Row(UUID owner, Instant expiry, long revision) {}
 
@@ -37,10 +41,10 @@ final class LockTable {
 
     /** Takes the lock if it is free or has expired. */
     boolean acquire(String name, UUID owner, Duration duration) {
-        return attempt("acquire", name, () -> {
+        return grant("acquire", name, duration, () -> {
             Row row = read(name);
             if (row != null && row.owner.equals(owner)) {
-                return true;
+                return write(name, row, owner, duration);
             }
             return (row == null || hasExpired(row)) && write(name, row, owner, duration);
         });
@@ -48,10 +52,10 @@ final class LockTable {
 
     /** Passes the lock to {@code successor} for a new duration, unless it has expired. */
     boolean extend(String name, UUID owner, UUID successor, Duration duration) {
-        return attempt("extend", name, () -> {
+        return grant("extend", name, duration, () -> {
             Row row = read(name);
             if (row != null && row.owner.equals(successor)) {
-                return true;
+                return write(name, row, successor, duration);
             }
             return row != null && row.owner.equals(owner) && !hasExpired(row) && write(name, row, successor, duration);
         });
@@ -85,7 +89,7 @@ final class LockTable {
         }
         // The write that came first may be that of an earlier attempt.
         Row after = read(name);
-        return after != null && after.owner.equals(owner);
+        return after != null && after.owner.equals(owner) && write(name, after, owner, duration);
     }
 
     private @Nullable Row read(String name) {
@@ -109,6 +113,16 @@ final class LockTable {
                 .join()
                 .filter(now -> !now.time().isBefore(row.expiry))
                 .isPresent();
+    }
+
+    /** Like {@link #attempt}, but reports no success if the lock may have expired before the answer came. */
+    private static boolean grant(String verb, String name, Duration duration, BooleanSupplier operation) {
+        return attempt(verb, name, () -> {
+            long start = System.nanoTime();
+            boolean written = operation.getAsBoolean();
+            Duration elapsed = Duration.ofNanos(System.nanoTime() - start);
+            return written && (elapsed.compareTo(duration) < 0 || elapsed.compareTo(PROMPT) < 0);
+        });
     }
 
     private static boolean attempt(String verb, String name, BooleanSupplier operation) {

@@ -99,7 +99,7 @@ class ConsumerProjectTest {
 
     @ParameterizedTest
     @MethodSource(BOOT_VERSIONS)
-    void dependencyAndThreePropertiesAreEnough(String boot) throws Exception {
+    void dependencyAndFourPropertiesAreEnough(String boot) throws Exception {
         assertThat(entries(jar("minimal", boot)))
                 .contains("BOOT-INF/lib/spring-boot-" + boot + ".jar")
                 .anyMatch(name -> name.contains("/netty-common-" + (boot.startsWith("3.") ? "4.1." : "4.2.")))
@@ -107,7 +107,7 @@ class ConsumerProjectTest {
                         name -> name.matches(
                                 ".*/(junit|assertj|micrometer-core|jackson|shedlock|spring-(integration|test|boot-health|boot-actuator)).*"));
 
-        try (ChildProcess minimal = startMinimal(boot, "--zab.id=")) {
+        try (ChildProcess minimal = startMinimal(boot, "--zab.id=1")) {
             assertThat(minimal.awaitExit(0)).contains("Migrated with token").doesNotContain(" ERROR ");
         }
     }

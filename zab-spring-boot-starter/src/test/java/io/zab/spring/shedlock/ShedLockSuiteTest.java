@@ -9,14 +9,17 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Runs the tests that ShedLock publishes for its providers. They sleep until locks expire. */
 @Tag("long")
-class ShedLockSuiteTest extends AbstractExtensibleLockProviderIntegrationTest {
+@ExtendWith(RepeatAfterStall.class)
+class ShedLockSuiteTest extends AbstractExtensibleLockProviderIntegrationTest implements AutoCloseable {
     private final Zab zab = Zab.inMemory();
 
     @AfterEach
-    void close() {
+    @Override
+    public void close() {
         zab.close();
     }
 

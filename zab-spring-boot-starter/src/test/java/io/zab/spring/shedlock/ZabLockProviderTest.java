@@ -16,9 +16,14 @@ import io.zab.transport.InMemoryNetwork;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.support.LockException;
@@ -57,10 +62,15 @@ class ZabLockProviderTest {
 
     @Test
     void lateUnlockLeavesTheNextOwnersLockAlone() throws Exception {
-        SimpleLock expired = lock(zab, "report", Duration.ofMillis(1), ZERO).orElseThrow();
+        List<SimpleLock> expired = new ArrayList<>();
+        await(
+                "the lock is granted",
+                () -> lock(zab, "report", Duration.ofMillis(1), ZERO)
+                        .map(expired::add)
+                        .isPresent());
         await("the lock has expired", () -> lock(zab, "report", HOUR, ZERO).isPresent());
 
-        expired.unlock();
+        expired.get(0).unlock();
 
         assertThat(lock(zab, "report", HOUR, ZERO)).isEmpty();
     }
@@ -86,20 +96,49 @@ class ZabLockProviderTest {
     }
 
     @Test
-    void writeWithAnUnknownOutcomeIsRecognizedAsTheCallersOwn() {
-        LockTable table = new LockTable((ConfigStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {ConfigStore.class}, (proxy, method, arguments) -> {
-                    CompletableFuture<?> result = (CompletableFuture<?>) method.invoke(zab.config(), arguments);
-                    return !method.getName().equals("compareAndSet")
-                            ? result
-                            : result.thenCompose(applied ->
-                                    CompletableFuture.failedFuture(new OutcomeUnknownException("The leader was lost")));
-                }));
+    void writeWithAnUnknownOutcomeIsRenewedAsTheCallersOwn() {
+        List<Long> lost = new ArrayList<>();
+        AtomicBoolean loseNext = new AtomicBoolean(true);
+        LockTable table = tableWhoseWritesAnswer(applied -> {
+            if (!loseNext.getAndSet(false)) {
+                return CompletableFuture.completedFuture(applied);
+            }
+            lost.add(revision());
+            return CompletableFuture.failedFuture(new OutcomeUnknownException("The leader was lost"));
+        });
         UUID owner = UUID.randomUUID();
 
         assertThat(table.acquire("report", owner, HOUR)).isTrue();
+        assertThat(revision()).isGreaterThan(lost.get(0));
+        loseNext.set(true);
         assertThat(table.extend("report", owner, UUID.randomUUID(), HOUR)).isTrue();
+        assertThat(revision()).isGreaterThan(lost.get(1));
         assertThat(table.acquire("report", UUID.randomUUID(), HOUR)).isFalse();
+    }
+
+    @Test
+    @Tag("integration")
+    void lockThatExpiresBeforeTheAnswerComesIsNotGranted() {
+        Duration second = Duration.ofSeconds(1);
+        LockTable slow = tableWhoseWritesAnswer(
+                applied -> new CompletableFuture<>().completeOnTimeout(applied, 1, TimeUnit.SECONDS));
+        UUID owner = UUID.randomUUID();
+
+        assertThat(slow.acquire("other", owner, second)).isFalse();
+        assertThat(new LockTable(zab.config()).acquire("report", owner, HOUR)).isTrue();
+        assertThat(slow.extend("report", owner, UUID.randomUUID(), second)).isFalse();
+    }
+
+    private long revision() {
+        return zab.config().get("shedlock/locks/report").join().orElseThrow().revision();
+    }
+
+    private LockTable tableWhoseWritesAnswer(Function<Object, CompletableFuture<Object>> answer) {
+        return new LockTable((ConfigStore) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {ConfigStore.class}, (proxy, method, arguments) -> {
+                    CompletableFuture<?> result = (CompletableFuture<?>) method.invoke(zab.config(), arguments);
+                    return method.getName().equals("compareAndSet") ? answer.apply(result.join()) : result;
+                }));
     }
 
     @Test

@@ -22,12 +22,19 @@ import org.springframework.lang.Nullable;
 /** Lists the members, and changes the voters if the application grants unrestricted access. */
 @WebEndpoint(id = "zab", defaultAccess = Access.READ_ONLY)
 public final class MembersEndpoint {
+    /** The property that must itself grant changes. A default for all endpoints may be older than this endpoint. */
+    public static final String ACCESS = "management.endpoint.zab.access";
+
+    private static final int FORBIDDEN = 403;
+
     private final ZabNode node;
+    private final boolean mayChange;
     private final ClusterAdmin admin;
     private final Responses responses;
 
     /** Creates the endpoint. {@code wording} restates the library's messages in terms of properties. */
-    public MembersEndpoint(ZabNode node, UnaryOperator<String> wording) {
+    public MembersEndpoint(ZabNode node, boolean mayChange, UnaryOperator<String> wording) {
+        this.mayChange = mayChange;
         this.node = node;
         this.admin = node.admin();
         this.responses = new Responses(wording);
@@ -46,6 +53,10 @@ public final class MembersEndpoint {
             @Nullable List<String> remove,
             @Nullable Boolean settingsUpdated,
             @Nullable Duration timeout) {
+        if (!mayChange) {
+            return new WebEndpointResponse<>(
+                    Map.of("error", "Voter changes are not allowed. Set " + ACCESS + "=unrestricted"), FORBIDDEN);
+        }
         return responses.await(timeout, deadline -> {
             VoterChange change = VoterChange.create().add(ids("add", add)).remove(ids("remove", remove));
             if (change.equals(VoterChange.create())) {

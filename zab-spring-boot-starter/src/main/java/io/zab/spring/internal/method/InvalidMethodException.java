@@ -8,6 +8,10 @@ import org.springframework.boot.diagnostics.FailureAnalysis;
 final class InvalidMethodException extends StartException {
     private static final long serialVersionUID = 1;
 
+    InvalidMethodException(String message) {
+        super(message);
+    }
+
     InvalidMethodException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -1,5 +1,6 @@
 package io.zab.spring.internal.method;
 
+import io.zab.embedded.Zab;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.queue.QueueConsumer;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ public final class MethodLifecycle
                 BeanNameAware,
                 DisposableBean {
     private final ConfigurableApplicationContext context;
-    private final Coordination zab;
+    private final String recipesBean;
     private String beanName = "";
 
     // All guarded by this.
@@ -37,10 +38,13 @@ public final class MethodLifecycle
     private boolean refreshed;
     private boolean running;
 
-    /** Creates the lifecycle of the methods in this context. */
-    public MethodLifecycle(ConfigurableApplicationContext context, Coordination zab) {
+    /**
+     * Creates the lifecycle of the methods in this context. It takes only the name of the {@link Coordination} bean,
+     * because an event creates all listeners, and may come from a bean that the node needs.
+     */
+    public MethodLifecycle(ConfigurableApplicationContext context, String recipesBean) {
         this.context = context;
-        this.zab = zab;
+        this.recipesBean = recipesBean;
     }
 
     @Override
@@ -51,6 +55,8 @@ public final class MethodLifecycle
     /** Checks all methods before any of them runs, and before the web server starts. */
     @Override
     public void afterSingletonsInstantiated() {
+        Coordination zab = context.getBean(recipesBean, Coordination.class);
+        context.getBeanFactory().registerDependentBean(recipesBean, beanName);
         List<Binding> found = MethodScanner.scan(context.getBeanFactory(), zab, beanName);
         synchronized (this) {
             bindings = found;
@@ -75,7 +81,7 @@ public final class MethodLifecycle
                 startIfReady();
             }
         } else if (event instanceof ContextClosedEvent) {
-            stop();
+            finish();
         }
     }
 
@@ -104,7 +110,18 @@ public final class MethodLifecycle
     /** Covers a refresh that fails after the start, which publishes no event. */
     @Override
     public void destroy() {
-        stop();
+        finish();
+    }
+
+    /** Also ends what the application has started through {@link Zab}. A mere stop does not, as nothing could resume it. */
+    private void finish() {
+        CompletableFuture<Void> methods = beginStop();
+        for (String name : context.getBeanFactory().getSingletonNames()) {
+            if (context.getBeanFactory().getSingleton(name) instanceof Zab zab) {
+                zab.finishBackgroundWork();
+            }
+        }
+        methods.join();
     }
 
     private synchronized CompletableFuture<Void> beginStop() {

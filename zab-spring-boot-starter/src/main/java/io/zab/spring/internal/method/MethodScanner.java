@@ -33,6 +33,8 @@ final class MethodScanner {
     /** The method that uses each name. Jobs and queues share one namespace. */
     private final Map<String, String> users = new HashMap<>();
 
+    private final LateBeanCheck lateBeans = new LateBeanCheck();
+
     private MethodScanner(ConfigurableListableBeanFactory beans, Coordination zab) {
         this.beans = beans;
         this.zab = zab;
@@ -41,6 +43,7 @@ final class MethodScanner {
     /** Returns the bindings, and makes the bean {@code caller} depend on their beans. */
     static List<Binding> scan(ConfigurableListableBeanFactory beans, Coordination zab, String caller) {
         MethodScanner scanner = new MethodScanner(beans, zab);
+        beans.addBeanPostProcessor(scanner.lateBeans);
         for (String name : beans.getBeanNamesForType(Object.class)) {
             int before = scanner.bindings.size();
             scanner.scanBean(name);
@@ -54,6 +57,7 @@ final class MethodScanner {
     private void scanBean(String name) {
         Class<?> type = ScopedProxyUtils.isScopedTarget(name) ? null : targetType(name);
         if (type != null) {
+            lateBeans.scanned(name, type);
             bindAll(name, type, ZabScheduled.class, (method, found) -> ScheduledMethods.bind(method, found, zab));
             bindAll(name, type, ZabListener.class, (method, found) -> ListenerMethods.bind(method, found, zab));
         }
@@ -90,7 +94,7 @@ final class MethodScanner {
         });
     }
 
-    private static <A extends Annotation> Map<Method, A> annotatedMethods(Class<?> type, Class<A> kind) {
+    static <A extends Annotation> Map<Method, A> annotatedMethods(Class<?> type, Class<A> kind) {
         if (!AnnotationUtils.isCandidateClass(type, kind) || type.getName().startsWith("org.springframework.")) {
             return Map.of();
         }
