@@ -398,6 +398,7 @@
                 <exclude>io.zab.protocol</exclude>
                 <exclude>io.zab.recipes.internal</exclude>
                 <exclude>io.zab.runtime</exclude>
+                <exclude>io.zab.spring.internal</exclude>
                 <exclude>io.zab.storage</exclude>
                 <exclude>io.zab.transport.netty.codec</exclude>
                 <exclude>io.zab.transport.netty.keys</exclude>
