@@ -25,8 +25,8 @@ import org.objectweb.asm.tree.RecordComponentNode;
  */
 public final class ApiStubs {
     /** Packages whose types are public only for the other zab modules. */
-    private static final Pattern INTERNAL =
-            Pattern.compile("io/zab/(concurrent|protocol|storage|runtime|recipes/internal|transport/netty/\\w+)/");
+    private static final Pattern INTERNAL = Pattern.compile(
+            "io/zab/(concurrent|protocol|storage|runtime|(recipes|spring)/internal|transport/netty/\\w+)/");
 
     private static final Pattern TYPE_NAME = Pattern.compile("io/zab/[\\w/$]+");
 
