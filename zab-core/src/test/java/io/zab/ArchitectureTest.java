@@ -38,6 +38,7 @@ class ArchitectureTest {
     private static final JavaClasses PRODUCTION = new ClassFileImporter().importPath(CLASSES);
 
     private static final String API = "io.zab";
+    private static final String COLLECT = "io.zab.collect";
     private static final String CONCURRENT = "io.zab.concurrent";
     private static final String MESSAGE = "io.zab.message";
     private static final String PROTOCOL = "io.zab.protocol";
@@ -256,6 +257,7 @@ class ArchitectureTest {
                         API, Set.of(),
                         MESSAGE, Set.of(),
                         TRANSPORT, Set.of(),
+                        COLLECT, Set.of("io.zab.recipes", "io.zab.zookeeper"),
                         CONCURRENT, Set.of("io.zab.recipes", "io.zab.testkit"),
                         PROTOCOL, Set.of("io.zab.testkit"),
                         STORAGE, Set.of("io.zab.testkit")));
@@ -264,7 +266,8 @@ class ArchitectureTest {
 
     @Test
     void everyPackageIsCoveredByTheseRules() {
-        List<String> covered = new ArrayList<>(List.of(API, CONCURRENT, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT));
+        List<String> covered =
+                new ArrayList<>(List.of(API, COLLECT, CONCURRENT, MESSAGE, PROTOCOL, STORAGE, DISK, TRANSPORT));
         covered.addAll(RUNTIME_LAYERS);
 
         assertThat(PRODUCTION.stream().map(JavaClass::getPackageName).collect(Collectors.toSet()))

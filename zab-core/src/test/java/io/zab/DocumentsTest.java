@@ -212,6 +212,7 @@ class DocumentsTest {
                 "zab-recipes",
                 "zab-micrometer",
                 "zab-embedded",
+                "zab-zookeeper",
                 "zab-spring-boot-starter",
                 "zab-server",
                 "zab-examples",

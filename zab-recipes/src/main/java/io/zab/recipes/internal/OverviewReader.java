@@ -1,6 +1,7 @@
 package io.zab.recipes.internal;
 
 import io.zab.PeerId;
+import io.zab.collect.PersistentMap;
 import io.zab.recipes.Overview;
 import io.zab.recipes.internal.job.JobRow;
 import io.zab.recipes.internal.job.JobState;
@@ -8,7 +9,6 @@ import io.zab.recipes.internal.lock.LockState;
 import io.zab.recipes.internal.queue.QueueState;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Kind;
-import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.work.WorkState;
 import io.zab.recipes.job.JobStatus;

@@ -1,11 +1,11 @@
 package io.zab.recipes.sim;
 
 import io.zab.Codec;
+import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.queue.ExtendedCommand;
 import io.zab.recipes.internal.queue.Message;
 import io.zab.recipes.internal.queue.QueueCommand;
 import io.zab.recipes.internal.state.ClaimId;
-import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.Refusal;
 import java.nio.ByteBuffer;
 import java.util.HashMap;

@@ -1,9 +1,9 @@
 package io.zab.recipes.sim;
 
 import io.zab.Zxid;
+import io.zab.collect.PersistentMap;
 import io.zab.recipes.Hold;
 import io.zab.recipes.internal.state.ClaimId;
-import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.Sessions;
 import io.zab.recipes.internal.work.Item;
 import io.zab.recipes.internal.work.WorkExtension;

@@ -1,13 +1,13 @@
 package io.zab.recipes.internal.config;
 
 import io.zab.Codec;
+import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.config.ConfigCommand.Operation;
 import io.zab.recipes.internal.config.ConfigView.KeyChange;
 import io.zab.recipes.internal.config.ConfigView.KeyHistory;
 import io.zab.recipes.internal.config.ConfigView.Revision;
 import io.zab.recipes.internal.state.Checks;
-import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;

@@ -1,9 +1,9 @@
 package io.zab.recipes.internal.config;
 
 import io.zab.Zxid;
+import io.zab.collect.PersistentMap;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
-import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.Table;
 import java.util.ArrayList;
 import java.util.Collections;

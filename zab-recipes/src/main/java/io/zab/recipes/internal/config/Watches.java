@@ -2,6 +2,7 @@ package io.zab.recipes.internal.config;
 
 import io.zab.MountHost;
 import io.zab.NodeClosedException;
+import io.zab.collect.PersistentMap;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
@@ -10,7 +11,6 @@ import io.zab.recipes.config.Watcher;
 import io.zab.recipes.internal.client.RecipeClient;
 import io.zab.recipes.internal.client.StateListener;
 import io.zab.recipes.internal.state.Checks;
-import io.zab.recipes.internal.state.PersistentMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;

@@ -2,9 +2,9 @@ package io.zab.recipes.internal.job;
 
 import io.zab.Codec;
 import io.zab.PeerId;
+import io.zab.collect.PersistentMap;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
-import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;

@@ -2,10 +2,10 @@ package io.zab.recipes.internal.latch;
 
 import io.zab.Codec;
 import io.zab.Tag;
+import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.Kind;
-import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;

@@ -1,13 +1,13 @@
 package io.zab.recipes.internal.queue;
 
 import io.zab.Codec;
+import io.zab.collect.PersistentMap;
 import io.zab.recipes.NameConflictException;
 import io.zab.recipes.internal.queue.Message.Status;
 import io.zab.recipes.internal.queue.QueueCommand.Bounds;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.ClaimId;
 import io.zab.recipes.internal.state.Kind;
-import io.zab.recipes.internal.state.PersistentMap;
 import io.zab.recipes.internal.state.RecipeState;
 import io.zab.recipes.internal.state.Refusal;
 import io.zab.recipes.internal.state.ReplicatedState;

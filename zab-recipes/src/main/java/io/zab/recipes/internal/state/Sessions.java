@@ -3,6 +3,7 @@ package io.zab.recipes.internal.state;
 import io.zab.Codec;
 import io.zab.PeerId;
 import io.zab.Tag;
+import io.zab.collect.PersistentMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -2,6 +2,7 @@ package io.zab.recipes.internal.state;
 
 import io.zab.Codec;
 import io.zab.Snapshot;
+import io.zab.collect.PersistentMap;
 import java.io.DataInput;
 import java.io.IOException;
 import java.util.function.ToLongBiFunction;

@@ -2,6 +2,7 @@ package io.zab.recipes.internal.state;
 
 import io.zab.Codec;
 import io.zab.Zxid;
+import io.zab.collect.PersistentMap;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;

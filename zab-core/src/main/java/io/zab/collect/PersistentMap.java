@@ -1,7 +1,8 @@
-package io.zab.recipes.internal.state;
+package io.zab.collect;
 
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,6 +49,23 @@ public final class PersistentMap<K extends Comparable<K>, V> implements Iterable
 
     public static <K extends Comparable<K>, V> PersistentMap<K, V> empty() {
         return new PersistentMap<>(null);
+    }
+
+    /** Builds a map in linear time. The keys must be strictly ascending, and as many as the values. */
+    public static <K extends Comparable<K>, V> PersistentMap<K, V> ofSorted(List<K> keys, List<V> values) {
+        return new PersistentMap<>(build(keys, values, 0, keys.size()));
+    }
+
+    private static <K, V> @Nullable Node<K, V> build(List<K> keys, List<V> values, int from, int to) {
+        if (from == to) {
+            return null;
+        }
+        int middle = (from + to) >>> 1;
+        return new Node<>(
+                keys.get(middle),
+                values.get(middle),
+                build(keys, values, from, middle),
+                build(keys, values, middle + 1, to));
     }
 
     public int size() {

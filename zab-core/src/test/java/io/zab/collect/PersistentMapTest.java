@@ -1,4 +1,4 @@
-package io.zab.recipes.internal.state;
+package io.zab.collect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PersistentMapTest {
@@ -53,5 +54,16 @@ class PersistentMapTest {
             map = map.put(i, i).remove(i - 10_000);
         }
         assertThat(map.height()).as("the AVL bound for 10,000 entries").isLessThanOrEqualTo(19);
+    }
+
+    @Test
+    void mapBuiltFromSortedKeysHasThemAllAndIsBalanced() {
+        List<Integer> keys = IntStream.range(0, 1000).boxed().toList();
+
+        PersistentMap<Integer, Integer> map = PersistentMap.ofSorted(keys, keys);
+
+        assertThat(map).extracting(PersistentMap.Node::key).isEqualTo(keys);
+        assertThat(keys).allMatch(key -> key.equals(map.get(key)));
+        assertThat(map.height()).isEqualTo(10);
     }
 }
