@@ -26,6 +26,7 @@
     <module>zab-recipes</module>
     <module>zab-micrometer</module>
     <module>zab-embedded</module>
+    <module>zab-zookeeper</module>
     <module>zab-server</module>
     <module>zab-examples</module>
     <module>zab-spring-boot-starter</module>
@@ -56,6 +57,10 @@
     <jackson.version>2.23.0</jackson.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <selenium.version>4.53.0</selenium.version>
+    <zookeeper.version>3.9.5</zookeeper.version>
+    <curator.version>5.9.0</curator.version>
+    <dropwizard-metrics.version>4.1.12.1</dropwizard-metrics.version>
+    <snappy.version>1.1.10.5</snappy.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
@@ -109,6 +114,11 @@
       </dependency>
       <dependency>
         <groupId>io.zab</groupId>
+        <artifactId>zab-zookeeper</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.zab</groupId>
         <artifactId>zab-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -153,6 +163,38 @@
         <groupId>org.hdrhistogram</groupId>
         <artifactId>HdrHistogram</artifactId>
         <version>${hdrhistogram.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.zookeeper</groupId>
+        <artifactId>zookeeper</artifactId>
+        <version>${zookeeper.version}</version>
+        <exclusions>
+          <!-- Netty and Logback come in zab's versions. -->
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>ch.qos.logback</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.curator</groupId>
+        <artifactId>curator-recipes</artifactId>
+        <version>${curator.version}</version>
+      </dependency>
+      <!-- ZooKeeper's server classes need these two, but its POM declares them as provided. -->
+      <dependency>
+        <groupId>io.dropwizard.metrics</groupId>
+        <artifactId>metrics-core</artifactId>
+        <version>${dropwizard-metrics.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${snappy.version}</version>
       </dependency>
       <dependency>
         <groupId>org.junit</groupId>
@@ -394,6 +436,7 @@
               <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
               <!-- Internal packages; compatibility/ApiStubs.java has the same list. -->
               <excludes>
+                <exclude>io.zab.collect</exclude>
                 <exclude>io.zab.concurrent</exclude>
                 <exclude>io.zab.protocol</exclude>
                 <exclude>io.zab.recipes.internal</exclude>
@@ -403,6 +446,7 @@
                 <exclude>io.zab.transport.netty.codec</exclude>
                 <exclude>io.zab.transport.netty.keys</exclude>
                 <exclude>io.zab.transport.netty.wire</exclude>
+                <exclude>io.zab.zookeeper.internal</exclude>
               </excludes>
               <overrideCompatibilityChangeParameters>
                 <overrideCompatibilityChangeParameter>
@@ -650,7 +694,7 @@
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>
               <!-- Internal packages. zab-testkit lists its own. -->
-              <excludePackageNames>io.zab.recipes.internal:io.zab.recipes.internal.*:io.zab.spring.internal.*:io.zab.concurrent:io.zab.protocol:io.zab.runtime:io.zab.runtime.*:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.*</excludePackageNames>
+              <excludePackageNames>io.zab.recipes.internal:io.zab.recipes.internal.*:io.zab.spring.internal.*:io.zab.zookeeper.internal.*:io.zab.collect:io.zab.concurrent:io.zab.protocol:io.zab.runtime:io.zab.runtime.*:io.zab.storage:io.zab.storage.*:io.zab.transport.netty.*</excludePackageNames>
             </configuration>
             <executions>
               <execution>

@@ -38,6 +38,11 @@
       </dependency>
       <dependency>
         <groupId>io.zab</groupId>
+        <artifactId>zab-zookeeper</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.zab</groupId>
         <artifactId>zab-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>

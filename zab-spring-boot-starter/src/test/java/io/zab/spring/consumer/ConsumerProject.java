@@ -18,6 +18,7 @@ final class ConsumerProject {
             "zab-transport-netty",
             "zab-recipes",
             "zab-embedded",
+            "zab-zookeeper",
             "zab-testkit",
             "zab-micrometer",
             "zab-spring-boot-starter");

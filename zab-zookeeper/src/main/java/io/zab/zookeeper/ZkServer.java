@@ -1,0 +1,76 @@
+package io.zab.zookeeper;
+
+import io.zab.Mount;
+import io.zab.ZabException;
+import io.zab.zookeeper.internal.runtime.NodeDriver;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Serves ZooKeeper's client protocol from a zab node.
+ *
+ * <pre>{@code
+ * ZkServer zk = ZkServer.builder().bind("127.0.0.1", 2181).build();
+ * ZabNode node = builder.mount(zk.mount()).payloadBytesMax(ZkServer.PAYLOAD_BYTES).start();
+ * }</pre>
+ *
+ * <p>Every node of the cluster needs the mount, with or without a port. The node starts and closes the server. A server
+ * belongs to one node, so build a new one for each start. All methods may be called by any thread.
+ */
+public final class ZkServer {
+    /** A {@code payloadBytesMax} that fits every request. With the node's default, one near 1 MiB gets an error. */
+    public static final int PAYLOAD_BYTES = 2 << 20;
+
+    private final NodeDriver driver;
+    private final Mount<?, ?, ?> mount;
+
+    ZkServer(NodeDriver driver) {
+        this.driver = driver;
+        this.mount = driver.mount();
+    }
+
+    /** Returns a builder with ZooKeeper's defaults, and without a port. */
+    public static ZkServerBuilder builder() {
+        return new ZkServerBuilder();
+    }
+
+    /** Returns the mount to pass to the node's builder. Its id is 257. */
+    public Mount<?, ?, ?> mount() {
+        return mount;
+    }
+
+    /** Returns the address without TLS, with its actual port. It is empty before the node starts, or if none is bound. */
+    public Optional<InetSocketAddress> address() {
+        return driver.plainAddress();
+    }
+
+    /** Returns the address with TLS, like {@link #address}. */
+    public Optional<InetSocketAddress> secureAddress() {
+        return driver.secureAddress();
+    }
+
+    /**
+     * Waits until the node has a leader, its mounts are active and its import, if any, has finished.
+     *
+     * @throws TimeoutException with the reason, if that takes longer
+     * @throws ZabException if the import failed. The server then admits no client
+     * @throws IllegalStateException if no node has been started with this server
+     */
+    public void awaitReady(Duration timeout) throws TimeoutException, InterruptedException {
+        driver.awaitReady(Objects.requireNonNull(timeout, "timeout"));
+    }
+
+    /** Returns the current counters. While the server is not running, only those of the replicated state are set. */
+    public ZkStatus status() {
+        return driver.status();
+    }
+
+    /** Returns this node's connections, oldest first. */
+    public List<ZkConnection> connections() {
+        return driver.connections();
+    }
+}

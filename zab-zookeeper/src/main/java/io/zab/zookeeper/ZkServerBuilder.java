@@ -1,0 +1,247 @@
+package io.zab.zookeeper;
+
+import io.zab.StartException;
+import io.zab.zookeeper.internal.auth.Credentials;
+import io.zab.zookeeper.internal.connection.ServerSettings;
+import io.zab.zookeeper.internal.migration.TreeFile;
+import io.zab.zookeeper.internal.runtime.FourLetterWords;
+import io.zab.zookeeper.internal.runtime.Listeners;
+import io.zab.zookeeper.internal.runtime.NodeDriver;
+import io.zab.zookeeper.internal.session.Timing;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** Configures a {@link ZkServer}. A method throws {@link IllegalArgumentException} for an invalid value. */
+public final class ZkServerBuilder {
+    /** Whether a TLS client must present a certificate. Its subject becomes the client's {@code x509} identity. */
+    public enum ClientAuth {
+        NONE,
+        WANT,
+        NEED
+    }
+
+    private static final Duration SESSION_TIMEOUT_MIN = Duration.ofMillis(10);
+    private static final Duration SESSION_TIMEOUT_MAX = Duration.ofMillis(Integer.MAX_VALUE);
+    private static final long CLIENT_BYTES_MIN = 16 << 20;
+    private static final int HEAP_PER_SESSION = 4096;
+    private static final int SESSIONS_MAX = 1_000_000;
+    private static final Pattern DIGEST = Pattern.compile("[^:]*:[A-Za-z0-9+/]{27}=");
+
+    private final long heap = Runtime.getRuntime().maxMemory();
+    private @Nullable InetSocketAddress plain;
+    private Listeners.@Nullable Secure secure;
+    private Duration sessionTimeoutMin = Duration.ofSeconds(4);
+    private Duration sessionTimeoutMax = Duration.ofSeconds(40);
+    private Duration reapInterval = Duration.ofMinutes(1);
+    private int connectionsPerAddressMax = 60;
+    private long treeBytesMax = heap / 5 * 2;
+    private long clientBytesMax = Math.max(CLIENT_BYTES_MIN, heap / 6);
+    private Set<String> words = Set.of("srvr");
+    private @Nullable String superDigest;
+    private Map<String, String> saslUsers = Map.of();
+    private @Nullable Path importFile;
+
+    ZkServerBuilder() {}
+
+    /** Listens for clients without TLS. Port 0 chooses a free port, which {@link ZkServer#address} returns. */
+    public ZkServerBuilder bind(String host, int port) {
+        plain = address(host, port);
+        return this;
+    }
+
+    /** Listens for clients with TLS, and requires a certificate from each. */
+    public ZkServerBuilder bindSecure(String host, int port, Supplier<SSLContext> context) {
+        return bindSecure(host, port, context, ClientAuth.NEED);
+    }
+
+    /**
+     * Listens for clients with TLS.
+     *
+     * @param context is called for each connection, so it can return renewed certificates. It must not block
+     */
+    public ZkServerBuilder bindSecure(String host, int port, Supplier<SSLContext> context, ClientAuth clientAuth) {
+        secure = new Listeners.Secure(
+                address(host, port),
+                Objects.requireNonNull(context, "context"),
+                Objects.requireNonNull(clientAuth, "clientAuth"));
+        return this;
+    }
+
+    private static InetSocketAddress address(String host, int port) {
+        require(!host.isBlank(), "The host is blank. Use 127.0.0.1 for local clients, or 0.0.0.0 for all interfaces");
+        require(port >= 0 && port <= 0xffff, "The port is " + port + ". It must be 0 to 65535");
+        return new InetSocketAddress(host, port);
+    }
+
+    /** Sets the range to which a client's session timeout is clamped. The default is 4 to 40 seconds. */
+    public ZkServerBuilder sessionTimeouts(Duration min, Duration max) {
+        require(
+                min.compareTo(SESSION_TIMEOUT_MIN) >= 0
+                        && min.compareTo(max) <= 0
+                        && max.compareTo(SESSION_TIMEOUT_MAX) <= 0,
+                "The session timeouts are " + min + " to " + max + ". They must be ascending, from 10 ms to 24 days");
+        sessionTimeoutMin = min;
+        sessionTimeoutMax = max;
+        return this;
+    }
+
+    /** Sets how often the leader deletes empty containers and expired TTL nodes. The default is one minute. */
+    public ZkServerBuilder reapInterval(Duration interval) {
+        require(
+                interval.compareTo(Duration.ZERO) > 0 && interval.compareTo(SESSION_TIMEOUT_MAX) <= 0,
+                "The reap interval is " + interval + ". It must be positive, and at most 24 days");
+        reapInterval = interval;
+        return this;
+    }
+
+    /** Limits the connections from one IP address to this node. The default is 60; 0 means no limit. */
+    public ZkServerBuilder connectionsPerAddressMax(int connections) {
+        require(connections >= 0, "connectionsPerAddressMax is " + connections + ". It must be at least 0");
+        connectionsPerAddressMax = connections;
+        return this;
+    }
+
+    /**
+     * Limits the estimated heap of the tree. A write through this node that would exceed it gets {@code SystemError}.
+     * The default is 40% of the heap. Every node holds the whole tree, so set it if the nodes' heaps differ.
+     */
+    public ZkServerBuilder treeBytesMax(long bytes) {
+        require(bytes > 0, "treeBytesMax is " + bytes + ". It must be positive");
+        treeBytesMax = bytes;
+        return this;
+    }
+
+    /**
+     * Limits the memory of this node's connections: their requests, replies and watches. Above it, the connection that
+     * holds the most is closed. The default is a sixth of the heap, and the minimum is 16 MiB.
+     */
+    public ZkServerBuilder clientBytesMax(long bytes) {
+        require(bytes >= CLIENT_BYTES_MIN, "clientBytesMax is " + bytes + ". It must be at least " + CLIENT_BYTES_MIN);
+        clientBytesMax = bytes;
+        return this;
+    }
+
+    /** Returns the four-letter words that {@link #fourLetterWords} accepts. */
+    public static List<String> supportedWords() {
+        return FourLetterWords.SUPPORTED;
+    }
+
+    /** Sets the four-letter words that are answered besides {@code srvr}. {@code *} stands for all supported ones. */
+    public ZkServerBuilder fourLetterWords(Collection<String> allowed) {
+        Set<String> chosen = new HashSet<>(Set.of("srvr"));
+        for (String word : allowed) {
+            require(
+                    word.equals("*") || supportedWords().contains(word),
+                    "The four-letter word \"" + word + "\" is not supported. Use * or any of " + supportedWords());
+            chosen.addAll(word.equals("*") ? supportedWords() : List.of(word));
+        }
+        words = Set.copyOf(chosen);
+        return this;
+    }
+
+    /**
+     * Sets the {@code digest} identity that passes every ACL.
+     *
+     * @param digest the user name, a colon, and the Base64 of the SHA-1 of {@code user:password}
+     */
+    public ZkServerBuilder superDigest(String digest) {
+        require(
+                DIGEST.matcher(digest).matches(),
+                "The super digest is malformed. It must be the user name, a colon, and the Base64 of the SHA-1 of user:password");
+        superDigest = digest;
+        return this;
+    }
+
+    /** Enables SASL DIGEST-MD5 with these passwords by user name. A client without a login can still connect. */
+    public ZkServerBuilder saslUsers(Map<String, String> passwords) {
+        passwords.forEach((user, password) -> require(
+                !user.isEmpty() && !password.isEmpty(),
+                "The SASL user \"" + user + "\" has an empty name or password. Set both"));
+        saslUsers = Map.copyOf(passwords);
+        return this;
+    }
+
+    /**
+     * Fills an empty tree from a file of {@code zookeeper export}. This node admits no client until the import has
+     * finished; {@link ZkServer#awaitReady} reports a failure. Give every node the same file, so that none serves the empty
+     * tree. Once the cluster has imported a file, a start with that file imports nothing.
+     */
+    public ZkServerBuilder importTree(Path file) {
+        importFile = Objects.requireNonNull(file, "file");
+        return this;
+    }
+
+    /**
+     * Creates the server. The node binds its ports when it starts.
+     *
+     * @throws StartException if the file to import is unreadable, corrupt or larger than the tree's limit
+     */
+    public ZkServer build() {
+        long sessionMin = sessionTimeoutMin.toNanos();
+        long sessionMax = sessionTimeoutMax.toNanos();
+        long reap = reapInterval.toNanos();
+        int perAddress = connectionsPerAddressMax;
+        long treeBytes = treeBytesMax;
+        long clientBytes = clientBytesMax;
+        int sessions = (int) Math.min(SESSIONS_MAX, heap / HEAP_PER_SESSION);
+        Credentials credentials = new Credentials(superDigest, saslUsers);
+        Set<String> allowed = words;
+        return new ZkServer(new NodeDriver(
+                (peer, timeouts) -> new ServerSettings(
+                        peer,
+                        new Timing(
+                                sessionMin,
+                                sessionMax,
+                                timeouts.heartbeat().toNanos(),
+                                timeouts.followerTimeout().toNanos(),
+                                reap),
+                        perAddress,
+                        treeBytes,
+                        clientBytes,
+                        sessions,
+                        credentials,
+                        allowed),
+                new Listeners(plain, secure),
+                importFile == null ? null : verify(importFile)));
+    }
+
+    private TreeFile verify(Path file) {
+        TreeFile verified;
+        try {
+            verified = TreeFile.verify(file);
+        } catch (FileSystemException e) {
+            throw new StartException(
+                    "Cannot read " + file + " (" + e.getClass().getSimpleName()
+                            + "). Check the path and its permissions",
+                    e);
+        } catch (IOException e) {
+            throw new StartException(
+                    "Cannot import " + file + ": " + e.getMessage() + ". Nothing was written. Export the tree again",
+                    e);
+        }
+        if (verified.treeBytes() > treeBytesMax) {
+            throw new StartException("Cannot import " + file + ": its tree needs " + verified.treeBytes()
+                    + " bytes, and the limit is " + treeBytesMax + ". Raise the heap or treeBytesMax on all nodes");
+        }
+        return verified;
+    }
+
+    private static void require(boolean condition, String problem) {
+        if (!condition) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+}

@@ -1,0 +1,293 @@
+package io.zab.zookeeper.internal.connection;
+
+import io.zab.zookeeper.internal.auth.Logins;
+import io.zab.zookeeper.internal.session.OwnedSession;
+import io.zab.zookeeper.internal.wire.ConnectRequest;
+import io.zab.zookeeper.internal.wire.JuteReader;
+import io.zab.zookeeper.internal.wire.MalformedException;
+import io.zab.zookeeper.internal.wire.Reply;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One client's connection: its frames, its backpressure and its end. */
+public final class Connection implements OwnedSession.Attachment {
+    /** ZooKeeper's default {@code jute.maxbuffer}. */
+    public static final int FRAME_BYTES_MAX = 0xfffff;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+    private static final long HANDSHAKE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** Above this many unsent bytes, the server reads no request and answers no read. */
+    private static final int CONGESTED_BYTES = 256 * 1024;
+    /** Events and the replies to writes cannot wait, so a client that does not read is closed at this limit. */
+    private static final int UNSENT_BYTES_MAX = 64 << 20;
+    /** While requests wait, the socket is still read up to here, so that the server notices when it closes. */
+    private static final int READ_AHEAD_BYTES = 16 * 1024;
+
+    private static final int PLAIN_BYTES = 2 * 1024;
+    private static final int SECURE_BYTES = 48 * 1024;
+
+    private enum Phase {
+        /** Waits for the first frame. */
+        NEW,
+        /** The handshake waits for the log. */
+        CONNECTING,
+        OPEN,
+        /** Sends its last bytes, then closes. */
+        FINISHING,
+        CLOSED
+    }
+
+    final ClientChannel channel;
+    final Map<String, Watches.Watch> watches = new HashMap<>();
+    final long establishedMillis;
+    long watchBytes;
+    long lastChange;
+    long chargedBytes;
+    long received;
+    long sent;
+    boolean flushQueued;
+
+    private final Frontend server;
+    private final FrameBuffer input = new FrameBuffer();
+    private final Output output;
+    private Phase phase = Phase.NEW;
+    private long deadline;
+    private @Nullable Pipeline pipeline;
+    private boolean reading = true;
+    private boolean processing;
+
+    Connection(Frontend server, ClientChannel channel) {
+        this.server = server;
+        this.channel = channel;
+        this.output = new Output(server.settings().clientBytesMax());
+        this.deadline = server.now() + HANDSHAKE_NANOS;
+        this.establishedMillis = server.host().wallMillis();
+    }
+
+    // ---- Events of the socket. The caller flushes the frontend afterwards.
+
+    public void onBytes(ByteBuffer bytes) {
+        if (phase != Phase.FINISHING && phase != Phase.CLOSED) {
+            server.advance();
+            input.append(bytes);
+            process();
+        }
+    }
+
+    public void onSent() {
+        server.advance();
+        process();
+    }
+
+    public void onClosed() {
+        close("the client has closed it");
+    }
+
+    // ---- Input
+
+    /** Answers what can be answered, and handles the frames that are complete. */
+    void process() {
+        if (processing || phase == Phase.CLOSED) {
+            return;
+        }
+        processing = true;
+        try {
+            if (phase == Phase.OPEN) {
+                Objects.requireNonNull(pipeline).answerReady();
+            }
+            boolean more = true;
+            while (more && acceptsFrames() && input.size() >= Integer.BYTES) {
+                more = handleFrame();
+            }
+        } catch (MalformedException e) {
+            refuse("it sent a malformed frame: " + e.getMessage());
+        } finally {
+            processing = false;
+        }
+        changed();
+    }
+
+    private boolean acceptsFrames() {
+        return phase == Phase.NEW
+                || (phase == Phase.OPEN
+                        && !isCongested()
+                        && Objects.requireNonNull(pipeline).acceptsRequests());
+    }
+
+    /** Returns false if the frame is incomplete. */
+    private boolean handleFrame() throws MalformedException {
+        int length = input.peekInt();
+        if (length < 0 || length > FRAME_BYTES_MAX) {
+            String answer = phase == Phase.NEW ? server.words().answer(length) : null;
+            if (answer == null) {
+                throw new MalformedException("its length is " + length + ", and the limit is " + FRAME_BYTES_MAX
+                        + (phase == Phase.NEW ? ". Check that the client uses TLS only on the secure port" : ""));
+            }
+            output.addText(answer);
+            finish();
+            return false;
+        }
+        if (input.size() < Integer.BYTES + length) {
+            return false;
+        }
+        JuteReader frame = input.take(length);
+        received++;
+        server.counters().received++;
+        if (pipeline != null) {
+            pipeline.receive(frame);
+        } else {
+            ConnectRequest request = ConnectRequest.read(frame);
+            phase = Phase.CONNECTING;
+            server.handshakes().begin(this, request);
+        }
+        return true;
+    }
+
+    /** Ends the handshake. Frames that the client has sent meanwhile are handled after the reply. */
+    void open(OwnedSession session, Logins logins, Reply.Body reply) {
+        phase = Phase.OPEN;
+        pipeline = new Pipeline(server, this, session, logins);
+        session.attach(this);
+        send(reply);
+        process();
+    }
+
+    @Nullable
+    Pipeline pipeline() {
+        return pipeline;
+    }
+
+    boolean isClosed() {
+        return phase == Phase.CLOSED;
+    }
+
+    @Override
+    public boolean isHeldBack() {
+        return pipeline != null && pipeline.waitsForLog() && !isCongested();
+    }
+
+    // ---- Output
+
+    boolean isCongested() {
+        return output.size() + channel.unsentBytes() > CONGESTED_BYTES;
+    }
+
+    /** Queues a frame, and returns false if it is too large. */
+    boolean send(Reply.Body frame) {
+        if (phase == Phase.FINISHING || phase == Phase.CLOSED) {
+            return true;
+        }
+        boolean fits = output.add(frame);
+        sent++;
+        server.counters().sent++;
+        if (output.size() + channel.unsentBytes() > UNSENT_BYTES_MAX) {
+            refuse("it has not read " + UNSENT_BYTES_MAX + " bytes of replies and events");
+        }
+        changed();
+        return fits;
+    }
+
+    private void changed() {
+        if (phase != Phase.CLOSED) {
+            server.connections().onChanged(this);
+        }
+    }
+
+    /** Sends the queued frames. Returns false if they must wait for the lease. */
+    boolean flush() {
+        if (phase == Phase.CLOSED) {
+            return true;
+        }
+        if (output.size() > 0) {
+            OwnedSession session = pipeline == null ? null : pipeline.openSession();
+            if (session != null && !server.owner().maySend(session)) {
+                updateReading();
+                return false;
+            }
+            boolean wasCongested = isCongested();
+            output.sendTo(channel);
+            if (session != null) {
+                // The process may have paused since it last read the clock.
+                server.advance();
+                session.onSent();
+            }
+            if (wasCongested && !isCongested()) {
+                server.connections().resumeLater(this);
+            }
+        }
+        if (phase == Phase.FINISHING && channel.unsentBytes() == 0) {
+            close("it has sent its last reply");
+        } else {
+            updateReading();
+            server.connections().charge(this);
+        }
+        return true;
+    }
+
+    private void updateReading() {
+        boolean wanted = acceptsFrames() || input.size() < READ_AHEAD_BYTES;
+        if (wanted != reading) {
+            reading = wanted;
+            channel.setReading(wanted);
+        }
+    }
+
+    /** Returns an estimate of the memory that this connection holds. */
+    long bytes() {
+        return (channel.isSecure() ? SECURE_BYTES : PLAIN_BYTES)
+                + input.capacity()
+                + output.capacity()
+                + channel.unsentBytes()
+                + watchBytes
+                + (pipeline == null ? 0 : pipeline.bytes());
+    }
+
+    // ---- The end
+
+    /** Closes once the queued frames are sent. */
+    void finish() {
+        if (phase != Phase.CLOSED) {
+            phase = Phase.FINISHING;
+            deadline = server.now() + HANDSHAKE_NANOS;
+            input.clear();
+            changed();
+        }
+    }
+
+    void checkDeadline() {
+        if ((phase == Phase.NEW || phase == Phase.FINISHING) && server.now() - deadline >= 0) {
+            close(phase == Phase.NEW ? "it sent no handshake in time" : "it did not read its last reply in time");
+        }
+    }
+
+    /** Closes for a reason that an operator should see. */
+    public void refuse(String reason) {
+        if (phase != Phase.CLOSED) {
+            server.warnings()
+                    .warn("Closed the ZooKeeper connection from " + channel.remoteAddress() + " because " + reason);
+            close(reason);
+        }
+    }
+
+    @Override
+    public void close(String reason) {
+        if (phase == Phase.CLOSED) {
+            return;
+        }
+        LOG.debug("The ZooKeeper connection from {} ends because {}", channel.remoteAddress(), reason);
+        phase = Phase.CLOSED;
+        input.clear();
+        output.discard();
+        if (pipeline != null) {
+            pipeline.abandon();
+        }
+        channel.close();
+        server.connections().onClosed(this);
+    }
+}

@@ -1,0 +1,158 @@
+package io.zab.zookeeper.internal.connection;
+
+import java.net.InetAddress;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** The open connections, the limits that they share, and what each is waiting for. */
+final class Connections {
+    private final ServerSettings settings;
+    private final Watches watches;
+    private final Set<Connection> open = new LinkedHashSet<>();
+    private final Map<InetAddress, Integer> perAddress = new HashMap<>();
+    private final ArrayDeque<Connection> toFlush = new ArrayDeque<>();
+    /** Their watches are removed at the next flush, because a connection can close while watches fire. */
+    private final ArrayDeque<Connection> closed = new ArrayDeque<>();
+
+    private final Set<Connection> forLease = new LinkedHashSet<>();
+    private final Set<Connection> forBarrier = new LinkedHashSet<>();
+    private final Set<Connection> forCapacity = new LinkedHashSet<>();
+    private final Set<Connection> toResume = new LinkedHashSet<>();
+    private long bytes;
+
+    Connections(ServerSettings settings, Watches watches) {
+        this.settings = settings;
+        this.watches = watches;
+    }
+
+    void add(Connection connection) {
+        open.add(connection);
+        int count = perAddress.merge(connection.channel.remoteAddress().getAddress(), 1, Integer::sum);
+        int max = settings.connectionsPerAddressMax();
+        if (max > 0 && count > max) {
+            connection.refuse(
+                    "its address already has " + max + " connections. Raise connectionsPerAddressMax (maxClientCnxns)");
+        } else {
+            charge(connection);
+        }
+    }
+
+    List<Connection> all() {
+        return List.copyOf(open);
+    }
+
+    int size() {
+        return open.size();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    void onChanged(Connection connection) {
+        queueFlush(connection);
+        charge(connection);
+    }
+
+    private void queueFlush(Connection connection) {
+        if (!connection.flushQueued) {
+            connection.flushQueued = true;
+            toFlush.add(connection);
+        }
+    }
+
+    /** Updates a connection's share of the memory limit. Above the limit, the largest connection is closed. */
+    void charge(Connection connection) {
+        long now = connection.bytes();
+        bytes += now - connection.chargedBytes;
+        connection.chargedBytes = now;
+        while (bytes > settings.clientBytesMax()) {
+            Connection largest = connection.isClosed() ? open.iterator().next() : connection;
+            for (Connection other : open) {
+                largest = other.chargedBytes > largest.chargedBytes ? other : largest;
+            }
+            largest.refuse("all connections together hold more than " + settings.clientBytesMax()
+                    + " bytes, and it holds the most, " + largest.chargedBytes + ". Raise clientBytesMax or the heap");
+        }
+    }
+
+    void onClosed(Connection connection) {
+        open.remove(connection);
+        forLease.remove(connection);
+        forBarrier.remove(connection);
+        forCapacity.remove(connection);
+        toResume.remove(connection);
+        perAddress.computeIfPresent(
+                connection.channel.remoteAddress().getAddress(), (any, count) -> count == 1 ? null : count - 1);
+        bytes -= connection.chargedBytes;
+        closed.add(connection);
+    }
+
+    void waitForBarrier(Connection connection) {
+        forBarrier.add(connection);
+    }
+
+    void waitForCapacity(Connection connection) {
+        forCapacity.add(connection);
+    }
+
+    /** Continues a connection that was congested after the other connections have had their turn. */
+    void resumeLater(Connection connection) {
+        toResume.add(connection);
+    }
+
+    boolean hasWorkLeft() {
+        return !toResume.isEmpty();
+    }
+
+    void resume() {
+        take(toResume).forEach(Connection::process);
+    }
+
+    void onBarrier() {
+        take(forBarrier).forEach(Connection::process);
+        onLease();
+    }
+
+    void onLease() {
+        take(forLease).forEach(this::queueFlush);
+    }
+
+    /** Retries the refused writes in turn. A connection that fills the capacity again goes to the end of the line. */
+    void onCapacity() {
+        for (int turns = forCapacity.size(); turns > 0 && !forCapacity.isEmpty(); turns--) {
+            Connection first = forCapacity.iterator().next();
+            if (!Objects.requireNonNull(first.pipeline()).retryWrite()) {
+                return;
+            }
+            forCapacity.remove(first);
+            first.process();
+        }
+    }
+
+    void flush() {
+        for (Connection next = toFlush.poll(); next != null; next = toFlush.poll()) {
+            next.flushQueued = false;
+            if (!next.flush()) {
+                forLease.add(next);
+            }
+        }
+        for (Connection next = closed.poll(); next != null; next = closed.poll()) {
+            watches.removeAll(next);
+        }
+    }
+
+    private static List<Connection> take(Set<Connection> waiting) {
+        if (waiting.isEmpty()) {
+            return List.of();
+        }
+        List<Connection> taken = List.copyOf(waiting);
+        waiting.clear();
+        return taken;
+    }
+}

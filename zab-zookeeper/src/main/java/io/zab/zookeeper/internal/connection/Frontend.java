@@ -1,0 +1,242 @@
+package io.zab.zookeeper.internal.connection;
+
+import io.zab.zookeeper.ZkConnection;
+import io.zab.zookeeper.ZkStatus;
+import io.zab.zookeeper.internal.session.Host;
+import io.zab.zookeeper.internal.session.LeaderDuties;
+import io.zab.zookeeper.internal.session.OwnedSession;
+import io.zab.zookeeper.internal.session.SessionOwner;
+import io.zab.zookeeper.internal.session.Timing;
+import io.zab.zookeeper.internal.state.Command;
+import io.zab.zookeeper.internal.state.State;
+import io.zab.zookeeper.internal.state.Step;
+import io.zab.zookeeper.internal.tree.Change;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's server without its sockets and thread. It follows the log step by step, and does not read the newest
+ * state, so that every event precedes the replies that show its change. Call {@link #flush} after each batch of events.
+ */
+public final class Frontend {
+    private final Host host;
+    private final ServerSettings settings;
+    private final Words words;
+    private final Watches watches = new Watches();
+    private final Counters counters = new Counters();
+    private final Connections connections;
+    private final Handshakes handshakes = new Handshakes(this);
+    private final SessionOwner owner;
+    private final Reads reads;
+    private final Warnings warnings;
+    private long now;
+    private boolean admitting = true;
+
+    public Frontend(Host host, ServerSettings settings, Words words) {
+        this.host = host;
+        this.settings = settings;
+        this.words = words;
+        this.connections = new Connections(settings, watches);
+        this.owner = new SessionOwner(host, settings.timing(), settings.peer(), this::onBarrier);
+        this.reads = new Reads(owner::state, watches);
+        this.warnings = new Warnings(host::nanoTime);
+        this.now = host.nanoTime();
+    }
+
+    // ---- Events
+
+    /** Returns the connection for a new socket. It is already closed if it exceeds a limit. */
+    public Connection accept(ClientChannel channel) {
+        advance();
+        Connection connection = new Connection(this, channel);
+        connections.add(connection);
+        return connection;
+    }
+
+    /** Reads the clock. To be called before a batch of steps and completions. */
+    public void advance() {
+        now = owner.advance();
+    }
+
+    public void onStep(Step step) {
+        Command command = step.command();
+        Pipeline caller = callerOf(step);
+        if (caller != null && command instanceof Command.FromClient request) {
+            caller.beforeApplied(request.sequence());
+        }
+        owner.setState(step.state());
+        for (Change change : step.changes()) {
+            watches.fire(change, step.state().zxid());
+        }
+        if (caller != null) {
+            if (step.treeFull()) {
+                warnings.warn("Refused a ZooKeeper write because the tree would exceed " + settings.treeBytesMax()
+                        + " bytes. Delete nodes, or raise treeBytesMax and the heap on all nodes");
+            }
+            caller.afterApplied(step.reply(), command instanceof Command.Close);
+        }
+        owner.afterStep(step);
+        if (command instanceof Command.Claim claim && claim.owner() == owner.id()) {
+            handshakes.onApplied(claim, step.reply().error());
+        }
+    }
+
+    /** Returns the requests of the connection that sent the step's command, if that is still open on this node. */
+    private @Nullable Pipeline callerOf(Step step) {
+        if (step.command() instanceof Command.FromClient request) {
+            OwnedSession session = owner.session(request.session());
+            if (session != null
+                    && session.generation() == request.generation()
+                    && session.attachment() instanceof Connection connection) {
+                return connection.pipeline();
+            }
+        }
+        return null;
+    }
+
+    /** Jumps to a state. Every connection closes because it has missed events; its client sets its watches again. */
+    public void onRestored(State state) {
+        closeAll("this node has skipped changes of the tree");
+        owner.restore(state);
+    }
+
+    /** The node may have capacity for writes again. */
+    public void onCapacity() {
+        connections.onCapacity();
+    }
+
+    private void onBarrier() {
+        connections.onBarrier();
+        handshakes.proceedAll();
+    }
+
+    public LeaderDuties leader() {
+        return owner.leader();
+    }
+
+    /** To be called every {@link Timing#tick}. */
+    public void tick() {
+        advance();
+        owner.tick();
+        handshakes.proceedAll();
+        connections.onCapacity();
+        connections.all().forEach(Connection::checkDeadline);
+    }
+
+    /** Sends what the last events have queued. Returns true if {@link #resume} must be called soon. */
+    public boolean flush() {
+        connections.flush();
+        return connections.hasWorkLeft();
+    }
+
+    /** Continues the connections that stopped to let their replies be sent. */
+    public void resume() {
+        advance();
+        connections.resume();
+    }
+
+    /** Sets whether handshakes are accepted. They are not while this node waits for an import. */
+    public void setAdmitting(boolean admit) {
+        admitting = admit;
+    }
+
+    public void closeAll(String reason) {
+        connections.all().forEach(connection -> connection.close(reason));
+    }
+
+    // ---- Monitoring
+
+    public ZkStatus status() {
+        State state = state();
+        return new ZkStatus(
+                host.epoch() != 0 && admitting && state.imports().running() == null,
+                state.zxid(),
+                state.tree().size(),
+                state.tree().index().ephemeralCount(),
+                state.tree().index().bytes(),
+                state.sessions().byId().size(),
+                owner.sessionCount(),
+                connections.size(),
+                watches.size(),
+                watches.paths(),
+                connections.bytes(),
+                counters.outstanding,
+                counters.received,
+                counters.sent,
+                counters.latencyMin(),
+                counters.latencyMean(),
+                counters.latencyMax());
+    }
+
+    public List<ZkConnection> describeConnections() {
+        return connections.all().stream().map(Frontend::describe).toList();
+    }
+
+    private static ZkConnection describe(Connection connection) {
+        Pipeline pipeline = connection.pipeline();
+        return new ZkConnection(
+                connection.channel.remoteAddress(),
+                connection.channel.isSecure(),
+                pipeline == null ? 0 : pipeline.session().id(),
+                Duration.ofNanos(pipeline == null ? 0 : pipeline.session().timeout()),
+                Instant.ofEpochMilli(connection.establishedMillis),
+                connection.watches.size(),
+                pipeline == null ? 0 : pipeline.size(),
+                connection.received,
+                connection.sent);
+    }
+
+    // ---- Parts
+
+    /** Returns the state after the last step. */
+    public State state() {
+        return owner.state();
+    }
+
+    /** Returns whether a new client should try another node at once. During an election it waits instead. */
+    boolean turnsClientsAway() {
+        return !admitting || state().imports().running() != null || (owner.isCutOff() && host.epoch() == 0);
+    }
+
+    long now() {
+        return now;
+    }
+
+    Host host() {
+        return host;
+    }
+
+    ServerSettings settings() {
+        return settings;
+    }
+
+    Words words() {
+        return words;
+    }
+
+    SessionOwner owner() {
+        return owner;
+    }
+
+    Connections connections() {
+        return connections;
+    }
+
+    Handshakes handshakes() {
+        return handshakes;
+    }
+
+    Reads reads() {
+        return reads;
+    }
+
+    Counters counters() {
+        return counters;
+    }
+
+    Warnings warnings() {
+        return warnings;
+    }
+}

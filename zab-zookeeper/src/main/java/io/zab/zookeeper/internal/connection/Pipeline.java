@@ -1,0 +1,324 @@
+package io.zab.zookeeper.internal.connection;
+
+import io.zab.zookeeper.internal.auth.Identities;
+import io.zab.zookeeper.internal.auth.Logins;
+import io.zab.zookeeper.internal.session.Host;
+import io.zab.zookeeper.internal.session.OwnedSession;
+import io.zab.zookeeper.internal.state.Command;
+import io.zab.zookeeper.internal.state.CommandFormat;
+import io.zab.zookeeper.internal.wire.ErrorCode;
+import io.zab.zookeeper.internal.wire.JuteReader;
+import io.zab.zookeeper.internal.wire.MalformedException;
+import io.zab.zookeeper.internal.wire.OpCode;
+import io.zab.zookeeper.internal.wire.Reply;
+import io.zab.zookeeper.internal.wire.Request;
+import io.zab.zookeeper.internal.wire.RequestDecoder;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The requests of one session's connection. Writes are proposed as they arrive, but every reply waits for the earlier
+ * ones. A read sees the connection's earlier writes and none of its later ones.
+ */
+final class Pipeline {
+    private static final int REQUESTS_MAX = 1000;
+    private static final int BYTES_MAX = 4 << 20;
+    private static final int REQUEST_BYTES = 128;
+    /** A decoded request is larger than its frame. */
+    private static final int DECODED_FACTOR = 4;
+
+    private static final int PING_XID = -2;
+
+    /** A request without a reply. */
+    private static final class Pending {
+        final int xid;
+        final long receivedAt;
+        int retained;
+        int bytes;
+        /** The number of a proposed request; 0 for any other. */
+        int sequence;
+
+        long barrier;
+        /** Null while a proposed request waits for the log. */
+        @Nullable
+        Supplier<Reply> answer;
+
+        boolean isLast;
+
+        Pending(int xid, long receivedAt) {
+            this.xid = xid;
+            this.receivedAt = receivedAt;
+        }
+    }
+
+    private record RefusedWrite(Pending pending, byte[] command) {}
+
+    private final Frontend server;
+    private final Connection connection;
+    private final OwnedSession session;
+    private final Logins logins;
+    private final ArrayDeque<Pending> queue = new ArrayDeque<>();
+    private @Nullable RefusedWrite refused;
+    /** The memory of the decoded requests in the queue. */
+    private long retainedBytes;
+    /** Also counts the queued writes and the expected replies. It decides when to stop reading. */
+    private long bytes;
+
+    private int largestWrite;
+    private int lastSequence;
+    private boolean lastReceived;
+    private boolean sessionClosed;
+
+    Pipeline(Frontend server, Connection connection, OwnedSession session, Logins logins) {
+        this.server = server;
+        this.connection = connection;
+        this.session = session;
+        this.logins = logins;
+    }
+
+    OwnedSession session() {
+        return session;
+    }
+
+    /** Returns null once the client has closed its session. The last reply then needs no lease. */
+    @Nullable
+    OwnedSession openSession() {
+        return sessionClosed ? null : session;
+    }
+
+    Identities identities() {
+        return logins.identities();
+    }
+
+    int size() {
+        return queue.size();
+    }
+
+    long bytes() {
+        return 2L * logins.encoded().length
+                + (long) REQUEST_BYTES * queue.size()
+                + (refused == null ? 0 : refused.command().length)
+                + retainedBytes;
+    }
+
+    boolean acceptsRequests() {
+        return !lastReceived && refused == null && queue.size() < REQUESTS_MAX && bytes < BYTES_MAX;
+    }
+
+    boolean waitsForLog() {
+        return !acceptsRequests() && !queue.isEmpty();
+    }
+
+    // ---- Requests
+
+    void receive(JuteReader frame) throws MalformedException {
+        session.onHeard();
+        int xid = frame.readInt();
+        int opCode = frame.readInt();
+        ByteBuffer body = frame.rest();
+        Request request;
+        try {
+            request = RequestDecoder.decode(opCode, frame);
+        } catch (MalformedException e) {
+            if (opCode == OpCode.AUTH) {
+                throw e;
+            }
+            answerInOrder(xid, Reply.failed(ErrorCode.MARSHALLING_ERROR), false);
+            return;
+        }
+        if (request instanceof Request.Read read) {
+            read(xid, read, body.remaining());
+        } else if (request instanceof Request.Write) {
+            write(xid, opCode, body);
+        } else if (request instanceof Request.Sync sync) {
+            Pending pending = enqueue(xid, body.remaining(), 0);
+            pending.barrier = server.owner().barriers().request();
+            pending.answer = () -> Reply.of(out -> out.writeString(sync.path()));
+            answerReady();
+        } else if (request instanceof Request.Auth auth) {
+            boolean accepted = logins.authenticate(auth);
+            connection.send(Output.reply(xid, 0, accepted ? Reply.OK : Reply.failed(ErrorCode.AUTH_FAILED)));
+            if (!accepted) {
+                connection.finish();
+            }
+        } else if (request instanceof Request.SaslToken token) {
+            Reply reply = logins.evaluate(token);
+            answerInOrder(xid, reply, reply.error() != ErrorCode.OK);
+        } else {
+            switch ((Request.Plain) request) {
+                case PING ->
+                    connection.send(Output.reply(PING_XID, server.state().zxid(), Reply.OK));
+                case CLOSE_SESSION -> closeSession(xid);
+                case RECONFIG -> answerInOrder(xid, Reply.failed(ErrorCode.RECONFIG_DISABLED), false);
+                case UNKNOWN -> answerInOrder(xid, Reply.failed(ErrorCode.UNIMPLEMENTED), true);
+            }
+        }
+    }
+
+    private void read(int xid, Request.Read request, int length) {
+        Identities caller = logins.identities();
+        if (queue.isEmpty()) {
+            reply(xid, server.now(), server.reads().answer(request, connection, session.id(), caller));
+            return;
+        }
+        // A later write forces this reply out, so its size must count before that write is read.
+        int expected = Math.max(largestWrite, server.reads().expectedBytes(request));
+        enqueue(xid, length, expected).answer = () -> server.reads().answer(request, connection, session.id(), caller);
+    }
+
+    private void write(int xid, int opCode, ByteBuffer body) {
+        Pending pending = enqueue(xid, 0, body.remaining());
+        pending.sequence = nextSequence();
+        largestWrite = Math.max(largestWrite, body.remaining());
+        byte[] command = CommandFormat.encodeWrite(
+                session.id(),
+                session.generation(),
+                pending.sequence,
+                server.settings().treeBytesMax(),
+                logins.encoded(),
+                opCode,
+                body);
+        refused = new RefusedWrite(pending, command);
+        if (!retryWrite()) {
+            server.connections().waitForCapacity(connection);
+        }
+    }
+
+    /** Proposes the write that the node had no capacity for. Returns whether none is left. */
+    boolean retryWrite() {
+        RefusedWrite write = refused;
+        if (write != null) {
+            Pending pending = write.pending();
+            if (server.host().tryWrite(write.command(), outcome -> onFailed(pending, outcome))) {
+                refused = null;
+            }
+        }
+        return refused == null;
+    }
+
+    private void closeSession(int xid) {
+        Pending pending = enqueue(xid, 0, 0);
+        pending.sequence = nextSequence();
+        pending.isLast = true;
+        lastReceived = true;
+        Command close = new Command.Close(session.id(), session.generation(), pending.sequence);
+        server.owner().outbox().send(() -> close, outcome -> {
+            if (outcome != Host.Outcome.APPLIED) {
+                connection.close("its session could not be closed");
+            }
+        });
+    }
+
+    private int nextSequence() {
+        lastSequence = lastSequence == Integer.MAX_VALUE ? 1 : lastSequence + 1;
+        return lastSequence;
+    }
+
+    private void answerInOrder(int xid, Reply reply, boolean isLast) {
+        Pending pending = enqueue(xid, 0, 0);
+        pending.answer = () -> reply;
+        pending.isLast = isLast;
+        lastReceived = isLast;
+        answerReady();
+    }
+
+    private Pending enqueue(int xid, int retained, int expected) {
+        Pending pending = new Pending(xid, server.now());
+        pending.retained = DECODED_FACTOR * retained;
+        pending.bytes = pending.retained + expected;
+        bytes += pending.bytes;
+        retainedBytes += pending.retained;
+        queue.add(pending);
+        server.counters().outstanding++;
+        return pending;
+    }
+
+    // ---- Replies
+
+    /** Answers the requests at the head of the queue that wait for nothing. */
+    void answerReady() {
+        for (Pending head = queue.peek();
+                head != null && head.answer != null && !connection.isCongested();
+                head = queue.peek()) {
+            if (!server.owner().barriers().hasPassed(head.barrier)) {
+                server.connections().waitForBarrier(connection);
+                return;
+            }
+            answerHead(head.answer.get());
+        }
+    }
+
+    /**
+     * Answers everything before a write that has been applied, from the state before it. That write began after any sync
+     * in front of it, and so replaces its barrier. An earlier write that is still here was refused by the node.
+     */
+    void beforeApplied(int sequence) {
+        for (Pending head = queue.peek(); head != null && head.sequence != sequence; head = queue.peek()) {
+            answerHead(head.answer == null ? Reply.failed(ErrorCode.SYSTEM_ERROR) : head.answer.get());
+        }
+    }
+
+    /** Answers the write at the head of the queue, after the events that it caused. */
+    void afterApplied(Reply reply, boolean closesSession) {
+        if (closesSession) {
+            sessionClosed = true;
+            session.attach(null);
+        }
+        answerHead(reply);
+        connection.process();
+    }
+
+    private void onFailed(Pending pending, Host.Outcome outcome) {
+        switch (outcome) {
+            case TOO_LARGE -> {
+                server.warnings()
+                        .warn(
+                                "Refused a ZooKeeper write that does not fit the node's payloadBytesMax. Set that to 2 MiB on all nodes to accept every request");
+                pending.answer = () -> Reply.failed(ErrorCode.BAD_ARGUMENTS);
+            }
+            case DISK_LOW -> {
+                server.warnings().warn("Refused a ZooKeeper write because the disk is low. Free some space");
+                pending.answer = () -> Reply.failed(ErrorCode.SYSTEM_ERROR);
+            }
+            case APPLIED, UNKNOWN -> connection.close("the outcome of a write is unknown");
+        }
+        connection.process();
+    }
+
+    /** Answering a read can close the connection, which empties the queue. */
+    private void answerHead(Reply reply) {
+        Pending head = queue.poll();
+        if (head == null) {
+            return;
+        }
+        bytes -= head.bytes;
+        retainedBytes -= head.retained;
+        largestWrite = queue.isEmpty() ? 0 : largestWrite;
+        server.counters().outstanding--;
+        reply(head.xid, head.receivedAt, reply);
+        if (head.isLast) {
+            connection.finish();
+        }
+    }
+
+    private void reply(int xid, long receivedAt, Reply reply) {
+        server.counters().addLatency(server.now() - receivedAt);
+        long zxid = server.state().zxid();
+        if (!connection.send(Output.reply(xid, zxid, reply))) {
+            server.warnings()
+                    .warn("A reply to " + connection.channel.remoteAddress()
+                            + " is too large to send. Read fewer nodes at once, or raise clientBytesMax");
+            connection.send(Output.reply(xid, zxid, Reply.failed(ErrorCode.MARSHALLING_ERROR)));
+        }
+    }
+
+    /** Forgets the requests of a closed connection. Its proposed writes are still applied. */
+    void abandon() {
+        server.counters().outstanding -= queue.size();
+        queue.clear();
+        refused = null;
+        session.attach(null);
+    }
+}

@@ -1,0 +1,241 @@
+package io.zab.zookeeper.internal.connection;
+
+import io.zab.collect.PersistentMap;
+import io.zab.zookeeper.internal.auth.Access;
+import io.zab.zookeeper.internal.auth.Identities;
+import io.zab.zookeeper.internal.auth.Schemes;
+import io.zab.zookeeper.internal.state.State;
+import io.zab.zookeeper.internal.tree.Change;
+import io.zab.zookeeper.internal.tree.Tree;
+import io.zab.zookeeper.internal.tree.ZNode;
+import io.zab.zookeeper.internal.tree.ZPaths;
+import io.zab.zookeeper.internal.wire.AclEntry;
+import io.zab.zookeeper.internal.wire.ErrorCode;
+import io.zab.zookeeper.internal.wire.JuteWriter;
+import io.zab.zookeeper.internal.wire.OpCode;
+import io.zab.zookeeper.internal.wire.Reply;
+import io.zab.zookeeper.internal.wire.Request;
+import io.zab.zookeeper.internal.wire.RequestException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Answers reads from the state that the server has reached, and sets their watches. */
+final class Reads {
+    /** The zxid of an event that {@code setWatches} fires, whose change is not known. */
+    private static final long NO_ZXID = -1;
+
+    private static final int NAME_BYTES_GUESS = 64;
+    private static final int EXPECTED_BYTES_MAX = 64 << 20;
+
+    private final Supplier<State> state;
+    private final Watches watches;
+
+    Reads(Supplier<State> state, Watches watches) {
+        this.state = state;
+        this.watches = watches;
+    }
+
+    /** Estimates the size of the reply, if the tree stays as it is. */
+    int expectedBytes(Request.Read request) {
+        Tree tree = state.get().tree();
+        long bytes = 0;
+        if (request instanceof Request.GetData get) {
+            ZNode node = tree.find(get.path());
+            bytes = node == null ? 0 : node.dataLength();
+        } else if (request instanceof Request.GetChildren get) {
+            ZNode node = tree.find(get.path());
+            bytes = node == null ? 0 : (long) NAME_BYTES_GUESS * node.children().size();
+        } else if (request instanceof Request.MultiRead multi) {
+            bytes = multi.parts().stream().mapToLong(this::expectedBytes).sum();
+        }
+        return (int) Math.min(EXPECTED_BYTES_MAX, bytes);
+    }
+
+    Reply answer(Request.Read request, Connection connection, long session, Identities caller) {
+        try {
+            return Reply.of(read(request, connection, session, new Access(caller)));
+        } catch (RequestException e) {
+            return Reply.failed(e.error());
+        }
+    }
+
+    private Reply.Body read(Request.Read request, Connection connection, long session, Access access)
+            throws RequestException {
+        Tree tree = state.get().tree();
+        if (request instanceof Request.GetData get) {
+            ZNode node = readable(tree, get.path(), access);
+            watchIf(get.watch(), connection, get.path(), Watches.DATA);
+            return out -> node.writeStat(out.writeBuffer(node.data()));
+        } else if (request instanceof Request.Exists exists) {
+            return exists(tree, exists, connection, access);
+        } else if (request instanceof Request.GetChildren get) {
+            ZNode node = readable(tree, get.path(), access);
+            watchIf(get.watch(), connection, get.path(), Watches.CHILDREN);
+            return out -> writeChildren(node, get.withStat(), out);
+        } else if (request instanceof Request.GetAcl get) {
+            ZNode node = tree.require(get.path());
+            access.require(AclEntry.READ | AclEntry.ADMIN, node.acl());
+            List<AclEntry> entries = access.caller().may(AclEntry.ADMIN, node.acl())
+                    ? node.acl().entries()
+                    : node.acl().masked();
+            return out -> {
+                AclEntry.writeList(entries, out);
+                node.writeStat(out);
+            };
+        } else if (request instanceof Request.CountDescendants count) {
+            ZNode node = readable(tree, count.path(), access);
+            return out -> out.writeInt(node.descendants());
+        } else if (request instanceof Request.GetEphemerals get) {
+            return ephemerals(tree, session, get.prefix());
+        } else if (request instanceof Request.MultiRead multi) {
+            return multiRead(multi, connection, session, access);
+        } else if (request instanceof Request.AddWatch add) {
+            watches.add(connection, add.path(), kindOfMode(add.mode()));
+            return out -> out.writeInt(0);
+        } else if (request instanceof Request.CheckWatches check) {
+            if (!watches.check(connection, check.path(), kindsOfType(check.type()), check.remove())) {
+                throw new RequestException(ErrorCode.NO_WATCHER);
+            }
+            return Reply.Body.NONE;
+        } else if (request instanceof Request.SetWatches set) {
+            setWatches(tree, set, connection);
+            return Reply.Body.NONE;
+        }
+        return whoAmI(access.caller());
+    }
+
+    private static ZNode readable(Tree tree, String path, Access access) throws RequestException {
+        ZNode node = tree.require(path);
+        access.require(AclEntry.READ, node.acl());
+        return node;
+    }
+
+    private void watchIf(boolean wanted, Connection connection, String path, int kind) {
+        if (wanted) {
+            watches.add(connection, path, kind);
+        }
+    }
+
+    private Reply.Body exists(Tree tree, Request.Exists request, Connection connection, Access access)
+            throws RequestException {
+        if (request.path().indexOf('\0') >= 0) {
+            throw new RequestException(ErrorCode.BAD_ARGUMENTS);
+        }
+        ZNode node = tree.find(request.path());
+        if (node != null) {
+            access.require(AclEntry.READ, node.acl());
+        }
+        watchIf(request.watch(), connection, request.path(), Watches.DATA);
+        if (node == null) {
+            throw new RequestException(ErrorCode.NO_NODE);
+        }
+        return node::writeStat;
+    }
+
+    private static void writeChildren(ZNode node, boolean withStat, JuteWriter out) {
+        out.writeInt(node.children().size());
+        node.children().forEach(child -> out.writeString(child.key()));
+        if (withStat) {
+            node.writeStat(out);
+        }
+    }
+
+    private static Reply.Body ephemerals(Tree tree, long session, String requested) {
+        String prefix = requested.isBlank() || requested.strip().equals(ZPaths.ROOT) ? "" : requested;
+        List<String> paths = new ArrayList<>();
+        for (PersistentMap.Node<String, Boolean> entry :
+                tree.index().ephemeralsOf(session).from(prefix)) {
+            if (!entry.key().startsWith(prefix)) {
+                break;
+            }
+            paths.add(entry.key());
+        }
+        return out -> {
+            out.writeInt(paths.size());
+            paths.forEach(out::writeString);
+        };
+    }
+
+    /** The parts fail independently. */
+    private Reply.Body multiRead(Request.MultiRead multi, Connection connection, long session, Access access) {
+        List<Reply.Body> parts = new ArrayList<>();
+        for (Request.Read part : multi.parts()) {
+            try {
+                Reply.Body body = read(part, connection, session, access);
+                int opCode = part instanceof Request.GetData ? OpCode.GET_DATA : OpCode.GET_CHILDREN;
+                parts.add(out -> Reply.writePart(out, opCode, body));
+            } catch (RequestException e) {
+                parts.add(out -> Reply.writeFailedPart(out, e.error()));
+            }
+        }
+        return out -> {
+            parts.forEach(part -> part.writeTo(out));
+            Reply.writeEndOfParts(out);
+        };
+    }
+
+    private static Reply.Body whoAmI(Identities caller) {
+        return out -> {
+            out.writeInt(caller.ids().size());
+            caller.ids().forEach(id -> out.writeString(id.scheme()).writeString(Schemes.userOf(id)));
+        };
+    }
+
+    /** Restores the watches of a client that has reconnected. A one-shot watch whose change it missed fires at once. */
+    private void setWatches(Tree tree, Request.SetWatches request, Connection connection) {
+        for (String path : request.data()) {
+            ZNode node = tree.find(path);
+            restore(
+                    connection,
+                    path,
+                    Watches.DATA,
+                    node == null
+                            ? Change.Type.DELETED
+                            : node.mzxid() > request.zxid() ? Change.Type.DATA_CHANGED : null);
+        }
+        for (String path : request.exists()) {
+            restore(connection, path, Watches.DATA, tree.find(path) == null ? null : Change.Type.CREATED);
+        }
+        for (String path : request.children()) {
+            ZNode node = tree.find(path);
+            restore(
+                    connection,
+                    path,
+                    Watches.CHILDREN,
+                    node == null
+                            ? Change.Type.DELETED
+                            : node.pzxid() > request.zxid() ? Change.Type.CHILDREN_CHANGED : null);
+        }
+        request.persistent().forEach(path -> watches.add(connection, path, Watches.PERSISTENT));
+        request.recursive().forEach(path -> watches.add(connection, path, Watches.RECURSIVE));
+    }
+
+    private void restore(Connection connection, String path, int kind, Change.@Nullable Type missed) {
+        if (missed == null) {
+            watches.add(connection, path, kind);
+        } else {
+            connection.send(Output.event(missed, path, NO_ZXID));
+        }
+    }
+
+    private static int kindOfMode(int mode) throws RequestException {
+        return switch (mode) {
+            case 0 -> Watches.PERSISTENT;
+            case 1 -> Watches.RECURSIVE;
+            default -> throw new RequestException(ErrorCode.MARSHALLING_ERROR);
+        };
+    }
+
+    private static int kindsOfType(int type) throws RequestException {
+        return switch (type) {
+            case 1 -> Watches.CHILDREN;
+            case 2 -> Watches.DATA;
+            case 3 -> Watches.ANY;
+            case 4 -> Watches.PERSISTENT;
+            case 5 -> Watches.RECURSIVE;
+            default -> throw new RequestException(ErrorCode.MARSHALLING_ERROR);
+        };
+    }
+}

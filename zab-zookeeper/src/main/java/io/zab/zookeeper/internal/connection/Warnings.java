@@ -1,0 +1,36 @@
+package io.zab.zookeeper.internal.connection;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Logs what clients cause, at a rate that they cannot use to fill the disk. */
+final class Warnings {
+    private static final Logger LOG = LoggerFactory.getLogger(Frontend.class);
+    private static final long PERIOD = TimeUnit.SECONDS.toNanos(10);
+    private static final int PER_PERIOD = 5;
+
+    private final LongSupplier clock;
+    private long periodStart;
+    private long count;
+
+    Warnings(LongSupplier clock) {
+        this.clock = clock;
+        this.periodStart = clock.getAsLong();
+    }
+
+    void warn(String message) {
+        long now = clock.getAsLong();
+        if (now - periodStart >= PERIOD) {
+            if (count > PER_PERIOD) {
+                LOG.warn("{} more warnings about ZooKeeper clients were not logged", count - PER_PERIOD);
+            }
+            periodStart = now;
+            count = 0;
+        }
+        if (++count <= PER_PERIOD) {
+            LOG.warn("{}", message);
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package io.zab.zookeeper.internal.runtime;
+
+import io.zab.zookeeper.ZkServerBuilder;
+import java.net.InetSocketAddress;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ports of a server.
+ *
+ * @param plain the address without TLS, or null
+ * @param secure the address with TLS, or null
+ */
+public record Listeners(
+        @Nullable InetSocketAddress plain, @Nullable Secure secure) {
+    /** An address with TLS. The supplier is called for each connection, so that certificates can be replaced. */
+    public record Secure(
+            InetSocketAddress address, Supplier<SSLContext> context, ZkServerBuilder.ClientAuth clientAuth) {}
+}

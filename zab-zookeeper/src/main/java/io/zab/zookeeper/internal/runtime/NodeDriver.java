@@ -1,0 +1,254 @@
+package io.zab.zookeeper.internal.runtime;
+
+import io.zab.Codec;
+import io.zab.FailoverStep;
+import io.zab.Mount;
+import io.zab.MountHost;
+import io.zab.MountListener;
+import io.zab.NodeStatus;
+import io.zab.PeerId;
+import io.zab.Snapshot;
+import io.zab.Timeouts;
+import io.zab.Transaction;
+import io.zab.TypedStateMachine;
+import io.zab.zookeeper.ZkConnection;
+import io.zab.zookeeper.ZkServer;
+import io.zab.zookeeper.ZkStatus;
+import io.zab.zookeeper.internal.connection.Frontend;
+import io.zab.zookeeper.internal.connection.ServerSettings;
+import io.zab.zookeeper.internal.migration.Importer;
+import io.zab.zookeeper.internal.migration.TreeFile;
+import io.zab.zookeeper.internal.state.State;
+import io.zab.zookeeper.internal.state.Step;
+import io.zab.zookeeper.internal.state.ZkStateMachine;
+import io.zab.zookeeper.internal.tree.TreeIndex;
+import io.zab.zookeeper.internal.wire.ErrorCode;
+import java.io.DataInput;
+import java.io.DataInputStream;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The mount of a {@link ZkServer}. It starts and stops the server with the node, and feeds it the applied records. */
+public final class NodeDriver implements MountListener, TypedStateMachine<byte[], ErrorCode> {
+    private static final int MOUNT_ID = 257;
+    private static final int MOUNT_VERSION = 1;
+
+    /** Passes records through undecoded, so that the state machine can ignore a malformed one instead of stopping. */
+    private static final Codec<byte[]> RAW = new Codec<>() {
+        @Override
+        public void write(byte[] value, DataOutput out) throws IOException {
+            out.write(value);
+        }
+
+        @Override
+        public byte[] read(DataInput in) throws IOException {
+            throw new IOException("a raw record has no length of its own");
+        }
+
+        @Override
+        public byte[] decode(byte[] bytes) {
+            return bytes;
+        }
+    };
+
+    private final BiFunction<Integer, Timeouts, ServerSettings> settingsFor;
+    private final Listeners listeners;
+    private final @Nullable TreeFile toImport;
+    private final ZkStateMachine machine = new ZkStateMachine();
+    private volatile @Nullable MountHost host;
+    private volatile @Nullable ServerLoop loop;
+    private volatile @Nullable Ports ports;
+    private volatile @Nullable Importer importer;
+    private volatile @Nullable InetSocketAddress plainAddress;
+    private volatile @Nullable InetSocketAddress secureAddress;
+
+    /** Creates a driver. {@code settingsFor} receives the node's id and timeouts. */
+    public NodeDriver(
+            BiFunction<Integer, Timeouts, ServerSettings> settingsFor,
+            Listeners listeners,
+            @Nullable TreeFile toImport) {
+        this.settingsFor = settingsFor;
+        this.listeners = listeners;
+        this.toImport = toImport;
+    }
+
+    /** Creates the mount. To be called once. */
+    public Mount<?, ?, ?> mount() {
+        return Mount.withListener(MOUNT_ID, "zookeeper", MOUNT_VERSION, RAW, this, this);
+    }
+
+    // ---- State machine. A salvage runs it without a node.
+
+    @Override
+    public ErrorCode apply(byte[] record, Transaction transaction) {
+        Step step = machine.apply(record, transaction);
+        ServerLoop running = loop;
+        if (running != null) {
+            running.inbox().addStep(step, record.length);
+        }
+        return step.reply().error();
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return machine.state()::writeTo;
+    }
+
+    @Override
+    public void restore(DataInputStream in) throws IOException {
+        machine.restore(in);
+        ServerLoop running = loop;
+        if (running != null) {
+            running.inbox().addJump(machine.state());
+        }
+    }
+
+    // ---- Events of the node
+
+    @Override
+    public void onStart(MountHost started) {
+        NodeStatus status = started.node().status();
+        ServerSettings settings = settingsFor.apply(status.id().value(), started.timeouts());
+        String name = "zab-" + status.cluster() + "-" + status.id() + "-zookeeper";
+        Importer importing =
+                toImport == null ? null : new Importer(toImport, started, machine::state, name + "-import");
+        host = started;
+        ServerLoop running =
+                new ServerLoop(started, settings, name, new FourLetterWords(this, settings, started.node()));
+        loop = running;
+        if (importing != null) {
+            importer = importing;
+            running.ask(frontend -> {
+                frontend.setAdmitting(false);
+                return true;
+            });
+            importing.start(() -> post(frontend -> frontend.setAdmitting(true)));
+        }
+        Ports bound = new Ports(running, name);
+        ports = bound;
+        if (listeners.plain() != null) {
+            plainAddress = bound.bind(listeners.plain(), null);
+        }
+        if (listeners.secure() != null) {
+            secureAddress = bound.bind(listeners.secure().address(), listeners.secure());
+        }
+    }
+
+    @Override
+    public void onLeading(long epoch) {
+        post(frontend -> frontend.leader().onLeading(epoch));
+    }
+
+    @Override
+    public void onNotLeading() {
+        post(frontend -> frontend.leader().onNotLeading());
+    }
+
+    @Override
+    public void onFailoverStep(FailoverStep step) {
+        PeerId peer = step.peer();
+        if (step.kind() == FailoverStep.Kind.SYNCHRONISING && peer != null) {
+            post(frontend -> frontend.leader().onFollowerSync(peer.value()));
+        }
+    }
+
+    private void post(Consumer<Frontend> event) {
+        ServerLoop running = loop;
+        if (running != null) {
+            running.inbox().addTask(() -> event.accept(running.frontend()));
+        }
+    }
+
+    @Override
+    public void onFatalError(Throwable cause) {
+        stop();
+    }
+
+    /** The sessions stay open, so that their clients can move to another node. */
+    @Override
+    public void onClosing() {
+        stop();
+    }
+
+    private void stop() {
+        Optional.ofNullable(importer).ifPresent(Importer::stop);
+        Optional.ofNullable(loop).ifPresent(ServerLoop::stop);
+    }
+
+    @Override
+    public void onClosed() {
+        stop();
+        Optional.ofNullable(loop).ifPresent(ServerLoop::awaitStopped);
+        Optional.ofNullable(ports).ifPresent(Ports::close);
+    }
+
+    // ---- Queries
+
+    public Optional<InetSocketAddress> plainAddress() {
+        return Optional.ofNullable(plainAddress);
+    }
+
+    public Optional<InetSocketAddress> secureAddress() {
+        return Optional.ofNullable(secureAddress);
+    }
+
+    public void awaitReady(Duration timeout) throws TimeoutException, InterruptedException {
+        MountHost started = host;
+        if (started == null) {
+            throw new IllegalStateException(
+                    "No node has been started with this ZkServer. Pass mount() to ZabNodeBuilder.mount, then call start()");
+        }
+        long began = System.nanoTime();
+        started.node().awaitMountsActive(timeout);
+        Importer importing = importer;
+        if (importing != null) {
+            importing.await(timeout.minusNanos(System.nanoTime() - began));
+        }
+    }
+
+    public ZkStatus status() {
+        ZkStatus status = ask(Frontend::status);
+        if (status != null) {
+            return status;
+        }
+        State state = machine.state();
+        TreeIndex index = state.tree().index();
+        return new ZkStatus(
+                false,
+                state.zxid(),
+                state.tree().size(),
+                index.ephemeralCount(),
+                index.bytes(),
+                state.sessions().byId().size(),
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                Duration.ZERO,
+                Duration.ZERO,
+                Duration.ZERO);
+    }
+
+    public List<ZkConnection> connections() {
+        return Objects.requireNonNullElse(ask(Frontend::describeConnections), List.of());
+    }
+
+    private <T> @Nullable T ask(Function<Frontend, T> query) {
+        ServerLoop running = loop;
+        return running == null ? null : running.ask(query);
+    }
+}

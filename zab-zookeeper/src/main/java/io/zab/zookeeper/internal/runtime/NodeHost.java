@@ -1,0 +1,111 @@
+package io.zab.zookeeper.internal.runtime;
+
+import io.zab.MountHost;
+import io.zab.NodeStatus;
+import io.zab.OverloadedException;
+import io.zab.PayloadTooLargeException;
+import io.zab.PeerId;
+import io.zab.StorageLowException;
+import io.zab.zookeeper.internal.session.Host;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link Host} of a real node. */
+final class NodeHost implements Host {
+    private static final Duration NO_DEADLINE = Duration.ofDays(3650);
+
+    private final MountHost node;
+    private final Inbox inbox;
+    private final Runnable onCapacity;
+    private final SecureRandom random = new SecureRandom();
+    private volatile boolean capacityWanted;
+
+    /** Creates a host. {@code onCapacity} runs on the server's thread when a refused write should be retried. */
+    NodeHost(MountHost node, Inbox inbox, Runnable onCapacity) {
+        this.node = node;
+        this.inbox = inbox;
+        this.onCapacity = onCapacity;
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public long wallMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public byte[] randomBytes(int count) {
+        byte[] bytes = new byte[count];
+        random.nextBytes(bytes);
+        return bytes;
+    }
+
+    @Override
+    public long epoch() {
+        NodeStatus status = node.node().status();
+        return status.ready() && node.activeVersion() > 0 ? status.epoch() : 0;
+    }
+
+    @Override
+    public boolean isFollowedBy(int peer) {
+        return node.isFollowedBy(PeerId.of(peer));
+    }
+
+    @Override
+    public boolean tryWrite(byte[] command, Consumer<Outcome> failed) {
+        if (command.length > node.payloadBytesMax()) {
+            inbox.addTask(() -> failed.accept(Outcome.TOO_LARGE));
+            return true;
+        }
+        if (!node.hasRoom(command.length)) {
+            capacityWanted = true;
+            return false;
+        }
+        CompletableFuture<?> future = node.propose(command, 1, NO_DEADLINE, MountHost.Lane.DIRECT);
+        // Another thread may have taken the last permit. The node reports that before propose returns.
+        if (future.isCompletedExceptionally()
+                && future.handle((result, failure) -> failure instanceof OverloadedException)
+                        .getNow(false)) {
+            capacityWanted = true;
+            return false;
+        }
+        var unused = future.whenComplete((result, failure) -> {
+            if (failure != null) {
+                inbox.addTask(() -> failed.accept(outcomeOf(failure)));
+            }
+            if (capacityWanted) {
+                capacityWanted = false;
+                inbox.addTask(onCapacity);
+            }
+        });
+        return true;
+    }
+
+    @Override
+    public void control(byte[] command, Consumer<Outcome> done) {
+        var unused = node.propose(command, 1, NO_DEADLINE, MountHost.Lane.CONTROL)
+                .whenComplete((result, failure) -> inbox.addTask(() -> done.accept(outcomeOf(failure))));
+    }
+
+    @Override
+    public void readBarrier(long deadlineNanos, Consumer<Boolean> done) {
+        var unused = node.readBarrier(Duration.ofNanos(deadlineNanos), MountHost.Lane.CONTROL)
+                .whenComplete((zxid, failure) -> inbox.addTask(() -> done.accept(failure == null)));
+    }
+
+    private static Outcome outcomeOf(@Nullable Throwable failure) {
+        if (failure == null) {
+            return Outcome.APPLIED;
+        } else if (failure instanceof PayloadTooLargeException) {
+            return Outcome.TOO_LARGE;
+        }
+        return failure instanceof StorageLowException ? Outcome.DISK_LOW : Outcome.UNKNOWN;
+    }
+}

@@ -1,0 +1,115 @@
+package io.zab.zookeeper.internal.runtime;
+
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.zab.StartException;
+import io.zab.zookeeper.ZkServer;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Binds the client ports. */
+final class Ports {
+    private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
+    private static final long BIND_SECONDS = 30;
+    private static final int TLS_TASKS_MAX = 16_384;
+
+    private final ServerLoop loop;
+    /** Runs the cryptography of TLS handshakes, so that many new clients do not delay the others' pings. */
+    private final ThreadPoolExecutor tlsTasks;
+
+    Ports(ServerLoop loop, String threadName) {
+        this.loop = loop;
+        int threads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+        this.tlsTasks = new ThreadPoolExecutor(
+                threads,
+                threads,
+                10,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(TLS_TASKS_MAX),
+                new DefaultThreadFactory(threadName + "-tls", true));
+        tlsTasks.allowCoreThreadTimeOut(true);
+    }
+
+    /** Returns the bound address. */
+    InetSocketAddress bind(InetSocketAddress address, Listeners.@Nullable Secure secure) {
+        if (address.isUnresolved()) {
+            throw new StartException("Cannot listen for ZooKeeper clients: the host name " + address.getHostString()
+                    + " does not resolve. Use an address of this machine");
+        }
+        if (secure != null) {
+            try {
+                newEngine(secure);
+            } catch (RuntimeException e) {
+                throw new StartException("Cannot use the SSLContext for ZooKeeper clients: " + e, e);
+            }
+        }
+        ChannelFuture bound = new ServerBootstrap()
+                .group(loop.group())
+                .channel(NioServerSocketChannel.class)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childHandler(new ChannelInitializer<SocketChannel>() {
+                    @Override
+                    protected void initChannel(SocketChannel socket) {
+                        accept(socket, secure);
+                    }
+                })
+                .bind(address);
+        if (!bound.awaitUninterruptibly(BIND_SECONDS, TimeUnit.SECONDS) || !bound.isSuccess()) {
+            throw new StartException(
+                    "Cannot listen for ZooKeeper clients on " + address.getHostString() + ":" + address.getPort() + ": "
+                            + Objects.requireNonNullElse(bound.cause(), "timed out")
+                            + ". Stop the program that uses the port, or choose another address",
+                    bound.cause());
+        }
+        InetSocketAddress local = (InetSocketAddress) bound.channel().localAddress();
+        LOG.info(
+                "Listening for ZooKeeper clients on {}:{}{}",
+                address.getHostString(),
+                local.getPort(),
+                secure == null ? "" : " with TLS");
+        return new InetSocketAddress(address.getAddress(), local.getPort());
+    }
+
+    private void accept(SocketChannel socket, Listeners.@Nullable Secure secure) {
+        InetSocketAddress remote = socket.remoteAddress();
+        if (remote == null) {
+            var unused = socket.close();
+            return;
+        }
+        SslHandler tls = secure == null ? null : new SslHandler(newEngine(secure), tlsTasks);
+        if (tls != null) {
+            // A closed connection must free its unsent bytes, also if the client does not read.
+            tls.setCloseNotifyFlushTimeoutMillis(100);
+            socket.pipeline().addLast(tls);
+        }
+        socket.pipeline().addLast(new SocketHandler(loop, socket, remote, tls));
+    }
+
+    private static SSLEngine newEngine(Listeners.Secure secure) {
+        SSLEngine engine = secure.context().get().createSSLEngine();
+        engine.setUseClientMode(false);
+        switch (secure.clientAuth()) {
+            case NEED -> engine.setNeedClientAuth(true);
+            case WANT -> engine.setWantClientAuth(true);
+            case NONE -> engine.setWantClientAuth(false);
+        }
+        return engine;
+    }
+
+    void close() {
+        tlsTasks.shutdownNow();
+    }
+}

@@ -1,0 +1,146 @@
+package io.zab.zookeeper.internal.runtime;
+
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import io.zab.MountHost;
+import io.zab.zookeeper.ZkServer;
+import io.zab.zookeeper.internal.connection.Frontend;
+import io.zab.zookeeper.internal.connection.ServerSettings;
+import io.zab.zookeeper.internal.connection.Words;
+import io.zab.zookeeper.internal.state.State;
+import io.zab.zookeeper.internal.state.Step;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The thread that runs a {@link Frontend} and its sockets. */
+final class ServerLoop {
+    private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
+    private static final long WAIT_SECONDS = 5;
+
+    private final EventLoopGroup group;
+    private final EventLoop loop;
+    private final Inbox inbox = new Inbox(() -> execute(this::drain));
+    private final Frontend frontend;
+    private boolean resumeQueued;
+
+    @SuppressWarnings("deprecation") // Netty 4.1 has no other group, and 4.2 still has this one.
+    ServerLoop(MountHost node, ServerSettings settings, String threadName, Words words) {
+        this.frontend = new Frontend(new NodeHost(node, inbox, this::onCapacity), settings, words);
+        this.group = new NioEventLoopGroup(1, new DefaultThreadFactory(threadName, true));
+        this.loop = group.next();
+        long tick = settings.timing().tick();
+        var unused = loop.scheduleWithFixedDelay(this::tick, tick, tick, TimeUnit.NANOSECONDS);
+    }
+
+    EventLoopGroup group() {
+        return group;
+    }
+
+    Inbox inbox() {
+        return inbox;
+    }
+
+    /** Only the server's thread may use it. */
+    Frontend frontend() {
+        return frontend;
+    }
+
+    private void onCapacity() {
+        frontend.onCapacity();
+    }
+
+    private void tick() {
+        guarded(frontend::tick);
+        flush();
+    }
+
+    private void drain() {
+        frontend.advance();
+        for (Object item : inbox.take()) {
+            try {
+                if (item instanceof Step step) {
+                    frontend.onStep(step);
+                } else if (item instanceof Inbox.Jump jump) {
+                    frontend.onRestored(jump.state());
+                } else {
+                    ((Runnable) item).run();
+                }
+            } catch (RuntimeException | Error e) {
+                recover(e, item instanceof Step step ? step.state() : frontend.state());
+            }
+        }
+        flush();
+    }
+
+    void flush() {
+        guarded(() -> {
+            if (frontend.flush() && !resumeQueued) {
+                resumeQueued = true;
+                // A scheduled task runs after the loop has polled the other sockets.
+                var unused = loop.schedule(this::resume, 0, TimeUnit.NANOSECONDS);
+            }
+        });
+    }
+
+    private void resume() {
+        resumeQueued = false;
+        guarded(frontend::resume);
+        flush();
+    }
+
+    void guarded(Runnable action) {
+        try {
+            action.run();
+        } catch (RuntimeException | Error e) {
+            recover(e, frontend.state());
+        }
+    }
+
+    /** After an unexpected failure, a client may have missed an event. A reconnect repairs that. */
+    private void recover(Throwable failure, State state) {
+        LOG.error("The ZooKeeper server failed, and closes its connections. Their sessions stay open", failure);
+        frontend.onRestored(state);
+    }
+
+    private void execute(Runnable task) {
+        try {
+            loop.execute(task);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("The ZooKeeper server has stopped, and drops a task");
+        }
+    }
+
+    /** Runs a query on the server's thread. Returns null if that has stopped or does not answer in time. */
+    <T> @Nullable T ask(Function<Frontend, T> query) {
+        if (loop.inEventLoop()) {
+            return query.apply(frontend);
+        }
+        try {
+            var answer = loop.submit(() -> query.apply(frontend));
+            if (!answer.awaitUninterruptibly(WAIT_SECONDS, TimeUnit.SECONDS)) {
+                answer.cancel(false);
+            }
+            return answer.getNow();
+        } catch (RejectedExecutionException e) {
+            return null;
+        }
+    }
+
+    /** Closes every socket and ends the thread, without waiting. */
+    void stop() {
+        inbox.close();
+        var unused = group.shutdownGracefully(0, WAIT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    void awaitStopped() {
+        if (!loop.inEventLoop() && !loop.terminationFuture().awaitUninterruptibly(WAIT_SECONDS, TimeUnit.SECONDS)) {
+            LOG.warn("The ZooKeeper server's thread is still running {} s after close()", WAIT_SECONDS);
+        }
+    }
+}

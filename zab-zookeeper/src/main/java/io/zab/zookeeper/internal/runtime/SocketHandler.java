@@ -1,0 +1,153 @@
+package io.zab.zookeeper.internal.runtime;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.ssl.SslHandler;
+import io.zab.zookeeper.ZkServer;
+import io.zab.zookeeper.internal.connection.ClientChannel;
+import io.zab.zookeeper.internal.connection.Connection;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects one socket to its {@link Connection}. */
+final class SocketHandler extends ChannelInboundHandlerAdapter implements ClientChannel {
+    private static final Logger LOG = LoggerFactory.getLogger(ZkServer.class);
+
+    private final ServerLoop loop;
+    private final SocketChannel socket;
+    private final InetSocketAddress address;
+    private final @Nullable SslHandler tls;
+    private @Nullable Connection connection;
+    private long unsent;
+
+    SocketHandler(ServerLoop loop, SocketChannel socket, InetSocketAddress address, @Nullable SslHandler tls) {
+        this.loop = loop;
+        this.socket = socket;
+        this.address = address;
+        this.tls = tls;
+    }
+
+    // ---- Events of the socket
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        loop.guarded(() -> connection = loop.frontend().accept(this));
+        loop.flush();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        ByteBuf bytes = (ByteBuf) message;
+        try {
+            notifyConnection(open -> open.onBytes(bytes.nioBuffer()));
+        } finally {
+            bytes.release();
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        loop.flush();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        notifyConnection(Connection::onClosed);
+        loop.flush();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (cause instanceof IOException || tls == null) {
+            LOG.debug("The ZooKeeper connection from {} failed: {}", address, cause.toString());
+        } else {
+            // The message of a TLS failure can quote the client's bytes, so only its type is logged here.
+            String type = Objects.requireNonNullElse(cause.getCause(), cause)
+                    .getClass()
+                    .getSimpleName();
+            LOG.debug("The TLS connection from {} failed", address, cause);
+            later(open -> open.refuse("TLS failed (" + type
+                    + "). Check that the client uses TLS, and that each side trusts the other's certificate"));
+        }
+        close();
+    }
+
+    private void notifyConnection(Consumer<Connection> event) {
+        Connection open = connection;
+        if (open != null) {
+            loop.guarded(() -> event.accept(open));
+        }
+    }
+
+    /** Netty may report an event from inside a call of the connection, which must finish first. */
+    private void later(Consumer<Connection> event) {
+        if (!socket.eventLoop().isShuttingDown()) {
+            socket.eventLoop().execute(() -> {
+                notifyConnection(event);
+                loop.flush();
+            });
+        }
+    }
+
+    // ---- ClientChannel
+
+    @Override
+    public InetSocketAddress remoteAddress() {
+        return address;
+    }
+
+    @Override
+    public boolean isSecure() {
+        return tls != null;
+    }
+
+    @Override
+    public @Nullable String certificateSubject() {
+        try {
+            return tls == null
+                    ? null
+                    : tls.engine().getSession().getPeerPrincipal().getName();
+        } catch (SSLPeerUnverifiedException e) {
+            return null;
+        }
+    }
+
+    @Override
+    public void send(byte[] bytes, int length) {
+        unsent += length;
+        ChannelFuture written =
+                socket.writeAndFlush(socket.alloc().ioBuffer(length).writeBytes(bytes, 0, length));
+        if (written.isSuccess()) {
+            unsent -= length;
+        } else {
+            written.addListener(done -> {
+                unsent -= length;
+                later(done.isSuccess() ? Connection::onSent : Connection::onClosed);
+            });
+        }
+    }
+
+    @Override
+    public long unsentBytes() {
+        return unsent;
+    }
+
+    @Override
+    public void setReading(boolean reading) {
+        socket.config().setAutoRead(reading);
+    }
+
+    @Override
+    public void close() {
+        var unused = socket.close();
+    }
+}

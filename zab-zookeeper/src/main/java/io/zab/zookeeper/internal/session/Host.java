@@ -1,0 +1,43 @@
+package io.zab.zookeeper.internal.session;
+
+import java.util.function.Consumer;
+
+/** The node, as the server sees it. A completion runs later on the server's thread, after the steps that precede it. */
+public interface Host {
+    /** How a proposal ended. */
+    enum Outcome {
+        APPLIED,
+        /** The command does not fit the node's payload limit. */
+        TOO_LARGE,
+        DISK_LOW,
+        /** The command may have been applied. */
+        UNKNOWN
+    }
+
+    long nanoTime();
+
+    long wallMillis();
+
+    /** Returns bytes that a client cannot guess. */
+    byte[] randomBytes(int count);
+
+    /** Returns the epoch in which the node is ready and the mount is active; 0 while they are not. */
+    long epoch();
+
+    /** Returns whether this node leads and has recently heard from the peer. */
+    boolean isFollowedBy(int peer);
+
+    /**
+     * Proposes a client's write without a deadline. With one, the node could drop a write and apply the next.
+     *
+     * @param failed is called unless the write is applied
+     * @return false if the node has no capacity; it then reports when to retry
+     */
+    boolean tryWrite(byte[] command, Consumer<Outcome> failed);
+
+    /** Proposes a small command without a deadline, in the same order as writes. It is accepted under overload and on a low disk. */
+    void control(byte[] command, Consumer<Outcome> done);
+
+    /** Starts a linearizable read, and reports whether it succeeded within the deadline. */
+    void readBarrier(long deadlineNanos, Consumer<Boolean> done);
+}

@@ -1,0 +1,82 @@
+package io.zab.zookeeper.internal.session;
+
+import io.zab.zookeeper.internal.state.Sessions;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** A session that this process times, in one generation. */
+public final class OwnedSession {
+    /** The connection of a session. */
+    public interface Attachment {
+        /** Closes the connection without sending anything more. */
+        void close(String reason);
+
+        /** Returns whether the server has stopped reading because the log is slow. */
+        boolean isHeldBack();
+    }
+
+    private final long id;
+    private final long generation;
+    private final long timeout;
+    private final PausableClock clock;
+    private long heardAt;
+    private long sentAt;
+
+    @Nullable
+    Attachment connection;
+
+    boolean expiring;
+
+    OwnedSession(long id, Sessions.Session session, PausableClock clock) {
+        this.id = id;
+        this.generation = session.generation();
+        this.timeout = TimeUnit.MILLISECONDS.toNanos(session.timeoutMillis());
+        this.clock = clock;
+        this.heardAt = clock.elapsed();
+        this.sentAt = heardAt;
+    }
+
+    public long id() {
+        return id;
+    }
+
+    public long generation() {
+        return generation;
+    }
+
+    /** Returns the timeout in nanoseconds. */
+    public long timeout() {
+        return timeout;
+    }
+
+    public @Nullable Attachment attachment() {
+        return connection;
+    }
+
+    public void attach(@Nullable Attachment attachment) {
+        connection = attachment;
+    }
+
+    public void onHeard() {
+        heardAt = clock.elapsed();
+    }
+
+    public void onSent() {
+        sentAt = clock.elapsed();
+    }
+
+    boolean isSilent() {
+        return clock.elapsed() - heardAt >= timeout;
+    }
+
+    /** A client reports a disconnection after two thirds of the timeout without any frame, including events. */
+    boolean clientKnows() {
+        return clock.elapsed() - sentAt >= timeout * 3 / 4;
+    }
+
+    void disconnect(String reason) {
+        if (connection != null) {
+            connection.close(reason);
+        }
+    }
+}

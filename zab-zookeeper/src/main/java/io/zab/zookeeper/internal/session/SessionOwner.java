@@ -1,0 +1,248 @@
+package io.zab.zookeeper.internal.session;
+
+import io.zab.zookeeper.internal.state.Command;
+import io.zab.zookeeper.internal.state.Sessions;
+import io.zab.zookeeper.internal.state.State;
+import io.zab.zookeeper.internal.state.Step;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Times the clients of this process, and holds the lease under which it may answer them.
+ *
+ * <p>If a linearizable read that began at t0 shows this owner unsuspected, no node had applied a later suspicion or move
+ * at t0. So no other process ends one of its sessions before t0 plus the timeout T. The owner sends only until t0 + T/4,
+ * and a client notices silence after 2T/3. It therefore knows before its ephemeral nodes go.
+ */
+public final class SessionOwner {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionOwner.class);
+    private static final long BARRIER_DEADLINE_MIN = TimeUnit.SECONDS.toNanos(1);
+
+    private final Host host;
+    private final Timing timing;
+    private final long id;
+    private final Outbox outbox;
+    private final Barriers barriers;
+    private final Suspicions suspicions;
+    private final LeaderDuties leader;
+    private final Map<Long, OwnedSession> owned = new LinkedHashMap<>();
+    /** Stops only during a pause of the process. */
+    private final PausableClock running;
+    /** Also stops while this node cannot answer, so that such time ends no session. */
+    private final PausableClock serving;
+
+    private State state = State.INITIAL;
+    private long epoch;
+    private long lastEpoch;
+    private long leaseStart;
+    private long renewedAt;
+    private long readyAt;
+    private boolean resuming;
+    private boolean gaveUp;
+
+    /** Creates the owner of a new process. {@code onBarrier} runs after each barrier that has passed. */
+    public SessionOwner(Host host, Timing timing, int peer, Runnable onBarrier) {
+        this.host = host;
+        this.timing = timing;
+        this.id = ByteBuffer.wrap(host.randomBytes(Long.BYTES)).getLong();
+        this.outbox = new Outbox(host);
+        this.barriers = new Barriers(host, Math.max(BARRIER_DEADLINE_MIN, timing.sessionMax() / 2), startedAt -> {
+            renew(startedAt);
+            onBarrier.run();
+        });
+        this.suspicions = new Suspicions(outbox, id, peer);
+        long now = host.nanoTime();
+        this.running = new PausableClock(now, timing.pause());
+        this.serving = new PausableClock(now, timing.pause());
+        this.leader = new LeaderDuties(host, timing, outbox, suspicions, this::state);
+        this.leaseStart = now - timing.sessionMax();
+    }
+
+    public long id() {
+        return id;
+    }
+
+    /** Returns the state after the last step that this server has processed. */
+    public State state() {
+        return state;
+    }
+
+    public Outbox outbox() {
+        return outbox;
+    }
+
+    public Barriers barriers() {
+        return barriers;
+    }
+
+    public LeaderDuties leader() {
+        return leader;
+    }
+
+    public int sessionCount() {
+        return owned.size();
+    }
+
+    public @Nullable OwnedSession session(long session) {
+        return owned.get(session);
+    }
+
+    /** Returns whether the node has been without a leader for longer than an election takes. */
+    public boolean isCutOff() {
+        return running.elapsed() - readyAt >= 2 * timing.followerTimeout();
+    }
+
+    /** Returns whether the session's client may be sent anything now. If not, a barrier will try to renew the lease. */
+    public boolean maySend(OwnedSession session) {
+        if (host.nanoTime() - leaseStart < session.timeout() / 4) {
+            return true;
+        }
+        if (state.sessions().suspicionOf(id) == 0) {
+            barriers.keepRunning();
+        }
+        return false;
+    }
+
+    /** Renews the lease. The current state must include everything that any node had applied at {@code startedAt}. */
+    public void renew(long startedAt) {
+        if (state.sessions().suspicionOf(id) == 0 && startedAt - leaseStart >= 0) {
+            leaseStart = startedAt;
+            renewedAt = running.elapsed();
+            gaveUp = false;
+        }
+    }
+
+    /** Reads the clock. To be called before each event that refers to a session's timers. */
+    public long advance() {
+        long now = host.nanoTime();
+        running.advance(now, true);
+        serving.advance(now, epoch != 0 && unconfirmed() < Math.max(timing.sessionMin() / 4, timing.pause()));
+        return now;
+    }
+
+    private long unconfirmed() {
+        return running.elapsed() - renewedAt;
+    }
+
+    /** Moves to the state after a step. {@link #afterStep} must follow once the step's reply is queued. */
+    public void setState(State next) {
+        state = next;
+    }
+
+    public void afterStep(Step step) {
+        Command command = step.command();
+        if (command instanceof Command.Open) {
+            reconcile(state.zxid());
+        } else if (command instanceof Command.Attach attach) {
+            reconcile(attach.session());
+        } else if (command instanceof Command.Close close) {
+            reconcile(close.session());
+        } else if (command instanceof Command.Expire expire) {
+            reconcile(expire.session());
+        } else if (command instanceof Command.Suspect) {
+            resumeIfSuspected();
+        } else if (command instanceof Command.Import) {
+            List.copyOf(owned.keySet()).forEach(this::reconcile);
+        }
+    }
+
+    /** Moves to a state whose steps this server has not seen. */
+    public void restore(State next) {
+        state = next;
+        List.copyOf(owned.keySet()).forEach(this::reconcile);
+        Sessions.Owner self = state.sessions().owners().get(id);
+        if (self != null) {
+            self.sessions().forEach(entry -> reconcile(entry.key()));
+        }
+        resumeIfSuspected();
+    }
+
+    private void reconcile(long session) {
+        Sessions.Session replicated = state.sessions().byId().get(session);
+        OwnedSession local = owned.get(session);
+        if (local != null && (replicated == null || replicated.generation() != local.generation())) {
+            owned.remove(session);
+            local.disconnect(replicated == null ? "its session has ended" : "its session has moved");
+        }
+        if (replicated != null && replicated.owner() == id && !owned.containsKey(session)) {
+            owned.put(session, new OwnedSession(session, replicated, serving));
+        }
+    }
+
+    private void resumeIfSuspected() {
+        if (!resuming && state.sessions().suspicionOf(id) != 0) {
+            resuming = true;
+            outbox.sendNow(new Command.Resume(id), outcome -> {
+                resuming = false;
+                if (outcome == Host.Outcome.APPLIED) {
+                    barriers.request();
+                    resumeIfSuspected();
+                }
+            });
+        }
+    }
+
+    public void tick() {
+        advance();
+        followEpoch();
+        if (owned.isEmpty() && outbox.size() == 0) {
+            renewedAt = running.elapsed();
+        } else {
+            barriers.keepRunning();
+        }
+        barriers.startIfWanted();
+        resumeIfSuspected();
+        if (!gaveUp && unconfirmed() >= timing.outage()) {
+            // The leader still hears a node whose state machine is stalled, but that node times no client.
+            gaveUp = true;
+            suspicions.suspect(id, () -> gaveUp = false);
+        }
+        if (epoch != 0) {
+            suspicions.suspectPredecessors(state.sessions());
+        }
+        List.copyOf(owned.values()).forEach(this::check);
+        leader.tick();
+    }
+
+    private void followEpoch() {
+        epoch = host.epoch();
+        if (epoch != 0) {
+            readyAt = running.elapsed();
+            if (epoch != lastEpoch) {
+                lastEpoch = epoch;
+                owned.values().forEach(OwnedSession::onHeard);
+            }
+        }
+    }
+
+    private void check(OwnedSession session) {
+        if (session.connection != null && session.connection.isHeldBack()) {
+            session.onHeard();
+        }
+        if (session.isSilent()) {
+            session.disconnect("its client was silent for the session timeout");
+            if (!session.expiring && epoch != 0 && session.clientKnows()) {
+                expire(session);
+            }
+        } else if (unconfirmed() >= timing.holdMax(session.timeout())) {
+            session.disconnect("this node has lost contact with the leader");
+        }
+    }
+
+    private void expire(OwnedSession session) {
+        LOG.info(
+                "Expiring ZooKeeper session 0x{}: no request for {} ms",
+                Long.toHexString(session.id()),
+                TimeUnit.NANOSECONDS.toMillis(session.timeout()));
+        Command expire = new Command.Expire(epoch, session.id(), session.generation(), 0);
+        session.expiring = true;
+        outbox.sendInBackground(
+                () -> session.equals(owned.get(session.id())) ? expire : null, outcome -> session.expiring = false);
+    }
+}

@@ -1,0 +1,35 @@
+package io.zab.zookeeper.internal.session;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The intervals that follow from the session timeouts and the node's timeouts, in nanoseconds.
+ *
+ * @param sessionMin the shortest session timeout
+ * @param sessionMax the longest session timeout
+ * @param reap the time between two scans for container and TTL nodes
+ */
+public record Timing(long sessionMin, long sessionMax, long heartbeat, long followerTimeout, long reap) {
+    private static final long TICK_MIN = TimeUnit.MILLISECONDS.toNanos(2);
+    private static final int OUTAGE_TIMEOUTS = 5;
+
+    /** Returns the time between two ticks. Each renews the lease, which lasts a quarter of a session's timeout. */
+    public long tick() {
+        return Math.max(TICK_MIN, Math.min(heartbeat, sessionMin / 8));
+    }
+
+    /** Returns the longest gap between two events that is not a pause of the process. */
+    long pause() {
+        return tick() * 5 / 2;
+    }
+
+    /** Returns the time after which a node without a working leader sends its clients to the other nodes. */
+    public long outage() {
+        return OUTAGE_TIMEOUTS * followerTimeout;
+    }
+
+    /** Returns how long a session's connection waits for a lease. An election fits, and the client has time to move. */
+    long holdMax(long sessionTimeout) {
+        return Math.min(outage(), Math.max(sessionTimeout / 2, Math.min(sessionTimeout, 2 * followerTimeout)));
+    }
+}

@@ -1,0 +1,108 @@
+package io.zab.zookeeper.internal.state;
+
+import io.zab.Transaction;
+import io.zab.zookeeper.internal.auth.Access;
+import io.zab.zookeeper.internal.auth.AclCache;
+import io.zab.zookeeper.internal.tree.TreeEditor;
+import io.zab.zookeeper.internal.wire.ErrorCode;
+import io.zab.zookeeper.internal.wire.MalformedException;
+import io.zab.zookeeper.internal.wire.Reply;
+import java.io.DataInputStream;
+import java.io.IOException;
+
+/** Applies the mount's records. No record makes it throw: a malformed or outdated one changes only the zxid. */
+public final class ZkStateMachine {
+    private final AclCache acls = new AclCache();
+    private volatile State state = State.INITIAL;
+
+    /** Returns the newest state. Any thread may call it, but replies must come from the steps, to keep their order. */
+    public State state() {
+        return state;
+    }
+
+    public void restore(DataInputStream in) throws IOException {
+        state = State.read(in);
+    }
+
+    public Step apply(byte[] record, Transaction transaction) {
+        State last = state;
+        State before = new State(
+                last.imports().zxidBase() + transaction.zxid().value(), last.tree(), last.sessions(), last.imports());
+        Step step;
+        try {
+            step = apply(CommandFormat.decode(record), before, transaction);
+        } catch (MalformedException e) {
+            step = Step.of(before, null, Reply.failed(ErrorCode.MARSHALLING_ERROR));
+        }
+        state = step.state();
+        return step;
+    }
+
+    private Step apply(Command command, State before, Transaction transaction) {
+        Sessions sessions = before.sessions();
+        if (command instanceof Command.FromClient request
+                && sessions.current(request.session(), request.generation()) == null) {
+            return Step.of(before, command, Reply.failed(ErrorCode.SESSION_MOVED));
+        } else if (command instanceof Command.Claim claim) {
+            return claim(claim, before, transaction.proposer().value());
+        } else if (command instanceof Command.Import block) {
+            return Step.of(Imports.apply(before, block, acls), command, Reply.OK);
+        }
+        TreeEditor editor = new TreeEditor(
+                before.tree(), before.zxid(), transaction.leaderTime().toEpochMilli(), acls);
+        Reply reply = Reply.OK;
+        if (command instanceof Command.Write write) {
+            reply = editor.write(
+                    write.request(),
+                    new TreeEditor.Caller(write.session(), new Access(write.identities()), write.treeBytesMax()));
+        } else if (command instanceof Command.Close close) {
+            editor.deleteEphemerals(close.session());
+            sessions = sessions.remove(close.session());
+        } else if (command instanceof Command.Expire expire && counts(expire, sessions, transaction)) {
+            editor.deleteEphemerals(expire.session());
+            sessions = sessions.remove(expire.session());
+        } else if (command instanceof Command.Suspect suspect && sessions.suspicionOf(suspect.owner()) == 0) {
+            sessions = sessions.withSuspicion(suspect.owner(), before.zxid());
+        } else if (command instanceof Command.Resume resume) {
+            sessions = sessions.withSuspicion(resume.owner(), 0);
+        } else if (command instanceof Command.Reap reap) {
+            editor.reap(reap.path());
+        }
+        return new Step(
+                new State(before.zxid(), editor.tree(), sessions, before.imports()),
+                command,
+                reply,
+                editor.changes(),
+                editor.wasFull());
+    }
+
+    /** The node resends a proposal to later leaders, but an election restarts every timer. */
+    private static boolean counts(Command.Expire expire, Sessions sessions, Transaction transaction) {
+        Sessions.Session session = sessions.current(expire.session(), expire.generation());
+        return session != null
+                && expire.epoch() == transaction.zxid().epoch()
+                && (expire.suspicion() == 0 || expire.suspicion() == sessions.suspicionOf(session.owner()));
+    }
+
+    private static Step claim(Command.Claim claim, State before, int peer) {
+        Sessions sessions = before.sessions();
+        long zxid = before.zxid();
+        if (claim instanceof Command.Open open) {
+            if (before.imports().running() != null || sessions.byId().size() >= open.sessionsMax()) {
+                return Step.of(before, claim, Reply.failed(ErrorCode.SYSTEM_ERROR));
+            }
+            sessions = sessions.put(
+                    zxid, new Sessions.Session(open.owner(), zxid, open.timeoutMillis(), open.password()), peer);
+        } else if (claim instanceof Command.Attach attach) {
+            Sessions.Session old = sessions.byId().get(attach.session());
+            if (old == null) {
+                return Step.of(before, claim, Reply.failed(ErrorCode.SESSION_EXPIRED));
+            }
+            sessions = sessions.put(
+                    attach.session(),
+                    new Sessions.Session(attach.owner(), zxid, attach.timeoutMillis(), old.password()),
+                    peer);
+        }
+        return Step.of(new State(zxid, before.tree(), sessions, before.imports()), claim, Reply.OK);
+    }
+}
