@@ -11,7 +11,7 @@
 
   <artifactId>zab-micrometer</artifactId>
   <name>zab-micrometer</name>
-  <description>Micrometer metrics for a zab node, its recipes and its TLS certificate.</description>
+  <description>Micrometer metrics for a zab node, its recipes, its TLS certificate and its ZooKeeper server.</description>
 
   <dependencies>
     <dependency>
@@ -32,6 +32,11 @@
     <dependency>
       <groupId>io.zab</groupId>
       <artifactId>zab-transport-netty</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.zab</groupId>
+      <artifactId>zab-zookeeper</artifactId>
       <optional>true</optional>
     </dependency>
 

@@ -38,6 +38,25 @@
       <artifactId>zab-micrometer</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.zab</groupId>
+      <artifactId>zab-zookeeper</artifactId>
+    </dependency>
+    <!-- 'zookeeper export' reads ZooKeeper's files with ZooKeeper's own classes, which load the next two. -->
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.dropwizard.metrics</groupId>
+      <artifactId>metrics-core</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.xerial.snappy</groupId>
+      <artifactId>snappy-java</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
       <version>${micrometer.version}</version>
@@ -91,6 +110,11 @@
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 
 /** Registers one node's meters in one registry, and remembers them for removal. Not thread-safe. */
 final class Meters {
@@ -28,6 +29,11 @@ final class Meters {
     Meters(MeterRegistry registry, ZabNode node) {
         // Kubernetes monitoring often adds its own labels "cluster" and "node".
         this(registry, Tags.of("zab.cluster", node.status().cluster(), "zab.node", nodeTag(node)));
+    }
+
+    /** Creates meters without the tags of a node. */
+    Meters(MeterRegistry registry) {
+        this(registry, Tags.empty());
     }
 
     private Meters(MeterRegistry registry, Tags common) {
@@ -81,6 +87,14 @@ final class Meters {
                 .tags(common.and(tags))
                 .register(registry));
         return adder;
+    }
+
+    /** Registers a counter that reads its total from {@code source}. The caller must keep that reachable. */
+    <T> void total(String name, String description, T source, ToDoubleFunction<T> total) {
+        keep(FunctionCounter.builder(name, source, total)
+                .description(description)
+                .tags(common)
+                .register(registry));
     }
 
     Timer timer(String name, String description, List<Duration> buckets, String... tags) {

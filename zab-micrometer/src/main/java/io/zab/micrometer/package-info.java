@@ -1,7 +1,8 @@
 /**
- * Micrometer metrics for a zab node. {@link io.zab.micrometer.ZabMetrics} covers the node. The other two binders need
- * optional dependencies: {@link io.zab.micrometer.RecipeMetrics} needs zab-recipes, and
- * {@link io.zab.micrometer.TlsMetrics} needs zab-transport-netty.
+ * Micrometer metrics for a zab node. {@link io.zab.micrometer.ZabMetrics} covers the node. The other binders need
+ * optional dependencies: {@link io.zab.micrometer.RecipeMetrics} needs zab-recipes,
+ * {@link io.zab.micrometer.TlsMetrics} needs zab-transport-netty, and {@link io.zab.micrometer.ZkMetrics} needs
+ * zab-zookeeper.
  */
 @NullMarked
 package io.zab.micrometer;

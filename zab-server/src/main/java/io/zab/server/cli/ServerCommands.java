@@ -12,7 +12,8 @@ public final class ServerCommands implements CommandSet {
                 new Section("Run a cluster", List.of("node", "keygen", "status", "members", "transfer")),
                 new Section("Back up and recover", List.of("backup", "check-backup", "verify", "salvage", "restore")),
                 new Section("Use the key-value store", List.of("put", "get", "delete")),
-                new Section("Use the recipes", List.of("lock", "holds", "queue", "config", "work", "job")));
+                new Section("Use the recipes", List.of("lock", "holds", "queue", "config", "work", "job")),
+                new Section("Replace ZooKeeper", List.of("zookeeper")));
     }
 
     @Override
@@ -37,6 +38,7 @@ public final class ServerCommands implements CommandSet {
             case "check-backup" -> new CheckBackupCommand(terminal);
             case "salvage" -> new SalvageCommand(terminal);
             case "restore" -> new RestoreCommand(terminal);
+            case "zookeeper" -> ZookeeperCommand.create(terminal);
             default -> throw new IllegalArgumentException("There is no command " + name);
         };
     }

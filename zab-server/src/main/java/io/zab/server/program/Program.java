@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 /** The command line of a runnable jar: parses the arguments, runs one command, and prints the help. */
 public final class Program {
     private static final int INDENT = 2;
-    private static final int NAME_WIDTH = 10;
+    private static final int NAME_WIDTH = 11;
 
     private final String jar;
     private final String description;

@@ -1,0 +1,17 @@
+package io.zab.server.cli;
+
+import io.zab.server.program.CommandGroup;
+import io.zab.server.program.Terminal;
+import picocli.CommandLine;
+
+/** The {@code zookeeper} command and its subcommands. */
+@CommandLine.Command(
+        name = "zookeeper",
+        description = "Serve ZooKeeper's clients, or export a ZooKeeper server's data.")
+final class ZookeeperCommand extends CommandGroup {
+    private ZookeeperCommand() {}
+
+    static CommandLine create(Terminal terminal) {
+        return new CommandLine(new ZookeeperCommand());
+    }
+}
