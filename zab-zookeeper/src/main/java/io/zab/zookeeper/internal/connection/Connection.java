@@ -26,7 +26,7 @@ public final class Connection implements OwnedSession.Attachment {
     private static final int CONGESTED_BYTES = 256 * 1024;
     /** Events and the replies to writes cannot wait, so a client that does not read is closed at this limit. */
     private static final int UNSENT_BYTES_MAX = 64 << 20;
-    /** While requests wait, the socket is still read up to here, so that the server notices when it closes. */
+    /** While requests wait, the socket is still read up to here, so that the server sees pings and its end. */
     private static final int READ_AHEAD_BYTES = 16 * 1024;
 
     private static final int PLAIN_BYTES = 2 * 1024;
@@ -85,6 +85,13 @@ public final class Connection implements OwnedSession.Attachment {
         process();
     }
 
+    /** The client sends nothing more. It may still read a last reply, as {@code echo stat | nc} does. */
+    public void onEndOfInput() {
+        if (phase != Phase.FINISHING) {
+            onClosed();
+        }
+    }
+
     public void onClosed() {
         close("the client has closed it");
     }
@@ -105,12 +112,28 @@ public final class Connection implements OwnedSession.Attachment {
             while (more && acceptsFrames() && input.size() >= Integer.BYTES) {
                 more = handleFrame();
             }
+            if (phase == Phase.OPEN && !acceptsFrames()) {
+                answerWaitingPings(Objects.requireNonNull(pipeline));
+            }
         } catch (MalformedException e) {
             refuse("it sent a malformed frame: " + e.getMessage());
         } finally {
             processing = false;
         }
         changed();
+    }
+
+    /** A ping overtakes the requests that backpressure holds, so that neither side takes the other for dead. */
+    private void answerWaitingPings(Pipeline requests) {
+        for (int pings = requests.hasReceivedLast() ? 0 : input.removePings(); pings > 0; pings--) {
+            countReceived();
+            requests.ping();
+        }
+    }
+
+    private void countReceived() {
+        received++;
+        server.counters().received++;
     }
 
     private boolean acceptsFrames() {
@@ -137,8 +160,7 @@ public final class Connection implements OwnedSession.Attachment {
             return false;
         }
         JuteReader frame = input.take(length);
-        received++;
-        server.counters().received++;
+        countReceived();
         if (pipeline != null) {
             pipeline.receive(frame);
         } else {
@@ -175,7 +197,7 @@ public final class Connection implements OwnedSession.Attachment {
     // ---- Output
 
     boolean isCongested() {
-        return output.size() + channel.unsentBytes() > CONGESTED_BYTES;
+        return output.encodedBytes() + channel.unsentBytes() > CONGESTED_BYTES;
     }
 
     /** Queues a frame, and returns false if it is too large. */
@@ -204,7 +226,8 @@ public final class Connection implements OwnedSession.Attachment {
         if (phase == Phase.CLOSED) {
             return true;
         }
-        if (output.size() > 0) {
+        // A blocked socket gets no further write, because each would cost more memory than a small frame.
+        if (output.size() > 0 && channel.unsentBytes() == 0) {
             OwnedSession session = pipeline == null ? null : pipeline.openSession();
             if (session != null && !server.owner().maySend(session)) {
                 updateReading();
@@ -269,8 +292,7 @@ public final class Connection implements OwnedSession.Attachment {
     /** Closes for a reason that an operator should see. */
     public void refuse(String reason) {
         if (phase != Phase.CLOSED) {
-            server.warnings()
-                    .warn("Closed the ZooKeeper connection from " + channel.remoteAddress() + " because " + reason);
+            server.warn("Closed the ZooKeeper connection from " + channel.remoteAddress() + " because " + reason);
             close(reason);
         }
     }

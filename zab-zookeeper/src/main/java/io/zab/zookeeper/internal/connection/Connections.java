@@ -97,6 +97,10 @@ final class Connections {
         forBarrier.add(connection);
     }
 
+    boolean anyWaitsForCapacity() {
+        return !forCapacity.isEmpty();
+    }
+
     void waitForCapacity(Connection connection) {
         forCapacity.add(connection);
     }
@@ -123,9 +127,9 @@ final class Connections {
         take(forLease).forEach(this::queueFlush);
     }
 
-    /** Retries the refused writes in turn. A connection that fills the capacity again goes to the end of the line. */
+    /** Retries the refused writes in turn. A connection's next write goes to the end of the line. */
     void onCapacity() {
-        for (int turns = forCapacity.size(); turns > 0 && !forCapacity.isEmpty(); turns--) {
+        while (!forCapacity.isEmpty()) {
             Connection first = forCapacity.iterator().next();
             if (!Objects.requireNonNull(first.pipeline()).retryWrite()) {
                 return;

@@ -1,15 +1,20 @@
 package io.zab.zookeeper.internal.connection;
 
 import io.zab.zookeeper.internal.wire.JuteReader;
+import io.zab.zookeeper.internal.wire.OpCode;
 import java.nio.ByteBuffer;
 
 /** The bytes that a client has sent and the server has not handled. It grows with those bytes, not with a length field. */
 final class FrameBuffer {
     private static final byte[] EMPTY = new byte[0];
+    /** The length, the xid and the operation. */
+    private static final int PING_BYTES = 3 * Integer.BYTES;
 
     private byte[] bytes = EMPTY;
     private int start;
     private int end;
+    /** The length of the complete frames at the start that {@link #removePings} has already passed. */
+    private int scanned;
 
     int size() {
         return end - start;
@@ -42,13 +47,46 @@ final class FrameBuffer {
     JuteReader take(int length) {
         JuteReader frame = new JuteReader(bytes, start + Integer.BYTES, length);
         start += Integer.BYTES + length;
+        scanned = Math.max(0, scanned - Integer.BYTES - length);
         if (start == end) {
             clear();
         }
         return frame;
     }
 
+    /** Removes the pings from among the complete frames, and returns their number. */
+    int removePings() {
+        ByteBuffer view = ByteBuffer.wrap(bytes);
+        int from = start + scanned;
+        int to = from;
+        while (end - from >= Integer.BYTES) {
+            long length = Integer.BYTES + Integer.toUnsignedLong(view.getInt(from));
+            if (length > end - from) {
+                break;
+            }
+            if (length != PING_BYTES || view.getInt(from + 2 * Integer.BYTES) != OpCode.PING) {
+                moveDown(from, to, (int) length);
+                to += (int) length;
+            }
+            from += (int) length;
+        }
+        moveDown(from, to, end - from);
+        end -= from - to;
+        scanned = to - start;
+        if (start == end) {
+            clear();
+        }
+        return (from - to) / PING_BYTES;
+    }
+
+    private void moveDown(int from, int to, int length) {
+        if (from != to) {
+            System.arraycopy(bytes, from, bytes, to, length);
+        }
+    }
+
     void clear() {
+        scanned = 0;
         bytes = EMPTY;
         start = 0;
         end = 0;

@@ -142,6 +142,11 @@ public final class Frontend {
         admitting = admit;
     }
 
+    /** Logs a problem that a client can repeat at will, at a limited rate. */
+    public void warn(String message) {
+        warnings.warn(message);
+    }
+
     public void closeAll(String reason) {
         connections.all().forEach(connection -> connection.close(reason));
     }
@@ -234,9 +239,5 @@ public final class Frontend {
 
     Counters counters() {
         return counters;
-    }
-
-    Warnings warnings() {
-        return warnings;
     }
 }

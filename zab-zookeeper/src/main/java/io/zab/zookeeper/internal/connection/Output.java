@@ -15,6 +15,7 @@ final class Output {
 
     private final JuteWriter out = new JuteWriter();
     private final int frameBytesMax;
+    private long droppedBytes;
 
     Output(long clientBytesMax) {
         this.frameBytesMax = (int) Math.min(FRAME_BYTES_MAX, clientBytesMax / 2);
@@ -38,6 +39,11 @@ final class Output {
         return out.size();
     }
 
+    /** Also counts the frames that were too large since the last flush, because encoding them took as long. */
+    long encodedBytes() {
+        return out.size() + droppedBytes;
+    }
+
     int capacity() {
         return out.capacity();
     }
@@ -50,6 +56,7 @@ final class Output {
             frame.writeTo(out.writeInt(0));
         } catch (JuteWriter.LimitException e) {
             out.truncate(start);
+            droppedBytes += frameBytesMax;
             return false;
         }
         out.setInt(start, out.size() - start - Integer.BYTES);
@@ -63,10 +70,11 @@ final class Output {
 
     void sendTo(ClientChannel channel) {
         channel.send(out.array(), out.size());
-        out.release();
+        discard();
     }
 
     void discard() {
+        droppedBytes = 0;
         out.release();
     }
 }

@@ -26,8 +26,8 @@ final class Pipeline {
     private static final int REQUESTS_MAX = 1000;
     private static final int BYTES_MAX = 4 << 20;
     private static final int REQUEST_BYTES = 128;
-    /** A decoded request is larger than its frame. */
-    private static final int DECODED_FACTOR = 4;
+    /** A decoded request is up to this many times larger than its frame, as a list of short paths is. */
+    private static final int DECODED_FACTOR = 11;
 
     private static final int PING_XID = -2;
 
@@ -107,6 +107,10 @@ final class Pipeline {
         return !lastReceived && refused == null && queue.size() < REQUESTS_MAX && bytes < BYTES_MAX;
     }
 
+    boolean hasReceivedLast() {
+        return lastReceived;
+    }
+
     boolean waitsForLog() {
         return !acceptsRequests() && !queue.isEmpty();
     }
@@ -148,13 +152,17 @@ final class Pipeline {
             answerInOrder(xid, reply, reply.error() != ErrorCode.OK);
         } else {
             switch ((Request.Plain) request) {
-                case PING ->
-                    connection.send(Output.reply(PING_XID, server.state().zxid(), Reply.OK));
+                case PING -> ping();
                 case CLOSE_SESSION -> closeSession(xid);
                 case RECONFIG -> answerInOrder(xid, Reply.failed(ErrorCode.RECONFIG_DISABLED), false);
                 case UNKNOWN -> answerInOrder(xid, Reply.failed(ErrorCode.UNIMPLEMENTED), true);
             }
         }
+    }
+
+    void ping() {
+        session.onHeard();
+        connection.send(Output.reply(PING_XID, server.state().zxid(), Reply.OK));
     }
 
     private void read(int xid, Request.Read request, int length) {
@@ -181,7 +189,8 @@ final class Pipeline {
                 opCode,
                 body);
         refused = new RefusedWrite(pending, command);
-        if (!retryWrite()) {
+        // A write that passed the waiting ones could take the capacity that a large one needs, for ever.
+        if (server.connections().anyWaitsForCapacity() || !retryWrite()) {
             server.connections().waitForCapacity(connection);
         }
     }
@@ -273,13 +282,12 @@ final class Pipeline {
     private void onFailed(Pending pending, Host.Outcome outcome) {
         switch (outcome) {
             case TOO_LARGE -> {
-                server.warnings()
-                        .warn(
-                                "Refused a ZooKeeper write that does not fit the node's payloadBytesMax. Set that to 2 MiB on all nodes to accept every request");
+                server.warn(
+                        "Refused a ZooKeeper write that does not fit the node's payloadBytesMax. Set that to 2 MiB on all nodes to accept every request");
                 pending.answer = () -> Reply.failed(ErrorCode.BAD_ARGUMENTS);
             }
             case DISK_LOW -> {
-                server.warnings().warn("Refused a ZooKeeper write because the disk is low. Free some space");
+                server.warn("Refused a ZooKeeper write because the disk is low. Free some space");
                 pending.answer = () -> Reply.failed(ErrorCode.SYSTEM_ERROR);
             }
             case APPLIED, UNKNOWN -> connection.close("the outcome of a write is unknown");
@@ -307,9 +315,8 @@ final class Pipeline {
         server.counters().addLatency(server.now() - receivedAt);
         long zxid = server.state().zxid();
         if (!connection.send(Output.reply(xid, zxid, reply))) {
-            server.warnings()
-                    .warn("A reply to " + connection.channel.remoteAddress()
-                            + " is too large to send. Read fewer nodes at once, or raise clientBytesMax");
+            server.warn("A reply to " + connection.channel.remoteAddress()
+                    + " is too large to send. Read fewer nodes at once, or raise clientBytesMax");
             connection.send(Output.reply(xid, zxid, Reply.failed(ErrorCode.MARSHALLING_ERROR)));
         }
     }
