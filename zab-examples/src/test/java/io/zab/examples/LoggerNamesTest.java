@@ -14,7 +14,7 @@ class LoggerNamesTest {
         "io.zab.server.recipes.OwnershipLog, io.zab.examples.recipes.OwnershipLog",
         "io.zab.server.recipes.RecipeRoutes, io.zab.examples.recipes.RecipeRoutes",
         "io.zab.server.program.Failures, io.zab.examples.Failures",
-        "io.zab.server.cli.Closing, io.zab.examples.Closing",
+        "io.zab.server.node.Closing, io.zab.examples.Closing",
         "io.zab.server.http.Exchange, io.zab.examples.kv.Exchange",
         "io.zab.server.http.Exchanges, io.zab.examples.kv.Exchanges",
         "io.zab.server.admin.BackupRoute, io.zab.examples.kv.BackupRoute",

@@ -5,7 +5,9 @@
  * <p>A package uses only those below it:
  *
  * <pre>
- *   cli       one class per command; NodeCommand starts a node and lists all its routes
+ *   cli       one class per command
+ *   zookeeper runs a node from a zoo.cfg; its subpackage export reads ZooKeeper's files
+ *   node      starts and closes a node, its network and the operator's routes
  *   program   argument parsing, help, output and exit status
  *   client    the HTTP client that the commands use
  *   page      / and /live

@@ -22,6 +22,8 @@ class ArchitectureTest {
     private static final List<String> PACKAGES = Stream.of(
                     "",
                     ".cli",
+                    ".zookeeper",
+                    ".node",
                     ".program",
                     ".client",
                     ".page",

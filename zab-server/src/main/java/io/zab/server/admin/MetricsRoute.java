@@ -9,9 +9,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.zab.NodeStatus;
 import io.zab.ZabNode;
-import io.zab.micrometer.RecipeMetrics;
 import io.zab.micrometer.ZabMetrics;
-import io.zab.recipes.Coordination;
 import io.zab.server.http.HttpServer;
 import io.zab.server.http.Request;
 import io.zab.server.http.Response;
@@ -29,19 +27,17 @@ public final class MetricsRoute implements Routes {
     private final CompletableFuture<PrometheusMeterRegistry> registry;
 
     /** Binds the meters in the background, because loading Micrometer would delay the node's first response. */
-    public MetricsRoute(ZabNode node, Coordination recipes, HttpServer server, MeterBinder... further) {
-        registry = CompletableFuture.supplyAsync(() -> bind(node, recipes, server, further), task -> {
+    public MetricsRoute(ZabNode node, HttpServer server, MeterBinder... further) {
+        registry = CompletableFuture.supplyAsync(() -> bind(node, server, further), task -> {
             Thread thread = new Thread(task, "metrics-start");
             thread.setDaemon(true);
             thread.start();
         });
     }
 
-    private static PrometheusMeterRegistry bind(
-            ZabNode node, Coordination recipes, HttpServer server, MeterBinder... further) {
+    private static PrometheusMeterRegistry bind(ZabNode node, HttpServer server, MeterBinder... further) {
         PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
         new ZabMetrics(node).bindTo(registry);
-        new RecipeMetrics(node, recipes).bindTo(registry);
         for (MeterBinder binder : further) {
             binder.bindTo(registry);
         }

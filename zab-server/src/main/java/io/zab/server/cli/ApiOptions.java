@@ -61,13 +61,13 @@ final class ApiOptions {
         }
     }
 
-    /** Returns the warning for an API that other machines can use without a token, or null. */
+    /** Returns the warning for an API that other machines can use without a token, or null. {@code exposure} says what they can do. */
     @Nullable
-    String warning(InetSocketAddress address) {
+    String warning(InetSocketAddress address, String exposure) {
         return tokens != null || isLoopback(address)
                 ? null
                 : "the HTTP API listens beyond loopback, at " + address.getHostString() + ", without authentication:"
-                        + " anyone who can reach it can read and change all data. Add --http-tokens"
+                        + " anyone who can reach it can " + exposure + ". Add --http-tokens"
                         + (isHttps() ? "" : ", --http-cert and --http-key");
     }
 

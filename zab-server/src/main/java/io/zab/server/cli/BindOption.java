@@ -18,7 +18,8 @@ final class BindOption {
     @CommandLine.Option(
             names = "--bind",
             paramLabel = "HOST[:PORT]",
-            description = "Listen for peers at this address, such as 0.0.0.0. Default: this node's entry in --cluster")
+            description =
+                    "Listen for peers at this address, such as 0.0.0.0. Default: this node's entry among the voters")
     private @Nullable String bind;
 
     /** Applies the option, or reports a usage error of {@code command}. */

@@ -2,7 +2,6 @@ package io.zab.server.cli;
 
 import io.zab.ZabNodeBuilder;
 import io.zab.server.program.Command;
-import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -45,24 +44,8 @@ final class MembershipOptions {
                     + " The voters must run with --dynamic.")
     private boolean observer;
 
-    @CommandLine.Option(
-            names = "--join-only",
-            description =
-                    "Never create a cluster: with an empty --data, wait for an existing one. Set it after the cluster's first start.")
-    private boolean joinOnly;
-
-    @CommandLine.Option(
-            names = "--cluster-id",
-            paramLabel = "UUID",
-            description = "Join only the cluster with this id, which the status command prints. Implies --join-only.")
-    private @Nullable String clusterId;
-
-    @CommandLine.Option(
-            names = "--bootstrap-wait",
-            paramLabel = "MS",
-            description =
-                    "With --dynamic and an empty --data, how long to wait for an existing cluster to connect before creating one. Default: 2500")
-    private @Nullable Long bootstrapWaitMillis;
+    @CommandLine.Mixin
+    private final JoinOptions join = new JoinOptions();
 
     /** Reports a usage error of {@code command} if the options are incomplete. */
     void check(Command command) {
@@ -110,15 +93,6 @@ final class MembershipOptions {
         if (observer) {
             builder.observer();
         }
-        if (joinOnly) {
-            builder.joinOnly();
-        }
-        if (clusterId != null) {
-            builder.clusterId(clusterId);
-        }
-        if (bootstrapWaitMillis != null) {
-            builder.bootstrapWait(Duration.ofMillis(bootstrapWaitMillis));
-        }
-        return builder.peers(cluster == null ? "1=standalone:1" : cluster);
+        return join.applyTo(builder).peers(cluster == null ? "1=standalone:1" : cluster);
     }
 }

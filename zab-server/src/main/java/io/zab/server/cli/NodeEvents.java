@@ -8,7 +8,9 @@ import io.zab.server.json.Json;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.OptionNames;
 import io.zab.server.program.Terminal;
+import io.zab.zookeeper.ZkServer;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
@@ -17,7 +19,7 @@ import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** Prints the events of the {@code node} command's node. Thread-safe. */
+/** Prints the events of a command's node. Thread-safe. */
 final class NodeEvents implements NodeListener {
     private static final DateTimeFormatter CLOCK =
             DateTimeFormatter.ofPattern("HH:mm:ss.SSS").withZone(ZoneId.systemDefault());
@@ -52,12 +54,31 @@ final class NodeEvents implements NodeListener {
     }
 
     void listening(String cluster, InetSocketAddress address, boolean https) {
-        String host = address.getAddress().getHostAddress();
-        String url = (https ? "https://" : "http://") + (host.contains(":") ? "[" + host + "]" : host) + ":"
-                + address.getPort();
+        String url = (https ? "https://" : "http://") + hostAndPort(address);
         print(node -> json
                 ? Json.write(Json.object("id", node, "cluster", cluster, "http", url))
                 : "node " + node + " of cluster " + cluster + " is listening at " + url);
+    }
+
+    void servingClients(String cluster, ZkServer server) {
+        String plain = server.address().map(NodeEvents::hostAndPort).orElse(null);
+        String secure = server.secureAddress().map(NodeEvents::hostAndPort).orElse(null);
+        String where = secure == null ? plain : (plain == null ? "" : plain + ", and at ") + secure + " with TLS";
+        print(node -> json
+                ? Json.write(Json.object("id", node, "cluster", cluster, "clients", plain, "secureClients", secure))
+                : "node " + node + " of cluster " + cluster + " accepts ZooKeeper clients at " + where);
+    }
+
+    void imported(Path file) {
+        print(node -> json
+                ? Json.write(Json.object("id", node, "imported", file.toString()))
+                : "node " + node + " holds the import of " + Terminal.escape(file)
+                        + "; later starts do not need --import");
+    }
+
+    private static String hostAndPort(InetSocketAddress address) {
+        String host = address.getAddress().getHostAddress();
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort();
     }
 
     @Override

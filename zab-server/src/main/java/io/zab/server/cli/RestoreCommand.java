@@ -115,5 +115,8 @@ final class RestoreCommand extends Command {
                                 .limit(2)
                                 .mapToObj(String::valueOf)
                                 .collect(Collectors.joining(",")));
+        terminal.out()
+                .println("For ZooKeeper's data, the directory must be the folder zab of dataDir. Start each node with:"
+                        + " zookeeper serve zoo.cfg --name " + name);
     }
 }

@@ -9,6 +9,7 @@ import io.zab.server.program.Command;
 import io.zab.server.program.CommandFailed;
 import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
+import io.zab.zookeeper.ZkServer;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +65,13 @@ final class SalvageCommand extends Command {
                             + " command with --accept-loss-after " + plan.zxid());
         }
         Zxid zxid = Backups.salvage(
-                data, new KvStore(), List.of(Coordination.create().mount()), out, plan.zxid());
+                data,
+                new KvStore(),
+                List.of(
+                        Coordination.create().mount(),
+                        ZkServer.builder().build().mount()),
+                out,
+                plan.zxid());
         return BackupCommand.printWritten(terminal, json, out, zxid);
     }
 

@@ -12,6 +12,6 @@ final class ZookeeperCommand extends CommandGroup {
     private ZookeeperCommand() {}
 
     static CommandLine create(Terminal terminal) {
-        return new CommandLine(new ZookeeperCommand());
+        return new CommandLine(new ZookeeperCommand()).addSubcommand(new ZookeeperServeCommand(terminal));
     }
 }

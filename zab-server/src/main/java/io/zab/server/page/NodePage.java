@@ -6,6 +6,7 @@ import io.zab.ZabNode;
 import io.zab.recipes.Coordination;
 import io.zab.server.http.Routes;
 import io.zab.server.page.PageState.Lag;
+import io.zab.zookeeper.ZkServer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executors;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 /** The read-only page of one node. It uses only local state, so it also works without a quorum. Thread-safe. */
 public final class NodePage implements AutoCloseable {
     private final ZabNode node;
-    private final Coordination zab;
+    private final @Nullable Coordination zab;
+    private final @Nullable ZkServer zookeeper;
     private final TrafficHistory traffic = new TrafficHistory();
     private final FailoverHistory failovers = new FailoverHistory();
     private final MetricsListener latencies = new MetricsListener() {
@@ -36,9 +38,22 @@ public final class NodePage implements AutoCloseable {
     /** The status at the previous sample. Only the sampler uses it. */
     private @Nullable NodeStatus previous;
 
-    /** Starts recording the node's traffic and failovers. */
+    /** Listing the connections delays their requests, so all open pages share one report between two samples. */
+    private volatile @Nullable ZkReport zkReport;
+
+    /** Starts recording the traffic and failovers of a node with the recipes. */
     public NodePage(ZabNode node, Coordination zab) {
+        this(node, zab, null);
+    }
+
+    /** Starts recording the traffic and failovers of a node that serves ZooKeeper's clients. */
+    public NodePage(ZabNode node, ZkServer zookeeper) {
+        this(node, null, zookeeper);
+    }
+
+    private NodePage(ZabNode node, @Nullable Coordination zab, @Nullable ZkServer zookeeper) {
         this.node = node;
+        this.zookeeper = zookeeper;
         this.zab = zab;
         node.addMetricsListener(latencies);
         var unused = sampler.scheduleWithFixedDelay(this::sample, 1, 1, TimeUnit.SECONDS);
@@ -59,6 +74,7 @@ public final class NodePage implements AutoCloseable {
         NodeStatus status = node.status();
         NodeStatus before = previous;
         previous = status;
+        zkReport = null;
         // Replaying the log or catching up is not throughput.
         traffic.sample(
                 before == null || !before.ready()
@@ -75,7 +91,7 @@ public final class NodePage implements AutoCloseable {
 
     private NodeReport report() {
         NodeStatus status = node.status();
-        return NodeReport.of(status, Recipes.of(zab.overview(), status.ready()));
+        return NodeReport.of(status, zab == null ? null : Recipes.of(zab.overview(), status.ready()));
     }
 
     private PageState state() {
@@ -90,7 +106,17 @@ public final class NodePage implements AutoCloseable {
                 traffic.samples(),
                 List.of(),
                 failovers.last(),
-                report.recipes());
+                report.recipes(),
+                zkReport());
+    }
+
+    private @Nullable ZkReport zkReport() {
+        ZkReport report = zkReport;
+        if (report == null && zookeeper != null) {
+            report = ZkReport.of(zookeeper);
+            zkReport = report;
+        }
+        return report;
     }
 
     @Override

@@ -51,7 +51,8 @@ public final class PageRoutes implements Routes {
                         "members.js",
                         "charts.js",
                         "failover.js",
-                        "recipes.js")
+                        "recipes.js",
+                        "zookeeper.js")
                 .forEach(name -> replies.put("/live/" + name, () -> asset(name)));
     }
 

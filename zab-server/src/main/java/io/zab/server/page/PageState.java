@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param events the buttons that visitors pressed, oldest first
  * @param failover the last failover, or null if there has been none
  * @param recipes the locks, queues and work groups, or null if they are not known yet
+ * @param zookeeper the node's ZooKeeper server, or null if it has none
  */
 public record PageState(
         String cluster,
@@ -26,7 +27,8 @@ public record PageState(
         List<TrafficHistory.Sample> samples,
         List<Event> events,
         FailoverHistory.@Nullable Failover failover,
-        @Nullable Recipes recipes) {
+        @Nullable Recipes recipes,
+        @Nullable ZkReport zookeeper) {
     /** The colour of a summary. */
     public enum Tone {
         GOOD,

@@ -11,6 +11,13 @@ export function element(tag, className, ...children) {
   return created;
 }
 
+export function table(headings, rows) {
+  const row = (tag, cells) => element('tr', '', ...cells.map(cell => element(tag, '', ...[cell].flat())));
+  return element('table', '',
+      element('thead', '', row('th', headings)),
+      element('tbody', '', ...rows.map(cells => row('td', cells))));
+}
+
 /** Changes the text only if it differs, which keeps a selection and does not repeat a screen reader's announcement. */
 export function setText(target, text) {
   if (target.textContent !== text) {

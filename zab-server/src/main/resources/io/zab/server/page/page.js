@@ -6,6 +6,7 @@ import {showMembers} from './members.js';
 import {showNodes} from './nodes.js';
 import {showRecipes} from './recipes.js';
 import {authorization, refusal, showSignIn} from './token.js';
+import {showZookeeper} from './zookeeper.js';
 
 const POLL_MILLIS = 250;
 const POLL_TIMEOUT_MILLIS = 4000;
@@ -38,6 +39,7 @@ function show(state, members) {
   showCharts(state);
   showFailover(state);
   showRecipes(state);
+  showZookeeper(state);
 }
 
 function showUnreachable() {

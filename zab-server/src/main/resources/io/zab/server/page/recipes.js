@@ -1,14 +1,7 @@
 // The tables of locks, queues and work items, each by owner, and of the jobs.
-import {byId, count, element, empty, name, plural, setText, update} from './dom.js';
+import {byId, count, element, empty, name, plural, setText, table, update} from './dom.js';
 
 const none = text => element('span', 'owner none', text);
-
-function table(headings, rows) {
-  const row = (tag, cells) => element('tr', '', ...cells.map(cell => element(tag, '', ...[cell].flat())));
-  return element('table', '',
-      element('thead', '', row('th', headings)),
-      element('tbody', '', ...rows.map(cells => row('td', cells))));
-}
 
 function owners(shares, otherwise) {
   const nodes = shares.map(share => share.count > 1 ? `${share.node}\u00a0(${count(share.count)}×)` : share.node);

@@ -2,6 +2,8 @@ package io.zab.server.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.ZabNode;
+import io.zab.micrometer.RecipeMetrics;
 import io.zab.server.http.HttpServer;
 import io.zab.server.http.RawClient;
 import io.zab.server.recipes.ServedCluster;
@@ -16,8 +18,9 @@ class MetricsRouteTest {
     void publishesNodeRecipeAndServerMetricsInPrometheusFormat() throws Exception {
         try (ServedCluster cluster = new ServedCluster(1);
                 HttpServer server = HttpServer.at(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))) {
+            ZabNode node = cluster.nodes().node(1);
             server.serve(new MetricsRoute(
-                    cluster.nodes().node(1), cluster.nodes().get(1).zab(), server));
+                    node, server, new RecipeMetrics(node, cluster.nodes().get(1).zab())));
             try (RawClient client = new RawClient(server.address().getPort())) {
                 RawClient.Reply reply = client.ask("GET /metrics");
 

@@ -8,7 +8,8 @@ import picocli.CommandLine;
 
 class ApiOptionsTest {
     private static String warning(String host, String... arguments) {
-        return CommandLine.populateCommand(new ApiOptions(), arguments).warning(new InetSocketAddress(host, 8081));
+        return CommandLine.populateCommand(new ApiOptions(), arguments)
+                .warning(new InetSocketAddress(host, 8081), "read and change all data");
     }
 
     @Test

@@ -67,7 +67,7 @@ class PageButtonsTest {
                 Card.of(1, Condition.LEADING, 1L, null, ""),
                 Card.of(2, Condition.FOLLOWING, 1L, null, "").withControls("/", List.of("promote")));
         return new PageState(
-                "demo", null, 0, new Summary(Tone.GOOD, "Healthy", ""), cards, List.of(), List.of(), null, null);
+                "demo", null, 0, new Summary(Tone.GOOD, "Healthy", ""), cards, List.of(), List.of(), null, null, null);
     }
 
     private static MemberReport members() {

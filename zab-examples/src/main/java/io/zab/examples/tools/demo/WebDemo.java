@@ -189,7 +189,8 @@ public final class WebDemo {
                 traffic.samples(),
                 List.copyOf(events),
                 failovers.last(),
-                recipes);
+                recipes,
+                null);
     }
 
     /** Kills all nodes, paused ones too, and stops serving the page. */

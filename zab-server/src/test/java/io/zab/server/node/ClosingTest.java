@@ -1,4 +1,4 @@
-package io.zab.server.cli;
+package io.zab.server.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -43,9 +43,9 @@ class ClosingTest {
     @Test
     void nodeTimeLimitsAddUpToLessThanTwoSeconds() {
         Closing closing = new Closing();
-        NodeCommand.addServer(closing, () -> {});
-        NodeCommand.addNetwork(closing, () -> {});
-        NodeCommand.addNode(closing, () -> {});
+        NodeRuntime.addServer(closing, () -> {});
+        NodeRuntime.addNetwork(closing, () -> {});
+        NodeRuntime.addNode(closing, () -> {});
 
         assertThat(closing.atMost()).isLessThanOrEqualTo(Duration.ofMillis(1_800));
     }
@@ -53,9 +53,9 @@ class ClosingTest {
     @Test
     void closesNodeBeforeHttpServerAndNetwork() {
         Closing closing = new Closing();
-        NodeCommand.addServer(closing, () -> closed.add("HTTP"));
-        NodeCommand.addNetwork(closing, () -> closed.add("network"));
-        NodeCommand.addNode(closing, () -> closed.add("node"));
+        NodeRuntime.addServer(closing, () -> closed.add("HTTP"));
+        NodeRuntime.addNetwork(closing, () -> closed.add("network"));
+        NodeRuntime.addNode(closing, () -> closed.add("node"));
 
         closing.close();
         closing.close();

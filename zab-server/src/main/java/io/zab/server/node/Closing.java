@@ -1,4 +1,4 @@
-package io.zab.server.cli;
+package io.zab.server.node;
 
 import java.time.Duration;
 import java.util.ArrayDeque;

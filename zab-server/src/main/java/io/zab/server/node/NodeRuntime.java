@@ -1,0 +1,135 @@
+package io.zab.server.node;
+
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
+import io.zab.micrometer.TlsMetrics;
+import io.zab.server.access.ApiSecurity;
+import io.zab.server.admin.BackupRoute;
+import io.zab.server.admin.HealthRoutes;
+import io.zab.server.admin.LeaderRoute;
+import io.zab.server.admin.MembersRoute;
+import io.zab.server.admin.MetricsRoute;
+import io.zab.server.admin.StatusRoute;
+import io.zab.server.http.HttpServer;
+import io.zab.server.http.Routes;
+import io.zab.server.page.NodePage;
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.ExitStatus;
+import io.zab.transport.InMemoryNetwork;
+import io.zab.transport.netty.NettyTransport;
+import io.zab.transport.netty.SecurityStatus;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Owns a node, its network and its optional HTTP API. Call {@link #listen}, {@link #start} and {@link #serve} in that
+ * order, on one thread. Any thread may close it.
+ */
+public final class NodeRuntime implements AutoCloseable {
+    private record Api(HttpServer server, InetSocketAddress address, ApiSecurity security) {}
+
+    private final Closing closing = new Closing();
+    private final NettyTransport transport;
+    private @Nullable Api api;
+    private @Nullable ZabNode node;
+
+    /** Takes over the transport. */
+    public NodeRuntime(NettyTransport transport) {
+        this.transport = transport;
+    }
+
+    /** Checks the HTTP port, so that nothing else has been touched if it is in use. */
+    public void listen(InetSocketAddress address, ApiSecurity security) {
+        try {
+            HttpServer server = HttpServer.withHttps(address, security.https());
+            addServer(closing, server::close);
+            api = new Api(server, address, security);
+        } catch (IOException e) {
+            throw cannotServe(address, e);
+        }
+    }
+
+    /** Returns how the links to other nodes are secured. */
+    public SecurityStatus linkSecurity() {
+        return transport.security();
+    }
+
+    /** Starts the node. A standalone one opens no port for peers. */
+    public ZabNode start(ZabNodeBuilder builder, boolean standalone) {
+        addNetwork(closing, transport::close);
+        ZabNode started = builder.transport(standalone ? new InMemoryNetwork().transport() : transport)
+                .start();
+        addNode(closing, started::close);
+        node = started;
+        return started;
+    }
+
+    /** Adds a part to close after the node and the HTTP server. */
+    public void closeLast(String what, Duration atMost, Runnable close) {
+        closing.last(what, atMost, close);
+    }
+
+    /**
+     * Serves the operator's routes, and returns the address with its actual port.
+     *
+     * @param page the live page, which this runtime then closes
+     * @param dynamic whether the node allows voter changes
+     * @param meters what to publish besides the meters of the node, its links and the HTTP server
+     * @param further answers all other paths, and so ends with an {@link UnknownPathRoute}
+     */
+    public InetSocketAddress serve(NodePage page, boolean dynamic, MeterBinder meters, Routes further) {
+        closing.last("the live page", Duration.ofMillis(20), page::close);
+        Api http = Objects.requireNonNull(api, "listen() has not been called");
+        ZabNode started = Objects.requireNonNull(node, "start() has not been called");
+        Routes routes = StatusRoute.of(started, transport::security, http.security()::status)
+                .or(HealthRoutes.of(started))
+                .or(BackupRoute.of(started, Path.of(System.getProperty("java.io.tmpdir"))))
+                .or(new MembersRoute(started, dynamic))
+                .or(new LeaderRoute(started))
+                .or(page.routes())
+                .or(new MetricsRoute(started, http.server(), meters, new TlsMetrics(started, transport)))
+                .or(further);
+        try {
+            http.server().serve(routes, http.security());
+        } catch (IOException e) {
+            throw cannotServe(http.address(), e);
+        }
+        return http.server().address();
+    }
+
+    private static CommandFailed cannotServe(InetSocketAddress address, IOException e) {
+        return new CommandFailed(
+                ExitStatus.FAILED,
+                "Cannot serve HTTP at " + address + ": " + e.getMessage() + ". Choose another address with --http");
+    }
+
+    /** Closes the parts within two seconds. One that takes longer is left to the exit of the process. */
+    @Override
+    public void close() {
+        closing.close();
+    }
+
+    // ---- Time limits for closing. They add up to less than two seconds, so that Ctrl-C is prompt.
+
+    /**
+     * The node closes first. It takes up to a second to finish accepted requests and transfer leadership. Meanwhile the
+     * HTTP server rejects new requests, so that clients can retry on another node.
+     */
+    static void addNode(Closing closing, Runnable close) {
+        closing.first("the node", Duration.ofMillis(1_300), close);
+    }
+
+    /** The server drains its connections for up to 300 ms. */
+    static void addServer(Closing closing, Runnable close) {
+        closing.last("the HTTP server", Duration.ofMillis(400), close);
+    }
+
+    static void addNetwork(Closing closing, Runnable close) {
+        closing.last("the network", Duration.ofMillis(100), close);
+    }
+}

@@ -1,0 +1,98 @@
+package io.zab.server.zookeeper;
+
+import io.zab.server.program.Terminal;
+import io.zab.server.zookeeper.Settings.Setting;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.URIParameter;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.security.auth.login.AppConfigurationEntry;
+import javax.security.auth.login.Configuration;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the users of SASL DIGEST-MD5 from the JAAS file. */
+final class JaasUsers {
+    private static final String USER = "user_";
+
+    /** ZooKeeper takes the users from any module, and many guides name Kafka's. */
+    private static final List<String> MODULES = List.of(
+            "org.apache.zookeeper.server.auth.DigestLoginModule",
+            "org.apache.kafka.common.security.plain.PlainLoginModule");
+
+    private JaasUsers() {}
+
+    /** Returns the passwords by user name. It is empty without a file, or if that has no section for the server. */
+    static Map<String, String> read(Settings settings, List<String> warnings) {
+        Setting location = settings.nonEmpty("java.security.auth.login.config");
+        Setting named = settings.nonEmpty("sasl.serverconfig");
+        Setting superPassword = settings.get("SASLAuthenticationProvider.superPassword");
+        String section = named == null ? "Server" : named.value();
+        AppConfigurationEntry[] entries = location == null ? null : section(location, section);
+        if (entries == null && named != null) {
+            throw named.invalid("there is no such section in a JAAS file. Check -Djava.security.auth.login.config");
+        }
+        Map<String, String> users = new HashMap<>();
+        for (AppConfigurationEntry entry : entries == null ? new AppConfigurationEntry[0] : entries) {
+            if (!MODULES.contains(entry.getLoginModuleName())) {
+                throw ZooConfig.invalid("The section " + Terminal.escape(section)
+                        + " of java.security.auth.login.config uses " + Terminal.escape(entry.getLoginModuleName())
+                        + ", but zab supports neither Kerberos nor custom modules. Use " + MODULES.get(0));
+            }
+            entry.getOptions().forEach((option, password) -> {
+                if (option.startsWith(USER)) {
+                    users.put(option.substring(USER.length()), String.valueOf(password));
+                }
+            });
+        }
+        if (superPassword != null && users.replace("super", superPassword.raw().trim()) == null) {
+            throw ZooConfig.invalid(
+                    superPassword.name() + " needs the entry user_super in the JAAS file. Add it, or remove the key");
+        }
+        if (entries != null && users.isEmpty()) {
+            warnings.add(
+                    "the JAAS section " + Terminal.escape(section) + " has no user_NAME, so every SASL login fails");
+        }
+        return users;
+    }
+
+    private static AppConfigurationEntry @Nullable [] section(Setting location, String name) {
+        Path file = file(location);
+        // The JDK reads only UTF-8, and finds no section in UTF-16.
+        boolean mentioned = Pattern.compile("(?m)^[\\h\"]*" + Pattern.quote(name) + "[\\s\"]*\\{")
+                .matcher(TextFiles.read("the JAAS file", file))
+                .find();
+        try {
+            Configuration jaas = Configuration.getInstance("JavaLoginConfig", new URIParameter(file.toUri()));
+            AppConfigurationEntry[] entries = jaas.getAppConfigurationEntry(name);
+            // The JDK takes a byte order mark for a part of the first name.
+            entries = entries != null ? entries : jaas.getAppConfigurationEntry("\uFEFF" + name);
+            if (entries == null && mentioned) {
+                throw location.invalid(
+                        "its section " + name + " is empty or unreadable. Add the users, and save it as UTF-8");
+            }
+            return entries;
+        } catch (GeneralSecurityException | SecurityException e) {
+            // The JDK's message quotes the text at the error, which may be a password.
+            Matcher line = Pattern.compile("Line (\\d+)").matcher(String.valueOf(e.getCause()));
+            throw location.invalid("that file has a syntax error" + (line.find() ? " near line " + line.group(1) : "")
+                    + ". Save it as UTF-8, quote the passwords, and end each module and each section with a semicolon");
+        }
+    }
+
+    /** The JDK also accepts a URL, and a leading equals sign. */
+    private static Path file(Setting location) {
+        String text = location.raw().replaceFirst("^=", "");
+        try {
+            return text.startsWith("file:/")
+                    ? Path.of(URI.create(text.replace(" ", "%20")))
+                    : new Setting(location.key(), location.name(), text.replaceFirst("^file:", "")).path();
+        } catch (IllegalArgumentException e) {
+            throw location.invalid("use the path of a local file");
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.zab.server.zookeeper;
+
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.ExitStatus;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Keeps a node from serving an empty or outdated tree in the place of ZooKeeper's data. After an import, a file in
+ * {@code dataDir} lists the snapshots and logs that were there. ZooKeeper creates another whenever it runs and writes.
+ */
+final class OldData {
+    private static final String MARKER = "zab-imported";
+
+    private final ZooConfig config;
+    private final Path marker;
+    private final List<Path> files = new ArrayList<>();
+
+    OldData(ZooConfig config) throws IOException {
+        this.config = config;
+        this.marker = config.dataDir.resolve(MARKER);
+        for (Path parent :
+                Stream.of(config.dataDir, config.dataLogDir).distinct().toList()) {
+            list(parent.resolve("version-2")).stream()
+                    .filter(file -> name(file).matches("(snapshot|log)\\.\\p{XDigit}+(\\.\\w+)?"))
+                    .forEach(files::add);
+        }
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        if (Files.notExists(directory) || Files.isRegularFile(directory.resolveSibling(""))) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.sorted().toList();
+        }
+    }
+
+    private static String name(Path file) {
+        return String.valueOf(file.getFileName());
+    }
+
+    /**
+     * Throws if the start would hide ZooKeeper's data.
+     *
+     * @return whether the node must not create a cluster, because its tree would lack the import
+     */
+    boolean check(boolean importing) throws IOException {
+        boolean hasState = !list(config.nodeDir()).isEmpty();
+        if (files.isEmpty() || importing && !(hasState && Files.exists(marker))) {
+            return false;
+        }
+        if (!Files.exists(marker) || !hasState && config.ensemble.voters().size() == 1 && !config.ensemble.observer()) {
+            throw refused(files.get(0).getParent()
+                    + " holds ZooKeeper's data, which has not been imported. Stop ZooKeeper, run"
+                    + " zookeeper export --from " + config.dataDir
+                    + (config.dataLogDir.equals(config.dataDir) ? "" : " --log-dir " + config.dataLogDir)
+                    + " --out tree.bin on its most recent server, and start every node with --import tree.bin."
+                    + " To start without that data, move version-2 away");
+        }
+        List<String> imported = Files.readAllLines(marker);
+        for (Path file : files) {
+            if (!imported.contains(name(file))) {
+                throw refused("ZooKeeper has written " + file + " since the import. To keep zab's tree, move version-2"
+                        + " away. To keep ZooKeeper's, move " + config.nodeDir()
+                        + " away on every node, then export and import again");
+            }
+        }
+        return !hasState;
+    }
+
+    private static CommandFailed refused(String message) {
+        return new CommandFailed(ExitStatus.DATA_UNUSABLE, message);
+    }
+
+    /** Forgets an earlier import if the node has lost its result, so that an interrupted new one does not count. */
+    void beginImport() throws IOException {
+        if (list(config.nodeDir()).isEmpty()) {
+            Files.deleteIfExists(marker);
+        }
+    }
+
+    /** Records that the import has finished. */
+    void markImported() throws IOException {
+        if (files.isEmpty()) {
+            return;
+        }
+        Path draft = marker.resolveSibling(MARKER + ".tmp");
+        Files.write(draft, files.stream().map(OldData::name).toList());
+        try (FileChannel written = FileChannel.open(draft, StandardOpenOption.WRITE)) {
+            written.force(true);
+        }
+        Files.move(draft, marker, StandardCopyOption.ATOMIC_MOVE);
+    }
+}

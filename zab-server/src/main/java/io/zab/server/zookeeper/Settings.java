@@ -1,0 +1,197 @@
+package io.zab.server.zookeeper;
+
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.Terminal;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Properties;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The keys of a zoo.cfg and the {@code zookeeper.*} system properties. As in ZooKeeper, the file wins. It remembers which
+ * keys were read, so that every other one is refused or reported.
+ */
+final class Settings {
+    private static final String PREFIX = "zookeeper.";
+
+    /** The system properties that lack the prefix. */
+    private static final Pattern UNPREFIXED = Pattern.compile(
+            "znode\\.container\\..*|readonlymode\\.enabled|jute\\.maxbuffer|java\\.security\\.(auth\\.login|krb5)\\.conf(ig)?");
+
+    /** The keys that ZooKeeper takes only from the file. Applications use such properties to configure their clients. */
+    private static final Pattern FILE_ONLY = Pattern.compile(
+            "server\\.\\d+|data(Log)?Dir|dynamicConfigFile|peerType|(secureC|c)lientPort(Address)?|tickTime|m(in|ax)SessionTimeout");
+
+    private static final Pattern COMMENT = Pattern.compile("(^|\\s)#.*", Pattern.DOTALL);
+    private static final Pattern QUOTED = Pattern.compile("[\"'\u2018\u201C](.*)[\"'\u2019\u201D]");
+
+    /** One key. Its {@code name} is how the user wrote it. */
+    record Setting(String key, String name, String raw) {
+        /** Returns the value without a trailing comment and quotes. */
+        String value() {
+            String text = COMMENT.matcher(TextFiles.clean(raw)).replaceFirst("").strip();
+            Matcher quoted = QUOTED.matcher(text);
+            return quoted.matches() ? quoted.group(1).strip() : text;
+        }
+
+        boolean isFalse() {
+            return value().matches("(?i)false|no|off|");
+        }
+
+        long number(long min, long max) {
+            if (value().matches("[+-]?[0-9]{1,18}")) {
+                long number = Long.parseLong(value());
+                if (number >= min && number <= max) {
+                    return number;
+                }
+            }
+            throw invalid("use a whole number from " + min + " to " + max);
+        }
+
+        /** ZooKeeper takes a comment or quotes as part of the path, so a path that exists with them is meant. */
+        Path path() {
+            try {
+                if (!raw.isBlank() && exists(raw.trim())) {
+                    return Path.of(raw.trim());
+                } else if (value().isEmpty()) {
+                    throw invalid("specify a path");
+                } else if (value().matches("~.*|.*(\\$[{A-Za-z]|\\{\\{|%\\w+%).*") && !exists(value())) {
+                    throw invalid("variables and ~ are not expanded, so write the full path");
+                } else if (value().chars().anyMatch(Character::isISOControl)) {
+                    throw invalid("a backslash begins an escape, so write the path with forward slashes");
+                }
+                return Path.of(value());
+            } catch (InvalidPathException e) {
+                throw invalid("it is not a valid path here: " + e.getReason());
+            }
+        }
+
+        private static boolean exists(String path) {
+            try {
+                return Files.exists(Path.of(path));
+            } catch (InvalidPathException e) {
+                return false;
+            }
+        }
+
+        /** Returns the error for this value. It shows the value, so it is not for secrets. */
+        CommandFailed invalid(String advice) {
+            return ZooConfig.invalid(Terminal.escape(name) + " is \"" + Terminal.escape(value()) + "\"; " + advice);
+        }
+    }
+
+    private final SortedMap<String, Setting> all = new TreeMap<>();
+    private final Set<String> read = new HashSet<>();
+
+    Settings(Properties file, Properties system) {
+        for (String name : system.stringPropertyNames()) {
+            boolean prefixed = name.startsWith(PREFIX);
+            String key = prefixed ? name.substring(PREFIX.length()) : name;
+            if (prefixed
+                    ? !FILE_ONLY.matcher(key).matches()
+                    : UNPREFIXED.matcher(key).matches()) {
+                all.put(key, new Setting(key, "-D" + name, system.getProperty(name, "")));
+            }
+        }
+        add(file);
+    }
+
+    /** Adds the keys of a file. */
+    void add(Properties file) {
+        for (Map.Entry<Object, Object> entry : file.entrySet()) {
+            String key = TextFiles.clean(entry.getKey().toString());
+            all.put(key, new Setting(key, key, entry.getValue().toString()));
+        }
+    }
+
+    /** Parses a file in the format of {@link Properties}, and adds a warning for each key with two values. */
+    static Properties load(String what, Path file, List<String> warnings) {
+        // Properties would take a pasted space for a part of the key, and then miss a comment or the separator.
+        String text = TextFiles.read(what, file)
+                .replaceAll("(?m)^[\\h\\p{Cf}]++", "")
+                .replaceAll("(?m)^([^\\h\\v=:]++)\\h++", "$1 ")
+                .replace("\u001A", "");
+        Properties properties = new Properties();
+        try {
+            new Properties() {
+                private static final long serialVersionUID = 1;
+
+                @Override
+                public synchronized @Nullable Object put(Object key, Object value) {
+                    Object before = properties.put(key, value);
+                    if (before != null && !before.equals(value)) {
+                        warnings.add(
+                                file + " sets " + Terminal.escape(key) + " more than once; the last value is used");
+                    }
+                    return before;
+                }
+            }.load(new StringReader(text));
+        } catch (IOException | IllegalArgumentException e) {
+            throw ZooConfig.invalid("Cannot read " + what + " " + file
+                    + ": a backslash begins an invalid escape. Write paths with forward slashes");
+        }
+        return properties;
+    }
+
+    @Nullable
+    Setting get(String key) {
+        read.add(key);
+        return all.get(key);
+    }
+
+    /** Like {@link #get}, but an empty value is as good as none. */
+    @Nullable
+    Setting nonEmpty(String key) {
+        Setting setting = get(key);
+        return setting == null || setting.value().isEmpty() ? null : setting;
+    }
+
+    List<Setting> matching(String keys) {
+        List<Setting> found =
+                all.values().stream().filter(each -> each.key().matches(keys)).toList();
+        found.forEach(each -> read.add(each.key()));
+        return found;
+    }
+
+    long number(String key, long min, long max, long absent) {
+        Setting setting = get(key);
+        return setting == null ? absent : setting.number(min, max);
+    }
+
+    boolean flag(String key, boolean absent) {
+        Setting setting = get(key);
+        if (setting == null) {
+            return absent;
+        }
+        return switch (setting.value().toLowerCase(Locale.ROOT)) {
+            case "true" -> true;
+            case "false" -> false;
+            default -> throw setting.invalid("use true or false");
+        };
+    }
+
+    List<Setting> unread() {
+        return all.values().stream().filter(each -> !read.contains(each.key())).toList();
+    }
+
+    /** Returns the key that was asked for and differs from this one only in case or by the prefix, or null. */
+    @Nullable
+    String intended(String key) {
+        return read.stream()
+                .filter(known -> known.equalsIgnoreCase(key) || key.equalsIgnoreCase(PREFIX + known))
+                .findFirst()
+                .orElse(null);
+    }
+}

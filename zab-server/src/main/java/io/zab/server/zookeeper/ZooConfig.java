@@ -1,0 +1,218 @@
+package io.zab.server.zookeeper;
+
+import io.zab.server.program.CommandFailed;
+import io.zab.server.program.ExitStatus;
+import io.zab.server.program.Terminal;
+import io.zab.server.zookeeper.Settings.Setting;
+import io.zab.transport.netty.NettyTransport;
+import io.zab.zookeeper.ZkServer;
+import io.zab.zookeeper.ZkServerBuilder;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The checked configuration of one ZooKeeper server: its zoo.cfg, the files that this names, and the system properties.
+ * Reading it writes nothing, and throws {@link CommandFailed} for an invalid or unsupported setting.
+ */
+public final class ZooConfig {
+    static final int PORT_MAX = 65_535;
+
+    private static final int TICK_MILLIS = 3_000;
+    private static final int SESSION_MILLIS_MIN = 10;
+
+    final Path dataDir;
+    final Path dataLogDir;
+    final Ensemble ensemble;
+    final boolean sslQuorum;
+    final @Nullable InetSocketAddress clientAddress;
+    final @Nullable InetSocketAddress secureAddress;
+    final @Nullable ClientTls tls;
+    final Duration sessionMin;
+    final Duration sessionMax;
+    final Duration reapInterval;
+    final int connectionsPerAddress;
+    final List<String> words;
+    final @Nullable String superDigest;
+    final Map<String, String> saslUsers;
+    final List<String> warnings;
+
+    /** Reads a zoo.cfg, and the {@code zookeeper.*} and JAAS properties in {@code system}. */
+    public static ZooConfig read(Path file, Properties system) {
+        List<String> warnings = new ArrayList<>();
+        Properties keys = Settings.load("the configuration", file, warnings);
+        return new ZooConfig(new Settings(keys, system), file.toAbsolutePath().resolveSibling(""), warnings);
+    }
+
+    /** Like {@link #read}, for the contents of a zoo.cfg. */
+    public static ZooConfig of(Properties zooCfg, Properties system) {
+        return new ZooConfig(new Settings(zooCfg, system), Path.of(""), new ArrayList<>());
+    }
+
+    private ZooConfig(Settings settings, Path configDir, List<String> warnings) {
+        this.warnings = warnings;
+        Setting data = settings.get("dataDir");
+        if (data == null) {
+            throw invalid("dataDir is not set. Add a line such as dataDir=/var/lib/zookeeper");
+        }
+        dataDir = data.path();
+        Setting log = settings.nonEmpty("dataLogDir");
+        dataLogDir = log == null ? dataDir : log.path();
+        if (!dataLogDir.equals(dataDir)) {
+            warnings.add("dataLogDir is only checked for ZooKeeper's data; zab keeps its log in " + nodeDir());
+        }
+        ensemble = Ensemble.read(settings, dataDir, configDir, warnings);
+        sslQuorum = settings.flag("sslQuorum", false);
+        clientAddress = clientAddress(settings, ensemble.client());
+        secureAddress = address(settings, "secureClientPort");
+        tls = secureAddress == null ? null : new ClientTls(settings, warnings);
+        if (tls == null && !settings.matching(ClientTls.KEYS).isEmpty()) {
+            warnings.add(
+                    "secureClientPort is not set, so the ssl.* keys have no effect and clients connect without TLS");
+        }
+
+        long tick = settings.number("tickTime", 1, Integer.MAX_VALUE, TICK_MILLIS);
+        sessionMin = sessionTimeout(settings, "minSessionTimeout", 2 * tick);
+        sessionMax = sessionTimeout(settings, "maxSessionTimeout", 20 * tick);
+        if (sessionMin.compareTo(sessionMax) > 0) {
+            throw invalid("minSessionTimeout is " + sessionMin.toMillis() + ", but maxSessionTimeout is only "
+                    + sessionMax.toMillis() + ". Change one of them; they default to 2 and 20 times tickTime");
+        }
+        reapInterval =
+                Duration.ofMillis(settings.number("znode.container.checkIntervalMs", 1, Integer.MAX_VALUE, 60_000));
+        connectionsPerAddress = (int) Math.max(0, settings.number("maxClientCnxns", -1, Integer.MAX_VALUE, 60));
+        words = words(settings.nonEmpty("4lw.commands.whitelist"), warnings);
+        Setting digest = settings.nonEmpty("DigestAuthenticationProvider.superDigest");
+        superDigest = digest == null ? null : digest.value();
+        saslUsers = JaasUsers.read(settings, warnings);
+
+        List<String> ignored = UnusedSettings.check(settings);
+        if (!ignored.isEmpty()) {
+            warnings.add("ignoring settings that have no effect in zab: " + String.join(", ", ignored));
+        }
+        if (clientAddress == null && secureAddress == null) {
+            throw invalid("clientPort is not set. Add a line such as clientPort=2181, or set secureClientPort");
+        }
+    }
+
+    private static @Nullable InetSocketAddress address(Settings settings, String portKey) {
+        Setting port = settings.nonEmpty(portKey);
+        Setting host = settings.nonEmpty(portKey + "Address");
+        if (port == null && host != null) {
+            throw host.invalid("it needs " + portKey + ". Set both, or neither");
+        }
+        return port == null ? null : InetSocketAddress.createUnresolved(host(host), (int) port.number(0, PORT_MAX));
+    }
+
+    private static String host(@Nullable Setting setting) {
+        if (setting == null) {
+            return ServerLine.ALL_INTERFACES;
+        }
+        String host = ServerLine.withoutBrackets(setting.value());
+        if (!host.matches("[\\p{L}\\p{N}_.-]+|[\\p{XDigit}.]*:[\\p{XDigit}.]*:[\\p{XDigit}:.]*(%[\\w.-]+)?")) {
+            throw setting.invalid("use a host name or an IP address, without a port");
+        }
+        return host;
+    }
+
+    /** Merges {@code clientPort} with the address in {@code server.N}. A specific host wins over all interfaces. */
+    private static @Nullable InetSocketAddress clientAddress(Settings settings, @Nullable InetSocketAddress listed) {
+        if (listed == null) {
+            return address(settings, "clientPort");
+        }
+        Setting port = settings.nonEmpty("clientPort");
+        if (port != null && port.number(0, PORT_MAX) != listed.getPort()) {
+            throw port.invalid(
+                    "this server's server.N has the client port " + listed.getPort() + ". Remove one of them");
+        }
+        Setting hostKey = settings.nonEmpty("clientPortAddress");
+        String host = host(hostKey);
+        if (hostKey == null || ServerLine.isWildcard(host)) {
+            return listed;
+        }
+        if (!ServerLine.isWildcard(listed.getHostString())
+                && !new InetSocketAddress(host, 0).equals(new InetSocketAddress(listed.getHostString(), 0))) {
+            throw hostKey.invalid(
+                    "this server's server.N has the client host " + listed.getHostString() + ". Remove one of them");
+        }
+        return InetSocketAddress.createUnresolved(host, listed.getPort());
+    }
+
+    private static Duration sessionTimeout(Settings settings, String key, long absent) {
+        long millis = settings.number(key, -1, Integer.MAX_VALUE, -1);
+        return Duration.ofMillis(
+                Math.min(Integer.MAX_VALUE, Math.max(SESSION_MILLIS_MIN, millis == -1 ? absent : millis)));
+    }
+
+    private static List<String> words(@Nullable Setting whitelist, List<String> warnings) {
+        if (whitelist == null) {
+            return List.of();
+        }
+        Map<Boolean, List<String>> bySupport = List.of(whitelist.value().split("[,\\s]+", -1)).stream()
+                .filter(word -> !word.isEmpty())
+                .collect(Collectors.partitioningBy(word ->
+                        word.equals("*") || ZkServerBuilder.supportedWords().contains(word)));
+        List<String> skipped = bySupport.getOrDefault(false, List.of());
+        if (!skipped.isEmpty()) {
+            warnings.add("skipping words of " + whitelist.name() + " that zab lacks: "
+                    + Terminal.escape(String.join(", ", skipped)));
+        }
+        return bySupport.getOrDefault(true, List.of());
+    }
+
+    /** Returns zab's id for this server. */
+    public int nodeId() {
+        return ensemble.nodeId();
+    }
+
+    /** Returns a transport builder that listens for peers where the configuration says. */
+    public NettyTransport.Builder transport() {
+        String host = ensemble.bindHost();
+        return host == null
+                ? NettyTransport.builder()
+                : NettyTransport.builder().bindHost(host);
+    }
+
+    /** Returns the node's data directory. */
+    Path nodeDir() {
+        return dataDir.resolve("zab");
+    }
+
+    ZkServerBuilder server() {
+        ZkServerBuilder server = ZkServer.builder()
+                .sessionTimeouts(sessionMin, sessionMax)
+                .reapInterval(reapInterval)
+                .connectionsPerAddressMax(connectionsPerAddress)
+                .fourLetterWords(words);
+        if (clientAddress != null) {
+            server.bind(clientAddress.getHostString(), clientAddress.getPort());
+        }
+        if (secureAddress != null && tls != null) {
+            server.bindSecure(secureAddress.getHostString(), secureAddress.getPort(), tls, tls.clientAuth());
+        }
+        apply("java.security.auth.login.config", () -> server.saslUsers(saslUsers));
+        String digest = superDigest;
+        if (digest != null) {
+            apply("DigestAuthenticationProvider.superDigest", () -> server.superDigest(digest));
+        }
+        return server;
+    }
+
+    private static void apply(String key, Runnable setter) {
+        try {
+            setter.run();
+        } catch (IllegalArgumentException e) {
+            throw invalid(key + ": " + e.getMessage());
+        }
+    }
+
+    static CommandFailed invalid(String message) {
+        return new CommandFailed(ExitStatus.MISUSED, message);
+    }
+}

@@ -1,0 +1,168 @@
+package io.zab.server.zookeeper;
+
+import io.zab.ZabException;
+import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
+import io.zab.server.kv.KvStore;
+import io.zab.server.node.NodeRuntime;
+import io.zab.transport.netty.SecurityStatus;
+import io.zab.zookeeper.ZkServer;
+import io.zab.zookeeper.ZkServerBuilder;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Properties;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A running node that takes the place of one ZooKeeper server. It has no recipes. Thread-safe. */
+public final class ZookeeperNode implements AutoCloseable {
+    /** The cluster's name, which zoo.cfg lacks. */
+    public static final String DEFAULT_CLUSTER = "zookeeper";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ZookeeperNode.class);
+    private static final Duration IMPORT_REPORT_INTERVAL = Duration.ofSeconds(30);
+    private static final long MEMORY_BUDGET_MIN = 64 << 20;
+
+    private final NodeRuntime runtime;
+    private final ZabNode node;
+    private final ZkServer server;
+    private final CompletableFuture<@Nullable Void> imported = new CompletableFuture<>();
+    private final ScheduledExecutorService background = Executors.newScheduledThreadPool(2, task -> {
+        Thread thread = new Thread(task, "zookeeper-files");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    private ZookeeperNode(NodeRuntime runtime, ZabNode node, ZkServer server) {
+        this.runtime = runtime;
+        this.node = node;
+        this.server = server;
+        runtime.closeLast("the file tasks", Duration.ofMillis(20), background::shutdownNow);
+    }
+
+    /** Starts a node from the contents of a zoo.cfg and this JVM's system properties, like {@link #start(ZooConfig)}. */
+    public static ZookeeperNode start(Properties zooCfg) throws IOException {
+        return start(ZooConfig.of(zooCfg, System.getProperties()));
+    }
+
+    /** Starts a node without HTTP or TLS between nodes. It returns once the client ports are open, also without a quorum. */
+    public static ZookeeperNode start(ZooConfig config) throws IOException {
+        NodeRuntime runtime = new NodeRuntime(config.transport().build());
+        try {
+            return start(config, null, ZabNode.builder().cluster(DEFAULT_CLUSTER), runtime);
+        } catch (IOException | RuntimeException e) {
+            runtime.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Starts a node in {@code runtime}, which the caller closes if this method throws.
+     *
+     * @param tree a file of {@code zookeeper export} to import, or null
+     * @param builder has the settings that zoo.cfg lacks, such as the cluster's name and a listener
+     */
+    public static ZookeeperNode start(
+            ZooConfig config, @Nullable Path tree, ZabNodeBuilder builder, NodeRuntime runtime) throws IOException {
+        checkLinks(config, runtime.linkSecurity());
+        OldData oldData = new OldData(config);
+        if (oldData.check(tree != null)) {
+            LOG.warn(
+                    "{} is empty after an import, so this node waits for the existing cluster. If no node has data, start all with --import",
+                    config.nodeDir());
+            builder.joinOnly();
+        }
+        ZkServerBuilder settings = config.server();
+        ZkServer server = (tree == null ? settings : settings.importTree(tree)).build();
+        config.warnings.forEach(warning -> LOG.warn("{}", warning));
+        if (tree != null) {
+            oldData.beginImport();
+        }
+        Ensemble ensemble = config.ensemble;
+        builder.id(ensemble.nodeId())
+                .peers(ensemble.voters())
+                .dataDir(config.nodeDir())
+                // It stays empty. The salvage command writes a section for it, which a restored node must read.
+                .stateMachine(new KvStore())
+                .mount(server.mount())
+                .payloadBytesMax(ZkServer.PAYLOAD_BYTES)
+                // The tree and the connections may take more than half of the heap.
+                .memoryBudget(Math.max(MEMORY_BUDGET_MIN, Runtime.getRuntime().maxMemory() / 4));
+        ZabNode node = runtime.start(
+                ensemble.observer() ? builder.observer() : builder.dynamicMembership(), ensemble.standalone());
+        ZookeeperNode started = new ZookeeperNode(runtime, node, server);
+        if (config.tls != null) {
+            var unused = started.background.scheduleWithFixedDelay(config.tls::reload, 1, 1, TimeUnit.SECONDS);
+        }
+        if (tree == null) {
+            started.imported.complete(null);
+        } else {
+            started.background.execute(() -> started.awaitImport(oldData));
+        }
+        return started;
+    }
+
+    private static void checkLinks(ZooConfig config, SecurityStatus links) {
+        if (config.sslQuorum && (!links.tlsEnabled() || links.plaintextAllowed())) {
+            throw ZooConfig.invalid("sslQuorum is true, but zab does not use ssl.quorum.* for the links between nodes."
+                    + " Add --shared-key with a file from keygen, or --tls-cert, and omit --allow-plaintext");
+        }
+    }
+
+    private void awaitImport(OldData oldData) {
+        try {
+            while (!isReady()) {
+                // The import waits for as long as the cluster has no quorum.
+            }
+            oldData.markImported();
+            imported.complete(null);
+        } catch (InterruptedException e) {
+            imported.completeExceptionally(
+                    new ZabException("The node stopped during the import. Start it with --import again"));
+        } catch (IOException e) {
+            imported.completeExceptionally(new ZabException(
+                    "The import has finished, but cannot be recorded: " + e
+                            + ". Make dataDir writable, and start with --import again",
+                    e));
+        } catch (RuntimeException e) {
+            imported.completeExceptionally(e);
+        }
+    }
+
+    private boolean isReady() throws InterruptedException {
+        try {
+            server.awaitReady(IMPORT_REPORT_INTERVAL);
+            return true;
+        } catch (TimeoutException e) {
+            LOG.warn("waiting for the import: {}", e.getMessage());
+            return false;
+        }
+    }
+
+    public ZabNode node() {
+        return node;
+    }
+
+    public ZkServer server() {
+        return server;
+    }
+
+    /** Returns the end of the import, which has passed if there is none. A failure has a message for the user. */
+    public CompletableFuture<@Nullable Void> imported() {
+        return imported;
+    }
+
+    /** Closes the node, and returns once its ports and its directory are free. */
+    @Override
+    public void close() {
+        node.close();
+        runtime.close();
+    }
+}
