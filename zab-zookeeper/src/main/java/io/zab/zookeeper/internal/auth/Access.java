@@ -1,17 +1,20 @@
 package io.zab.zookeeper.internal.auth;
 
+import io.zab.zookeeper.internal.wire.AclEntry;
 import io.zab.zookeeper.internal.wire.ErrorCode;
 import io.zab.zookeeper.internal.wire.RequestException;
-import java.util.IdentityHashMap;
-import java.util.Map;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the permissions of one request. It evaluates a long ACL only once, however many parts the request has. */
+/** Checks the permissions of one request, and resolves its ACLs. */
 public final class Access {
-    private static final int SHORT_ACL_ENTRIES = 8;
+    /** Bounds the ACLs of one multi. Only the scheme {@code auth} can expand a request that far. */
+    private static final long RESOLVED_BYTES_MAX = 32 << 20;
 
     private final Identities caller;
-    private @Nullable Map<Acl, Integer> granted;
+    private List<AclEntry> lastRequested = List.of();
+    private @Nullable Acl lastResolved;
+    private long resolvedBytes;
 
     public Access(Identities caller) {
         this.caller = caller;
@@ -23,18 +26,22 @@ public final class Access {
 
     /** Throws unless the ACL grants any of the permissions. */
     public void require(int permissions, Acl acl) throws RequestException {
-        if (!may(permissions, acl)) {
+        if (!caller.may(permissions, acl)) {
             throw new RequestException(ErrorCode.NO_AUTH);
         }
     }
 
-    private boolean may(int permissions, Acl acl) {
-        if (acl.entries().size() <= SHORT_ACL_ENTRIES) {
-            return caller.may(permissions, acl);
+    /** Returns the ACL to store. Consecutive parts of a multi that repeat an ACL resolve it only once. */
+    public Acl resolve(List<AclEntry> requested, AclCache cache) throws RequestException {
+        if (lastResolved == null || !requested.equals(lastRequested)) {
+            Acl acl = Acl.resolve(requested, caller);
+            resolvedBytes += acl.bytes();
+            if (resolvedBytes > RESOLVED_BYTES_MAX) {
+                throw new RequestException(ErrorCode.INVALID_ACL);
+            }
+            lastRequested = requested;
+            lastResolved = cache.intern(acl);
         }
-        if (granted == null) {
-            granted = new IdentityHashMap<>();
-        }
-        return (granted.computeIfAbsent(acl, caller::granted) & permissions) != 0;
+        return lastResolved;
     }
 }

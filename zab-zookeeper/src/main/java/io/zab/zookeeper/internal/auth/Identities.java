@@ -1,16 +1,29 @@
 package io.zab.zookeeper.internal.auth;
 
-import io.zab.zookeeper.internal.wire.AclEntry;
 import io.zab.zookeeper.internal.wire.Id;
 import io.zab.zookeeper.internal.wire.JuteReader;
 import io.zab.zookeeper.internal.wire.JuteWriter;
 import io.zab.zookeeper.internal.wire.MalformedException;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The identities of a connection at one moment. Each write carries them through the log. */
-public record Identities(List<Id> ids) {
+public final class Identities {
     public static final Identities NONE = new Identities(List.of());
+
+    private record Lookup(Set<Id> ids, List<IpRange> addresses) {}
+
+    private final List<Id> ids;
+    /** Built on first use, because the open ACL never needs it. Its fields are final, so a race is harmless. */
+    private @Nullable Lookup lookup;
+
+    public Identities(List<Id> ids) {
+        this.ids = List.copyOf(ids);
+    }
 
     public static Identities read(JuteReader in) throws MalformedException {
         Id[] ids = new Id[in.readCount(2 * Integer.BYTES)];
@@ -18,6 +31,10 @@ public record Identities(List<Id> ids) {
             ids[i] = Id.read(in);
         }
         return new Identities(List.of(ids));
+    }
+
+    public List<Id> ids() {
+        return ids;
     }
 
     public byte[] encode() {
@@ -34,21 +51,37 @@ public record Identities(List<Id> ids) {
 
     /** Returns whether the ACL grants any of the permissions. */
     public boolean may(int permissions, Acl acl) {
-        return (acl.worldPermissions() & permissions) != 0 || (granted(acl) & permissions) != 0;
+        return (acl.worldPermissions() & permissions) != 0
+                || (acl.granted(this) & permissions) != 0
+                || has(Schemes.SUPERUSER);
     }
 
-    int granted(Acl acl) {
-        int granted = acl.worldPermissions();
-        for (Id identity : ids) {
-            if (identity.scheme().equals(Schemes.SUPER)) {
-                return AclEntry.ALL;
-            }
-            for (AclEntry entry : acl.entries()) {
-                if ((entry.permissions() & ~granted) != 0 && Schemes.matches(identity, entry.id())) {
-                    granted |= entry.permissions();
-                }
-            }
+    boolean has(Id id) {
+        return lookup().ids().contains(id);
+    }
+
+    List<IpRange> addresses() {
+        return lookup().addresses();
+    }
+
+    private Lookup lookup() {
+        Lookup known = lookup;
+        if (known == null) {
+            known = new Lookup(
+                    new HashSet<>(ids),
+                    ids.stream().map(Schemes::rangeOf).filter(Objects::nonNull).toList());
+            lookup = known;
         }
-        return granted;
+        return known;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Identities that && ids.equals(that.ids);
+    }
+
+    @Override
+    public int hashCode() {
+        return ids.hashCode();
     }
 }

@@ -4,14 +4,21 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An address with an optional prefix length, as in {@code 10.0.0.0/8}. It is parsed here because every node must get the
  * same answer: the JDK's parser differs between versions and may look a name up.
+ *
+ * @param high the first 64 bits of the address, of which IPv4 uses 32. All bits after the prefix are 0.
  */
-record IpRange(byte[] address, int bits) {
+record IpRange(boolean v6, long high, long low, int bits) implements Comparable<IpRange> {
+    private static final Comparator<IpRange> ORDER = Comparator.comparingLong(IpRange::high)
+            .thenComparingLong(IpRange::low)
+            .thenComparingInt(IpRange::bits)
+            .thenComparing(IpRange::v6);
     private static final int TEXT_LENGTH_MAX = 64;
     private static final int IPV6_GROUPS = 8;
 
@@ -28,19 +35,22 @@ record IpRange(byte[] address, int bits) {
         }
         int all = Byte.SIZE * address.length;
         int bits = slash < 0 ? all : number(text.substring(slash + 1), 10, all);
-        return bits < 0 ? null : new IpRange(address, bits);
+        ByteBuffer padded = ByteBuffer.wrap(Arrays.copyOf(address, 2 * Long.BYTES));
+        return bits < 0 ? null : new IpRange(address.length > 4, padded.getLong(), padded.getLong(), all).prefix(bits);
     }
 
-    boolean contains(IpRange other) {
-        if (other.address.length != address.length) {
-            return false;
-        }
-        for (int bit = 0; bit < bits; bit++) {
-            if (((address[bit / 8] ^ other.address[bit / 8]) & (0x80 >>> (bit % 8))) != 0) {
-                return false;
-            }
-        }
-        return true;
+    /** Returns the range with this prefix length that contains this address. */
+    IpRange prefix(int length) {
+        return new IpRange(v6, high & mask(length), low & mask(length - Long.SIZE), length);
+    }
+
+    private static long mask(int length) {
+        return length <= 0 ? 0 : -1L << Math.max(0, Long.SIZE - length);
+    }
+
+    @Override
+    public int compareTo(IpRange other) {
+        return ORDER.compare(this, other);
     }
 
     private static byte @Nullable [] parseIpv4(String text) {

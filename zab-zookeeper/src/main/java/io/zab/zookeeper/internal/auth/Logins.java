@@ -58,7 +58,7 @@ public final class Logins {
     public boolean authenticate(Request.Auth request) {
         if (request.scheme().equals(Schemes.DIGEST) && request.credentials() != null) {
             String digest = Digests.identityOf(new String(request.credentials(), StandardCharsets.UTF_8));
-            return (!isSuper(digest) || add(new Id(Schemes.SUPER, ""))) && add(new Id(Schemes.DIGEST, digest));
+            return (!isSuper(digest) || add(Schemes.SUPERUSER)) && add(new Id(Schemes.DIGEST, digest));
         }
         // These identities come from the connection, so the request only confirms that there is one.
         return (request.scheme().equals(Schemes.IP) || request.scheme().equals(Schemes.X509))

@@ -2,6 +2,7 @@ package io.zab.zookeeper.internal.auth;
 
 import io.zab.zookeeper.internal.wire.Id;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** The rules of each authentication scheme. They depend on no setting, so every node applies them alike. */
 public final class Schemes {
@@ -18,6 +19,10 @@ public final class Schemes {
 
     public static final Id ANYONE = new Id(WORLD, "anyone");
 
+    static final Id SUPERUSER = new Id(SUPER, "");
+    /** As in ZooKeeper, this user matches every SASL entry. */
+    static final Id SASL_SUPER = new Id(SASL, SUPER);
+
     private static final Pattern PRINCIPAL = Pattern.compile("[^/@]*+(/[^/@]*+)?@[^/@]*+");
 
     private Schemes() {}
@@ -27,7 +32,7 @@ public final class Schemes {
         String id = entry.id();
         return switch (entry.scheme()) {
             case WORLD -> entry.equals(ANYONE);
-            case DIGEST -> id.indexOf(':') >= 0 && id.indexOf(':') == id.lastIndexOf(':') && !id.endsWith(":");
+            case DIGEST -> isDigest(id);
             case IP -> IpRange.parse(id) != null;
             case X509 -> id.isEmpty() || id.indexOf('=') > 0;
             case SASL -> id.indexOf('@') < 0 || PRINCIPAL.matcher(id).matches();
@@ -43,18 +48,19 @@ public final class Schemes {
         };
     }
 
-    static boolean matches(Id identity, Id entry) {
-        if (!identity.scheme().equals(entry.scheme())) {
-            return false;
+    /** A digest has a user, a colon and a hash. As in ZooKeeper, colons at its end do not count. */
+    private static boolean isDigest(String id) {
+        int end = id.length();
+        while (end > 0 && id.charAt(end - 1) == ':') {
+            end--;
         }
-        if (identity.scheme().equals(IP)) {
-            IpRange range = IpRange.parse(entry.id());
-            IpRange address = IpRange.parse(identity.id());
-            return range != null && address != null && range.contains(address);
-        }
-        // As in ZooKeeper, the SASL user "super" matches every SASL entry.
-        return identity.id().equals(entry.id())
-                || (identity.scheme().equals(SASL) && identity.id().equals(SUPER));
+        int colon = id.lastIndexOf(':', end - 1);
+        return colon >= 0 && colon == id.indexOf(':');
+    }
+
+    /** Returns null unless the identity is a valid address or range. */
+    static @Nullable IpRange rangeOf(Id id) {
+        return id.scheme().equals(IP) ? IpRange.parse(id.id()) : null;
     }
 
     /** Returns the identity without a digest's hash. */

@@ -2,6 +2,7 @@ package io.zab.zookeeper.internal.connection;
 
 import io.zab.zookeeper.internal.tree.Change;
 import io.zab.zookeeper.internal.wire.AclEntry;
+import io.zab.zookeeper.internal.wire.JuteWriter;
 import io.zab.zookeeper.internal.wire.Reply;
 import java.util.HashMap;
 import java.util.List;
@@ -9,7 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The watches of all connections of a node. */
+/** The watches of all connections of a node. A change visits only the watches that it fires. */
 final class Watches {
     static final int DATA = 1;
     static final int CHILDREN = 2;
@@ -17,14 +18,19 @@ final class Watches {
     static final int RECURSIVE = 8;
     static final int ANY = DATA | CHILDREN | PERSISTENT | RECURSIVE;
 
+    private static final int KINDS = 4;
     private static final int PER_CONNECTION_MAX = 2_000_000;
-    private static final int WATCH_BYTES = 160;
+    /** A change looks up each watched ancestor by its whole path, which costs the square of the depth. */
+    private static final int RECURSIVE_DEPTH_MAX = 256;
 
-    /** The kinds of watches that one connection has on one path. The watches of a path form a linked list. */
+    private static final int PATH_BYTES = 160;
+    private static final int WATCH_BYTES = 40;
+
+    /** One connection's watch of one kind on one path. The watches of a kind and path form a linked list. */
     static final class Watch {
         final Connection connection;
         final String path;
-        int kinds;
+        final int kind;
 
         @Nullable
         Watch previous;
@@ -32,19 +38,28 @@ final class Watches {
         @Nullable
         Watch next;
 
-        Watch(Connection connection, String path) {
+        /** The connection's watch of another kind on this path. */
+        @Nullable
+        Watch sibling;
+
+        Watch(Connection connection, String path, int kind) {
             this.connection = connection;
             this.path = path;
+            this.kind = kind;
         }
     }
 
-    private final Map<String, Watch> byPath = new HashMap<>();
+    /** The first watch of each kind. */
+    private final Map<String, @Nullable Watch[]> byPath = new HashMap<>();
     /** The number of recursive watches by the length of their path. A change looks up only ancestors of these lengths. */
     private final Map<Integer, Integer> recursiveByLength = new HashMap<>();
 
     private int count;
     private long changes;
+    /** The frame of the change that is firing, encoded for its first receiver. */
+    private Reply.@Nullable Body event;
 
+    /** Returns the number of watched paths, summed over the connections. */
     int size() {
         return count;
     }
@@ -54,72 +69,107 @@ final class Watches {
     }
 
     void add(Connection connection, String path, int kind) {
-        Watch watch = connection.watches.get(path);
-        if (watch == null) {
-            if (connection.watches.size() >= PER_CONNECTION_MAX) {
-                connection.refuse("it has " + PER_CONNECTION_MAX + " watches. Use a recursive watch instead");
-            }
-            if (connection.isClosed()) {
-                return;
-            }
-            Watch first = byPath.get(path);
-            watch = new Watch(connection, first == null ? path : first.path);
-            watch.next = first;
-            if (first != null) {
-                first.previous = watch;
-            }
-            byPath.put(watch.path, watch);
-            connection.watches.put(watch.path, watch);
+        if (check(connection, path, kind, false)) {
+            return;
+        } else if (connection.watches.size() >= PER_CONNECTION_MAX) {
+            connection.refuse("it has " + PER_CONNECTION_MAX + " watches. Use a recursive watch instead");
+        } else if (kind == RECURSIVE && path.chars().filter(c -> c == '/').count() > RECURSIVE_DEPTH_MAX) {
+            connection.refuse(
+                    "it set a recursive watch more than " + RECURSIVE_DEPTH_MAX + " levels deep. Watch an ancestor");
+        }
+        if (connection.isClosed()) {
+            return;
+        }
+        @Nullable Watch[] firsts = byPath.computeIfAbsent(path, absent -> new Watch[KINDS]);
+        Watch any = anyOf(firsts);
+        Watch watch = new Watch(connection, any == null ? path : any.path, kind);
+        watch.next = firsts[slotOf(kind)];
+        if (watch.next != null) {
+            watch.next.previous = watch;
+        }
+        firsts[slotOf(kind)] = watch;
+        watch.sibling = connection.watches.put(watch.path, watch);
+        connection.watchBytes += WATCH_BYTES;
+        if (watch.sibling == null) {
             connection.watchBytes += bytesOf(path);
             count++;
         }
-        if (kind == RECURSIVE && (watch.kinds & RECURSIVE) == 0) {
+        if (kind == RECURSIVE) {
             recursiveByLength.merge(path.length(), 1, Integer::sum);
         }
-        watch.kinds |= kind;
     }
 
     /** Returns whether the connection has a watch of any of these kinds, and removes those if asked to. */
     boolean check(Connection connection, String path, int kinds, boolean remove) {
-        Watch watch = connection.watches.get(path);
-        if (watch == null || (watch.kinds & kinds) == 0) {
-            return false;
+        boolean found = false;
+        for (Watch watch = connection.watches.get(path); watch != null; watch = watch.sibling) {
+            if ((watch.kind & kinds) != 0) {
+                found = true;
+                if (remove) {
+                    remove(watch);
+                }
+            }
         }
-        if (remove) {
-            remove(watch, kinds);
-        }
-        return true;
+        return found;
     }
 
     void removeAll(Connection connection) {
-        List.copyOf(connection.watches.values()).forEach(watch -> remove(watch, ANY));
+        List.copyOf(connection.watches.keySet()).forEach(path -> check(connection, path, ANY, true));
     }
 
-    private void remove(Watch watch, int kinds) {
-        if ((watch.kinds & kinds & RECURSIVE) != 0) {
+    /** Leaves the watch's own links as they are, so that a loop can continue from it. */
+    private void remove(Watch watch) {
+        if (watch.kind == RECURSIVE) {
             recursiveByLength.computeIfPresent(watch.path.length(), (any, left) -> left == 1 ? null : left - 1);
-        }
-        watch.kinds &= ~kinds;
-        if (watch.kinds != 0) {
-            return;
         }
         if (watch.next != null) {
             watch.next.previous = watch.previous;
         }
         if (watch.previous != null) {
             watch.previous.next = watch.next;
-        } else if (watch.next != null) {
-            byPath.put(watch.path, watch.next);
         } else {
-            byPath.remove(watch.path);
+            @Nullable Watch[] firsts = Objects.requireNonNull(byPath.get(watch.path));
+            firsts[slotOf(watch.kind)] = watch.next;
+            if (anyOf(firsts) == null) {
+                byPath.remove(watch.path);
+            }
         }
-        watch.connection.watches.remove(watch.path);
-        watch.connection.watchBytes -= bytesOf(watch.path);
-        count--;
+        removeFromConnection(watch);
+    }
+
+    private void removeFromConnection(Watch watch) {
+        Connection connection = watch.connection;
+        connection.watchBytes -= WATCH_BYTES;
+        for (Watch other = connection.watches.get(watch.path); other != null; other = other.sibling) {
+            if (watch.equals(other.sibling)) {
+                other.sibling = watch.sibling;
+                return;
+            }
+        }
+        if (watch.sibling != null) {
+            connection.watches.put(watch.path, watch.sibling);
+        } else {
+            connection.watches.remove(watch.path);
+            connection.watchBytes -= bytesOf(watch.path);
+            count--;
+        }
+    }
+
+    private static int slotOf(int kind) {
+        return Integer.numberOfTrailingZeros(kind);
+    }
+
+    private static @Nullable Watch anyOf(@Nullable Watch[] firsts) {
+        for (Watch first : firsts) {
+            if (first != null) {
+                return first;
+            }
+        }
+        return null;
     }
 
     private static int bytesOf(String path) {
-        return WATCH_BYTES + 2 * path.length();
+        return PATH_BYTES + 2 * path.length();
     }
 
     /** Sends each connection that watches the change one event, and removes the one-shot watches that it fired. */
@@ -129,37 +179,51 @@ final class Watches {
         }
         changes++;
         String path = change.path();
-        Reply.Body event = Output.event(change.type(), path, zxid);
-        int oneShot = switch (change.type()) {
-            case CREATED, DATA_CHANGED -> DATA;
-            case CHILDREN_CHANGED -> CHILDREN;
-            case DELETED -> DATA | CHILDREN;
+        int kinds = switch (change.type()) {
+            case CREATED, DATA_CHANGED -> DATA | PERSISTENT | RECURSIVE;
+            case CHILDREN_CHANGED -> CHILDREN | PERSISTENT;
+            case DELETED -> ANY;
         };
-        boolean recursive = change.type() != Change.Type.CHILDREN_CHANGED;
-        fireAt(path, oneShot | PERSISTENT | (recursive ? RECURSIVE : 0), change, event);
-        if (recursive && !recursiveByLength.isEmpty()) {
-            for (int slash = path.lastIndexOf('/'); slash >= 0; slash = path.lastIndexOf('/', slash - 1)) {
+        fireAt(path, kinds, change, zxid);
+        if ((kinds & RECURSIVE) != 0 && !recursiveByLength.isEmpty()) {
+            int slash = 0;
+            for (int depth = 0; slash >= 0 && depth <= RECURSIVE_DEPTH_MAX; depth++) {
                 int length = Math.max(1, slash);
                 if (recursiveByLength.containsKey(length)) {
-                    fireAt(path.substring(0, length), RECURSIVE, change, event);
+                    fireAt(path.substring(0, length), RECURSIVE, change, zxid);
+                }
+                slash = path.indexOf('/', slash + 1);
+            }
+        }
+        event = null;
+    }
+
+    private void fireAt(String path, int kinds, Change change, long zxid) {
+        @Nullable Watch[] firsts = byPath.get(path);
+        for (int slot = 0; firsts != null && slot < KINDS; slot++) {
+            for (Watch watch = (kinds & (1 << slot)) == 0 ? null : firsts[slot]; watch != null; watch = watch.next) {
+                Connection connection = watch.connection;
+                // A closed connection must not cost anything for the further changes of a multi.
+                if (watch.kind == DATA || watch.kind == CHILDREN || connection.isClosed()) {
+                    remove(watch);
+                }
+                if (connection.lastChange != changes && !connection.isClosed()) {
+                    connection.lastChange = changes;
+                    if (Objects.requireNonNull(connection.pipeline()).identities().may(AclEntry.READ, change.acl())) {
+                        connection.send(eventOf(change, zxid));
+                    }
                 }
             }
         }
     }
 
-    private void fireAt(String path, int kinds, Change change, Reply.Body event) {
-        for (Watch watch = byPath.get(path); watch != null; watch = watch.next) {
-            if ((watch.kinds & kinds) == 0) {
-                continue;
-            }
-            remove(watch, kinds & (DATA | CHILDREN));
-            Connection connection = watch.connection;
-            if (connection.lastChange != changes) {
-                connection.lastChange = changes;
-                if (Objects.requireNonNull(connection.pipeline()).identities().may(AclEntry.READ, change.acl())) {
-                    connection.send(event);
-                }
-            }
+    private Reply.Body eventOf(Change change, long zxid) {
+        if (event == null) {
+            JuteWriter frame = new JuteWriter();
+            Output.event(change.type(), change.path(), zxid).writeTo(frame);
+            byte[] bytes = frame.finish();
+            event = out -> out.writeRaw(bytes);
         }
+        return event;
     }
 }

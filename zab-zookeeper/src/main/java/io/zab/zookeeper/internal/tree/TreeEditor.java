@@ -1,10 +1,12 @@
 package io.zab.zookeeper.internal.tree;
 
+import io.zab.collect.PersistentMap;
 import io.zab.zookeeper.internal.auth.Access;
 import io.zab.zookeeper.internal.auth.Acl;
 import io.zab.zookeeper.internal.auth.AclCache;
 import io.zab.zookeeper.internal.wire.AclEntry;
 import io.zab.zookeeper.internal.wire.ErrorCode;
+import io.zab.zookeeper.internal.wire.JuteWriter;
 import io.zab.zookeeper.internal.wire.OpCode;
 import io.zab.zookeeper.internal.wire.Reply;
 import io.zab.zookeeper.internal.wire.Request;
@@ -65,33 +67,39 @@ public final class TreeEditor {
     }
 
     public void deleteEphemerals(long session) {
-        tree.index().ephemeralsOf(session).forEach(entry -> remove(entry.key()));
+        TreeCursor cursor = new TreeCursor(tree);
+        for (PersistentMap.Node<String, Boolean> entry : tree.index().ephemeralsOf(session)) {
+            ZNode node = cursor.delete(entry.key(), zxid);
+            addDeletion(entry.key(), cursor.parent(), node);
+        }
+        tree = cursor.finish();
     }
 
     /** Deletes a container or TTL node, unless it has changed since the leader found it due. */
     public void reap(String path) {
         ZNode node = tree.find(path);
         if (node != null && node.isReapable(time)) {
-            remove(path);
+            remove(path, Objects.requireNonNull(tree.find(ZPaths.parentOf(path))), node);
         }
     }
 
+    /** Encodes each part's result at once. Otherwise the reply would keep every intermediate tree alive. */
     private Reply multi(List<Request.Write> requests, Caller caller) {
         Tree before = tree;
-        List<Part> parts = new ArrayList<>(requests.size());
-        try {
-            for (Request.Write request : requests) {
-                parts.add(single(request, caller));
+        JuteWriter results = new JuteWriter();
+        for (int i = 0; i < requests.size(); i++) {
+            try {
+                Part part = single(requests.get(i), caller);
+                Reply.writePart(results, part.opCode(), part.body());
+            } catch (RequestException e) {
+                tree = before;
+                changes.clear();
+                return failedMulti(requests.size(), i, e.error());
             }
-        } catch (RequestException e) {
-            tree = before;
-            changes.clear();
-            return failedMulti(requests.size(), parts.size(), e.error());
         }
-        return Reply.of(out -> {
-            parts.forEach(part -> Reply.writePart(out, part.opCode(), part.body()));
-            Reply.writeEndOfParts(out);
-        });
+        Reply.writeEndOfParts(results);
+        byte[] encoded = results.finish();
+        return Reply.of(out -> out.writeRaw(encoded));
     }
 
     /** The header of a failed multi reports success, and every part is an error. */
@@ -128,7 +136,7 @@ public final class TreeEditor {
     private Part create(Request.Create request, Caller caller) throws RequestException {
         long lifetime = lifetimeOf(request, caller.session());
         require(hasParent(request.path()), ErrorCode.BAD_ARGUMENTS);
-        Acl acl = Acl.resolve(request.acl(), caller.access().caller());
+        Acl acl = caller.access().resolve(request.acl(), acls);
         String parentPath = ZPaths.parentOf(request.path());
         ZNode parent = tree.require(parentPath);
         caller.access().require(AclEntry.CREATE, parent.acl());
@@ -138,7 +146,7 @@ public final class TreeEditor {
         require(!parent.isEphemeral(), ErrorCode.NO_CHILDREN_FOR_EPHEMERALS);
         require(!parentPath.equals(ZPaths.QUOTA), ErrorCode.UNIMPLEMENTED);
 
-        ZNode node = ZNode.created(request.data(), acls.intern(acl), lifetime, zxid, time);
+        ZNode node = ZNode.created(request.data(), acl, lifetime, zxid, time);
         change(tree.create(path, parent, node, zxid), caller);
         changes.add(new Change(Change.Type.CREATED, path, node.acl()));
         changes.add(new Change(Change.Type.CHILDREN_CHANGED, parentPath, parent.acl()));
@@ -179,22 +187,22 @@ public final class TreeEditor {
         remove(path, parent, node);
     }
 
-    private void remove(String path) {
-        remove(path, Objects.requireNonNull(tree.find(ZPaths.parentOf(path))), Objects.requireNonNull(tree.find(path)));
-    }
-
     private void remove(String path, ZNode parent, ZNode node) {
         tree = tree.delete(path, parent, node, zxid);
+        addDeletion(path, parent, node);
+    }
+
+    private void addDeletion(String path, ZNode parent, ZNode node) {
         changes.add(new Change(Change.Type.DELETED, path, node.acl()));
         changes.add(new Change(Change.Type.CHILDREN_CHANGED, ZPaths.parentOf(path), parent.acl()));
     }
 
     private Part setAcl(Request.SetAcl request, Caller caller) throws RequestException {
         require(ZPaths.isValid(request.path()), ErrorCode.BAD_ARGUMENTS);
-        Acl acl = Acl.resolve(request.acl(), caller.access().caller());
+        Acl acl = caller.access().resolve(request.acl(), acls);
         ZNode old = checked(request.path(), AclEntry.ADMIN, caller);
         requireVersion(old.aversion(), request.version());
-        ZNode node = old.withAcl(acls.intern(acl));
+        ZNode node = old.withAcl(acl);
         change(tree.update(request.path(), old, node), caller);
         return new Part(OpCode.SET_ACL, node::writeStat);
     }

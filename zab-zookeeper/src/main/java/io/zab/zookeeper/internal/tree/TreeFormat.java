@@ -7,6 +7,7 @@ import io.zab.zookeeper.internal.wire.Blocks;
 import io.zab.zookeeper.internal.wire.JuteReader;
 import io.zab.zookeeper.internal.wire.JuteWriter;
 import io.zab.zookeeper.internal.wire.MalformedException;
+import io.zab.zookeeper.internal.wire.Strings;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -81,7 +82,7 @@ public final class TreeFormat {
             ZNode node = ZNode.readFields(in, readAcl(in, acls));
             int childCount = in.readInt();
             if (node.lifetime() == ZNode.PERSISTENT) {
-                persistentBytes += node.bytes(name.length(), 0);
+                persistentBytes += node.bytes(Strings.heapBytes(name), 0);
             } else {
                 index = index.add(path + name, node);
             }

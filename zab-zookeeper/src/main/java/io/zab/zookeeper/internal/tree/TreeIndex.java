@@ -1,6 +1,7 @@
 package io.zab.zookeeper.internal.tree;
 
 import io.zab.collect.PersistentMap;
+import io.zab.zookeeper.internal.wire.Strings;
 import java.util.Objects;
 
 /**
@@ -55,6 +56,6 @@ public record TreeIndex(
     }
 
     public static long charge(String path, ZNode node) {
-        return node.bytes(path.length() - path.lastIndexOf('/') - 1, path.length());
+        return node.bytes(Strings.heapBytes(ZPaths.nameOf(path)), node.lifetime() == ZNode.PERSISTENT ? 0 : Strings.heapBytes(path));
     }
 }

@@ -192,12 +192,12 @@ public final class ZNode {
     }
 
     /** Returns what this node counts towards the tree's limit. An index holds the whole path unless it is persistent. */
-    public long bytes(int nameLength, int pathLength) {
+    public long bytes(int nameBytes, int pathBytes) {
         return NODE_BYTES
-                + nameLength
+                + nameBytes
                 + dataLength()
                 + acl.bytes()
-                + (lifetime == PERSISTENT ? 0 : INDEX_BYTES + pathLength);
+                + (lifetime == PERSISTENT ? 0 : INDEX_BYTES + pathBytes);
     }
 
     ZNode withData(byte @Nullable [] newData, long zxid, long time) {

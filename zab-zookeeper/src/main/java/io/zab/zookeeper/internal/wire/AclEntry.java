@@ -3,8 +3,8 @@ package io.zab.zookeeper.internal.wire;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Grants permissions to an identity. */
-public record AclEntry(int permissions, Id id) {
+/** Grants permissions to an identity. Its order keeps a hash set fast when hash codes collide. */
+public record AclEntry(int permissions, Id id) implements Comparable<AclEntry> {
     public static final int READ = 1;
     public static final int WRITE = 2;
     public static final int CREATE = 4;
@@ -19,6 +19,11 @@ public record AclEntry(int permissions, Id id) {
             entries.add(new AclEntry(in.readInt(), Id.read(in)));
         }
         return entries;
+    }
+
+    @Override
+    public int compareTo(AclEntry other) {
+        return permissions != other.permissions ? Integer.compare(permissions, other.permissions) : id.compareTo(other.id);
     }
 
     public static void writeList(List<AclEntry> entries, JuteWriter out) {

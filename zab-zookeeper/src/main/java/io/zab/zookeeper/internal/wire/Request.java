@@ -26,6 +26,10 @@ public sealed interface Request {
             return flags == 2 || flags == 3 || flags == 6;
         }
 
+        boolean hasContainerFlag() {
+            return flags == 4;
+        }
+
         public boolean hasTtlFlag() {
             return flags == 5 || flags == 6;
         }

@@ -88,6 +88,11 @@ public final class RequestDecoder {
         if (part instanceof Request.Create create && !create.hasValidFlags()) {
             throw new MalformedException("a create in a multi has flags " + create.flags());
         }
+        // Alone, only the operation makes a container. In a multi, the flag does too.
+        if (part instanceof Request.Create create && create.hasContainerFlag() && opCode != OpCode.CREATE_TTL) {
+            return new Request.Create(
+                    OpCode.CREATE_CONTAINER, create.path(), create.data(), create.acl(), create.flags(), create.ttl());
+        }
         return part;
     }
 
