@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Fuzzes zab's parsers with Jazzer, one target at a time. See docs/internals/testing.md.
 #
-#   fuzz.sh [SECONDS [TARGET ...]]    # default: 600 seconds for each of hello frames log snapshot meta peers
+#   fuzz.sh [SECONDS [TARGET ...]]    # default: 600 seconds for each target
 #
 # Each target keeps its corpus, log and failing inputs in target/fuzz/TARGET.
 # An input fails if it takes more than 10 seconds. On a busy machine, set FUZZ_TIMEOUT to a higher number.
@@ -10,6 +10,7 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 jazzer_version=0.30.0
 out=$PWD/target/fuzz
+all=(hello frames log snapshot meta peers zk-requests zk-records)
 
 class_of() {
   case $1 in
@@ -19,7 +20,9 @@ class_of() {
     snapshot) echo io.zab.testkit.fuzz.SnapshotFuzzTest ;;
     meta) echo io.zab.testkit.fuzz.MetaFuzzTest ;;
     peers) echo io.zab.PeerListFuzzTest ;;
-    *) echo "Unknown target \"$1\". Use hello, frames, log, snapshot, meta or peers." >&2 && exit 2 ;;
+    zk-requests) echo io.zab.zookeeper.protocol.RequestsFuzzTest ;;
+    zk-records) echo io.zab.zookeeper.protocol.RecordsFuzzTest ;;
+    *) echo "Unknown target \"$1\". Use one of: ${all[*]}." >&2 && exit 2 ;;
   esac
 }
 
@@ -29,20 +32,21 @@ if [[ ! $seconds =~ ^[1-9][0-9]*$ ]]; then
   exit 2
 fi
 targets=("${@:2}")
-((${#targets[@]})) || targets=(hello frames log snapshot meta peers)
+((${#targets[@]})) || targets=("${all[@]}")
 for target in "${targets[@]}"; do class_of "$target" >/dev/null; done
 
 # FUZZ_CLASSPATH skips the build. It must list Jazzer, the test classes and their dependencies.
 if [[ -z ${FUZZ_CLASSPATH:-} ]]; then
-  mvn -q -Dquick -pl zab-transport-netty -am test-compile dependency:build-classpath \
+  mvn -q -Dquick -pl zab-transport-netty,zab-zookeeper -am test-compile dependency:build-classpath \
     -Dmdep.outputFile=target/test-classpath.txt
   FUZZ_CLASSPATH=$PWD/zab-testkit/target/test-classes
   for jar in jazzer jazzer-api; do
     mvn -q -Dquick -N dependency:copy -Dartifact="com.code-intelligence:$jar:$jazzer_version" -DoutputDirectory="$out"
     FUZZ_CLASSPATH+=:$out/$jar-$jazzer_version.jar
   done
-  FUZZ_CLASSPATH+=:$PWD/zab-transport-netty/target/test-classes:$PWD/zab-transport-netty/target/classes
-  FUZZ_CLASSPATH+=:$(cat zab-transport-netty/target/test-classpath.txt)
+  for module in zab-transport-netty zab-zookeeper; do
+    FUZZ_CLASSPATH+=:$PWD/$module/target/test-classes:$PWD/$module/target/classes:$(cat $module/target/test-classpath.txt)
+  done
 fi
 
 status=0

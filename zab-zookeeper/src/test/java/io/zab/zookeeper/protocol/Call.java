@@ -9,15 +9,16 @@ import java.util.Arrays;
 import java.util.List;
 import org.apache.jute.BinaryOutputArchive;
 import org.apache.jute.Record;
+import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.AuthPacket;
 import org.apache.zookeeper.proto.MultiHeader;
 import org.apache.zookeeper.proto.RequestHeader;
-import org.apache.zookeeper.ZooDefs.OpCode;
 
 /** A request, encoded by ZooKeeper's Jute classes. They validate nothing, unlike its client. */
 record Call(int op, byte[] body, String text) {
     static Call of(int op, Record... fields) {
-        return new Call(op, encode(fields), "op " + op + " " + Arrays.toString(fields).replace("\n", ""));
+        return new Call(
+                op, encode(fields), "op " + op + " " + Arrays.toString(fields).replace("\n", ""));
     }
 
     static Call multi(int op, List<Call> parts) {
@@ -27,7 +28,10 @@ record Call(int op, byte[] body, String text) {
             body.writeBytes(part.body);
         }
         body.writeBytes(encode(new MultiHeader(-1, true, -1)));
-        return new Call(op, body.toByteArray(), "op " + op + " " + parts.stream().limit(10).toList());
+        return new Call(
+                op,
+                body.toByteArray(),
+                "op " + op + " " + parts.stream().limit(10).toList());
     }
 
     static Call auth(String scheme, String credentials) {

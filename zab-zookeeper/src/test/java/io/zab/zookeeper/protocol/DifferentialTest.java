@@ -42,7 +42,12 @@ class DifferentialTest {
     private static final int TIMEOUT_MIN = 300_000;
     private static final int TIMEOUT_MAX = 600_000;
     private static final Map<String, String> PROPERTIES = Map.of(
-            "zookeeper.extendedTypesEnabled", "true", "zookeeper.forceSync", "no", "zookeeper.admin.enableServer", "false");
+            "zookeeper.extendedTypesEnabled",
+            "true",
+            "zookeeper.forceSync",
+            "no",
+            "zookeeper.admin.enableServer",
+            "false");
 
     private final Map<String, String> oldProperties = new HashMap<>();
     private int requests;
@@ -79,7 +84,8 @@ class DifferentialTest {
                 .containsAll(each("op ", 100, 101, 102, 103, 104, 105, 106, 107))
                 .containsAll(each("op 14 part ", 1, 2, 5, 13, 15))
                 .containsAll(each("op 22 part ", 4, 8))
-                .containsAll(each("error ", 0, -2, -5, -6, -8, -101, -102, -103, -108, -110, -111, -114, -115, -121, -123))
+                .containsAll(
+                        each("error ", 0, -2, -5, -6, -8, -101, -102, -103, -108, -110, -111, -114, -115, -121, -123))
                 .containsAll(each("event ", 1, 2, 3, 4))
                 .containsAll(each("replayed event ", 1, 2, 3, 4))
                 .contains("connected", "expired");
@@ -209,7 +215,9 @@ class DifferentialTest {
         private void connect(int client, Claim claim) throws IOException {
             int timeout = random.nextInt(3 * TIMEOUT_MIN);
             boolean readOnlyFlag = random.nextBoolean();
-            compare("client " + client + " claims " + claim, clients -> clients.connect(client, claim, timeout, readOnlyFlag));
+            compare(
+                    "client " + client + " claims " + claim,
+                    clients -> clients.connect(client, claim, timeout, readOnlyFlag));
         }
 
         private void send(int client, boolean expectClose, Call... batch) throws IOException {

@@ -1,14 +1,16 @@
 package io.zab.zookeeper.protocol;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.zab.PeerId;
 import io.zab.Transaction;
 import io.zab.Zxid;
 import io.zab.zookeeper.internal.auth.Credentials;
+import io.zab.zookeeper.internal.auth.Digests;
 import io.zab.zookeeper.internal.connection.ClientChannel;
 import io.zab.zookeeper.internal.connection.Connection;
 import io.zab.zookeeper.internal.connection.Frontend;
 import io.zab.zookeeper.internal.connection.ServerSettings;
-import io.zab.zookeeper.internal.auth.Digests;
 import io.zab.zookeeper.internal.session.Host;
 import io.zab.zookeeper.internal.session.Timing;
 import io.zab.zookeeper.internal.state.Step;
@@ -31,16 +33,19 @@ import org.jspecify.annotations.Nullable;
 /** A deterministic server on an ideal log, without sockets or threads. */
 final class LoneServer implements Host {
     static final String SUPER_LOGIN = "super:secret";
-    static final byte[] HANDSHAKE = Call.frameOf(Call.encode(new ConnectRequest(0, 0, 4000, 0, new byte[16], false)), new byte[0]);
+    static final byte[] HANDSHAKE =
+            Call.frameOf(Call.encode(new ConnectRequest(0, 0, 4000, 0, new byte[16], false)), new byte[0]);
 
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final Timing TIMING = new Timing(4 * SECOND, 40 * SECOND, SECOND / 2, 2 * SECOND, SECOND);
-    private static final Credentials CREDENTIALS = new Credentials(Digests.identityOf(SUPER_LOGIN), Map.of("ann", "secret"));
+    private static final Credentials CREDENTIALS =
+            new Credentials(Digests.identityOf(SUPER_LOGIN), Map.of("ann", "secret"));
 
     final ZkStateMachine machine = new ZkStateMachine();
     final List<byte[]> log = new ArrayList<>();
     final Frontend frontend;
     boolean hasCapacity = true;
+    long wallOffsetMillis;
 
     private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
     private long now;
@@ -50,6 +55,7 @@ final class LoneServer implements Host {
                 this,
                 new ServerSettings(1, TIMING, 0, treeBytesMax, 256 << 20, 10_000, CREDENTIALS, Set.of()),
                 word -> null);
+        frontend.leader().onLeading(epoch());
         frontend.tick();
     }
 
@@ -69,6 +75,14 @@ final class LoneServer implements Host {
             write(call.frame(1));
             settle();
             return frames.get(frames.size() - 1);
+        }
+
+        int errorOf(Call call) {
+            return call(call).getInt(12);
+        }
+
+        void succeed(Call call) {
+            assertThat(errorOf(call)).as("the error of %s", call).isZero();
         }
 
         void disconnect() {
@@ -152,7 +166,6 @@ final class LoneServer implements Host {
 
     void tick() {
         now += TIMING.tick();
-        frontend.leader().setEpoch(epoch());
         frontend.tick();
         settle();
     }
@@ -164,7 +177,7 @@ final class LoneServer implements Host {
 
     @Override
     public long wallMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(now);
+        return TimeUnit.NANOSECONDS.toMillis(now) + wallOffsetMillis;
     }
 
     @Override

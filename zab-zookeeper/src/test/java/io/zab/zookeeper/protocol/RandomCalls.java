@@ -37,8 +37,8 @@ final class RandomCalls {
             List.of("", "/a", "/a", "/a", "/b", "/b", "/ab", "/a/a", "/a/a", "/a/b", "/b/a", "/a/a/a", "/é世", "/...");
     private static final List<String> BAD_ENDINGS =
             List.of("/", "//a", "/.", "/..", "/./a", "/\0", "/\1", "/\u0085", "/\ue000", "/\ufff0", "/😀", " ");
-    private static final List<String> SPECIAL_PATHS =
-            List.of("/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota", "/zookeeper/config/a", "a", "a/b", "//");
+    private static final List<String> SPECIAL_PATHS = List.of(
+            "/", "/zookeeper", "/zookeeper/config", "/zookeeper/quota", "/zookeeper/config/a", "a", "a/b", "//");
     private static final List<Id> IDS = List.of(
             new Id("world", "anyone"),
             new Id("auth", ""),
@@ -112,7 +112,9 @@ final class RandomCalls {
         String path = rarely() ? home + pick("/", "/a/", "/.") : path();
         return switch (random.nextInt(8)) {
             case 0 ->
-                Call.of(OpCode.createContainer, new CreateRequest(path, data(), acl(), rarely() ? pick(0, 2, 5, 7) : 4));
+                Call.of(
+                        OpCode.createContainer,
+                        new CreateRequest(path, data(), acl(), rarely() ? pick(0, 2, 5, 7) : 4));
             case 1 -> {
                 long ttl = random.nextInt(4) == 0 ? pick(0L, -1L, 1L << 40, (1L << 40) - 1, 1L) : 3_600_000;
                 yield Call.of(OpCode.createTTL, new CreateTTLRequest(path, data(), acl(), pick(5, 5, 6), ttl));
@@ -188,7 +190,8 @@ final class RandomCalls {
         }
         List<ACL> acl = new ArrayList<>(some(
                 random.nextInt(8) == 0 ? 14 : 3,
-                () -> new ACL(rarely() ? pick(0, -1, 32) : pick(31, random.nextInt(32)), pick(rarely() ? ODD_IDS : IDS))));
+                () -> new ACL(
+                        rarely() ? pick(0, -1, 32) : pick(31, random.nextInt(32)), pick(rarely() ? ODD_IDS : IDS))));
         if (!acl.isEmpty() && rarely()) {
             acl.add(acl.get(0));
         }

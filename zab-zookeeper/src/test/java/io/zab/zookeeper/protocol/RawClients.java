@@ -59,7 +59,9 @@ final class RawClients implements Closeable {
         socket.setSoTimeout(60_000);
         Link link = new Link(socket, new DataInputStream(new BufferedInputStream(socket.getInputStream())));
         links.put(client, link);
-        Session session = claim == Claim.NEW_SESSION ? new Session(0, new byte[16]) : Objects.requireNonNull(sessions.get(client));
+        Session session = claim == Claim.NEW_SESSION
+                ? new Session(0, new byte[16])
+                : Objects.requireNonNull(sessions.get(client));
         byte[] request = Call.encode(new ConnectRequest(
                 0,
                 claim == Claim.FUTURE_ZXID ? Long.MAX_VALUE : transcriber.zxidOf(transcriber.writeCount()),
@@ -117,7 +119,8 @@ final class RawClients implements Closeable {
             readReply(client, OpCode.ping, received);
             disconnect(client);
         }
-        List<Integer> others = links.keySet().stream().filter(other -> other != client).toList();
+        List<Integer> others =
+                links.keySet().stream().filter(other -> other != client).toList();
         for (int other : others) {
             Objects.requireNonNull(links.get(other)).socket().getOutputStream().write(PING.frame(0));
         }

@@ -66,7 +66,9 @@ class RequestsFuzzTest implements FuzzTarget {
                 chunk(1 | WAIT, Call.of(OpCode.ping)),
                 chunk(2, Call.of(OpCode.sasl, new GetSASLRequest(new byte[0]))),
                 chunk(2 | WAIT, Call.of(OpCode.sasl, new GetSASLRequest(response.getBytes(StandardCharsets.UTF_8)))),
-                chunk(3 | RAW | WAIT, join(LoneServer.HANDSHAKE, Call.of(OpCode.closeSession).frame(1)))));
+                chunk(
+                        3 | RAW | WAIT,
+                        join(LoneServer.HANDSHAKE, Call.of(OpCode.closeSession).frame(1)))));
         return seeds;
     }
 
@@ -112,7 +114,11 @@ class RequestsFuzzTest implements FuzzTarget {
 
         ZkStatus status = server.frontend.status();
         assertThat(new long[] {
-                    status.connections(), status.watches(), status.watchedPaths(), status.clientBytes(), status.outstanding()
+                    status.connections(),
+                    status.watches(),
+                    status.watchedPaths(),
+                    status.clientBytes(),
+                    status.outstandingRequests()
                 })
                 .containsOnly(0);
         assertThat(status.treeBytes()).isLessThanOrEqualTo(TREE_BYTES_MAX);

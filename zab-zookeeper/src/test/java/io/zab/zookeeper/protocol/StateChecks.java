@@ -28,9 +28,12 @@ final class StateChecks {
         assertThat(in.available()).isZero();
         assertThat(snapshotOf(restored)).isEqualTo(snapshot);
         assertThat(derivedFrom(restored.tree())).isEqualTo(derivedFrom(state.tree()));
-        state.tree().index().ephemerals().forEach(session -> assertThat(state.sessions().byId().get(session.key()))
-                .as("the owner of an ephemeral node")
-                .isNotNull());
+        state.tree()
+                .index()
+                .ephemerals()
+                .forEach(session -> assertThat(state.sessions().byId().get(session.key()))
+                        .as("the owner of an ephemeral node")
+                        .isNotNull());
         return restored;
     }
 

@@ -111,8 +111,7 @@ final class Transcriber {
             case OpCode.getACL -> acl(read(in, new GetACLResponse()));
             case OpCode.getAllChildrenNumber, OpCode.addWatch, OpCode.error -> String.valueOf(in.readInt(""));
             case OpCode.sasl -> Arrays.toString(in.readBuffer(""));
-            case OpCode.whoAmI ->
-                sorted(read(in, new WhoAmIResponse()).getClientInfo());
+            case OpCode.whoAmI -> sorted(read(in, new WhoAmIResponse()).getClientInfo());
             case OpCode.multi, OpCode.multiRead -> parts(op, in);
             default -> "";
         };
@@ -126,7 +125,8 @@ final class Transcriber {
             if (part.getDone()) {
                 return text.toString();
             }
-            seen.add(part.getType() == OpCode.error ? "error " + part.getErr() : "op " + op + " part " + part.getType());
+            seen.add(
+                    part.getType() == OpCode.error ? "error " + part.getErr() : "op " + op + " part " + part.getType());
             text.append(body(part.getType(), in));
         }
     }
@@ -149,7 +149,8 @@ final class Transcriber {
                     && acl.get(end).getId().getScheme().equals("digest")) {
                 end++;
             }
-            acl.subList(start, end).sort(Comparator.comparing(entry -> entry.getId().getId()));
+            acl.subList(start, end)
+                    .sort(Comparator.comparing(entry -> entry.getId().getId()));
         }
         return acl + stat(response.getStat());
     }
@@ -179,7 +180,8 @@ final class Transcriber {
         } else {
             Map.Entry<Long, Long> later = times.higherEntry(zxid);
             assertThat(time)
-                    .isGreaterThanOrEqualTo(Math.max(startedAt - 1000, times.lowerEntry(zxid).getValue()))
+                    .isGreaterThanOrEqualTo(
+                            Math.max(startedAt - 1000, times.lowerEntry(zxid).getValue()))
                     .isLessThanOrEqualTo(later == null ? System.currentTimeMillis() + 1000 : later.getValue());
         }
     }

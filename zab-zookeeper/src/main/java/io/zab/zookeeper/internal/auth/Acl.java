@@ -101,7 +101,8 @@ public final class Acl implements Comparable<Acl> {
         }
         int granted = 0;
         for (AclEntry entry : entries) {
-            if (caller.has(entry.id()) || (entry.id().scheme().equals(Schemes.SASL) && caller.has(Schemes.SASL_SUPER))) {
+            if (caller.has(entry.id())
+                    || (entry.id().scheme().equals(Schemes.SASL) && caller.has(Schemes.SASL_SUPER))) {
                 granted |= entry.permissions();
             }
         }

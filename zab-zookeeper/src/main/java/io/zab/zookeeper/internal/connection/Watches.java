@@ -209,7 +209,9 @@ final class Watches {
                 }
                 if (connection.lastChange != changes && !connection.isClosed()) {
                     connection.lastChange = changes;
-                    if (Objects.requireNonNull(connection.pipeline()).identities().may(AclEntry.READ, change.acl())) {
+                    if (Objects.requireNonNull(connection.pipeline())
+                            .identities()
+                            .may(AclEntry.READ, change.acl())) {
                         connection.send(eventOf(change, zxid));
                     }
                 }

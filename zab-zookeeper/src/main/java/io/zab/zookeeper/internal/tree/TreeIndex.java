@@ -56,6 +56,8 @@ public record TreeIndex(
     }
 
     public static long charge(String path, ZNode node) {
-        return node.bytes(Strings.heapBytes(ZPaths.nameOf(path)), node.lifetime() == ZNode.PERSISTENT ? 0 : Strings.heapBytes(path));
+        return node.bytes(
+                Strings.heapBytes(ZPaths.nameOf(path)),
+                node.lifetime() == ZNode.PERSISTENT ? 0 : Strings.heapBytes(path));
     }
 }

@@ -23,7 +23,9 @@ public record AclEntry(int permissions, Id id) implements Comparable<AclEntry> {
 
     @Override
     public int compareTo(AclEntry other) {
-        return permissions != other.permissions ? Integer.compare(permissions, other.permissions) : id.compareTo(other.id);
+        return permissions != other.permissions
+                ? Integer.compare(permissions, other.permissions)
+                : id.compareTo(other.id);
     }
 
     public static void writeList(List<AclEntry> entries, JuteWriter out) {

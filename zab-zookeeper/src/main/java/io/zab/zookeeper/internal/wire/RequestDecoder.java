@@ -85,15 +85,24 @@ public final class RequestDecoder {
                     OpCode.SET_DATA -> (Request.Write) decode(opCode, in);
             default -> throw new MalformedException("a multi cannot contain operation " + opCode);
         };
-        if (part instanceof Request.Create create && !create.hasValidFlags()) {
-            throw new MalformedException("a create in a multi has flags " + create.flags());
+        return part instanceof Request.Create create ? createPart(create) : part;
+    }
+
+    /** In a multi, ZooKeeper checks the flags while it decodes, and the flag alone makes a container. */
+    private static Request.Create createPart(Request.Create create) throws MalformedException {
+        boolean hasTtl = create.opCode() == OpCode.CREATE_TTL;
+        if (!create.hasValidFlags() || (create.hasTtlFlag() && !hasTtl)) {
+            throw new MalformedException("operation " + create.opCode() + " in a multi has flags " + create.flags());
         }
-        // Alone, only the operation makes a container. In a multi, the flag does too.
-        if (part instanceof Request.Create create && create.hasContainerFlag() && opCode != OpCode.CREATE_TTL) {
-            return new Request.Create(
-                    OpCode.CREATE_CONTAINER, create.path(), create.data(), create.acl(), create.flags(), create.ttl());
-        }
-        return part;
+        return create.hasContainerFlag() && !hasTtl
+                ? new Request.Create(
+                        OpCode.CREATE_CONTAINER,
+                        create.path(),
+                        create.data(),
+                        create.acl(),
+                        create.flags(),
+                        create.ttl())
+                : create;
     }
 
     /** A part of a multiRead sets no watch. */
