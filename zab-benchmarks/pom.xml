@@ -14,12 +14,8 @@
   <description>Measures zab beside ZooKeeper, Curator and JGroups-raft. Not published.</description>
 
   <properties>
-    <curator.version>5.9.0</curator.version>
-    <zookeeper.version>3.9.5</zookeeper.version>
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <gson.version>2.13.2</gson.version>
-    <metrics.version>4.1.12.1</metrics.version>
-    <snappy.version>1.1.10.5</snappy.version>
 
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -35,6 +31,10 @@
     <dependency>
       <groupId>io.zab</groupId>
       <artifactId>zab-transport-netty</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.zab</groupId>
+      <artifactId>zab-zookeeper</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>
@@ -63,35 +63,20 @@
     <dependency>
       <groupId>org.apache.curator</groupId>
       <artifactId>curator-recipes</artifactId>
-      <version>${curator.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-      <version>${zookeeper.version}</version>
-      <exclusions>
-        <!-- ZooKeeper uses plain NIO sockets here. Netty and Logback come in zab's versions. -->
-        <exclusion>
-          <groupId>io.netty</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>ch.qos.logback</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <!-- A ZooKeeper server needs these two, but its POM declares them as provided. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
-      <version>${metrics.version}</version>
       <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.xerial.snappy</groupId>
       <artifactId>snappy-java</artifactId>
-      <version>${snappy.version}</version>
       <scope>runtime</scope>
     </dependency>
   </dependencies>

@@ -5,6 +5,7 @@ import io.zab.benchmarks.replication.ReplicationCommand;
 import io.zab.benchmarks.replication.ScaleCommand;
 import io.zab.benchmarks.support.DataDirectory;
 import io.zab.benchmarks.support.Options;
+import io.zab.benchmarks.zookeeper.ZookeeperCommand;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Option;
         name = "zab-benchmarks",
         description =
                 "Without a command, measures zab's recipes beside Curator on ZooKeeper and prints Markdown tables.",
-        subcommands = {ReplicationCommand.class, ScaleCommand.class},
+        subcommands = {ReplicationCommand.class, ScaleCommand.class, ZookeeperCommand.class},
         showDefaultValues = true,
         sortOptions = false,
         footer =

@@ -34,6 +34,12 @@ public final class EnsembleServer extends QuorumPeerMain {
      * @param tickMillis the length of a tick; the time limits for followers do not depend on it
      */
     public EnsembleServer(int index, List<Integer> ports, Path directory, int tickMillis) throws Exception {
+        this(index, ports, directory, tickMillis, Map.of());
+    }
+
+    /** Starts a server with further keys of {@code zoo.cfg}. */
+    public EnsembleServer(int index, List<Integer> ports, Path directory, int tickMillis, Map<String, String> keys)
+            throws Exception {
         System.setProperty("zookeeper.admin.enableServer", "false");
         System.setProperty("zookeeper.jmx.log4j.disable", "true");
         System.setProperty("zookeeper.forceSync", "yes");
@@ -59,6 +65,7 @@ public final class EnsembleServer extends QuorumPeerMain {
         for (int i = 0; i < ports.size() / 3; i++) {
             settings.put("server." + (i + 1), Loopback.HOST + ":" + ports.get(3 * i + 1) + ":" + ports.get(3 * i + 2));
         }
+        settings.putAll(keys);
         QuorumPeerConfig config = new QuorumPeerConfig();
         config.parseProperties(settings);
 

@@ -13,7 +13,7 @@ public record Sample(double rate, double p50Nanos, double p99Nanos) {
     /** Summarizes latencies, in nanoseconds, that were recorded over the given time. */
     public static Sample of(Histogram latencies, long elapsedNanos) {
         if (latencies.getTotalCount() == 0) {
-            throw new IllegalStateException("No operation completed in the measured time. Raise --seconds");
+            throw new EmptySampleException();
         }
         return new Sample(
                 latencies.getTotalCount() * 1e9 / elapsedNanos,

@@ -37,7 +37,8 @@ public final class Locks {
         return contended(handles(cluster, clients, client -> "lock"), timing);
     }
 
-    static Sample contended(List<Cluster.Mutex> handles, Timing timing) throws Exception {
+    /** Measures one client for each of these handles of one lock. */
+    public static Sample contended(List<Cluster.Mutex> handles, Timing timing) throws Exception {
         AtomicInteger holders = new AtomicInteger();
         AtomicLong holds = new AtomicLong();
         return Load.blocking(handles.size(), timing, client -> {

@@ -1,0 +1,96 @@
+package io.zab.benchmarks.zookeeper;
+
+import static io.zab.benchmarks.support.Figures.number;
+
+import io.zab.benchmarks.support.Figures;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Collects figures and failures, logs each as it arrives, and formats them as a Markdown table. */
+final class Results {
+    private record Entry(Row row, Product system, Figure figure) {}
+
+    private final List<Entry> entries = new ArrayList<>();
+    private final List<String> failures = new ArrayList<>();
+    private final PrintWriter progress;
+    private final long start = System.nanoTime();
+
+    Results(PrintWriter progress) {
+        this.progress = progress;
+    }
+
+    void add(Row row, Product system, Figure figure) {
+        entries.add(new Entry(row, system, figure));
+        log(system, figure.label() + ": " + number(figure.value()));
+    }
+
+    void fail(String step, Product system, Exception failure) {
+        failures.add("- " + system.label() + " failed in " + step + ": " + failure + "\n");
+        log(system, step + " failed. Run java with -Dlog=WARN to see the servers' logs.");
+        failure.printStackTrace(progress);
+        progress.flush();
+    }
+
+    void log(Product system, String text) {
+        progress.printf("%4d s  %-9s  %s%n", (System.nanoTime() - start) / 1_000_000_000, system.label(), text);
+        progress.flush();
+    }
+
+    boolean hasFailures() {
+        return !failures.isEmpty();
+    }
+
+    String markdown() {
+        Map<String, List<Entry>> lines = entries.stream()
+                .sorted(Comparator.comparing(Entry::row))
+                .collect(Collectors.groupingBy(
+                        entry -> entry.figure().label(), LinkedHashMap::new, Collectors.toList()));
+        StringBuilder table = new StringBuilder("| Measurement | zab (range) | ZooKeeper (range) | Ratio |\n");
+        table.append("|---|--:|--:|--:|\n");
+        lines.forEach((label, line) -> {
+            List<Figure> zab = figures(line, Product.ZAB);
+            List<Figure> zooKeeper = figures(line, Product.ZOOKEEPER);
+            table.append("| ")
+                    .append(String.join(" | ", label, cell(zab), cell(zooKeeper), ratio(zab, zooKeeper)))
+                    .append(" |\n");
+        });
+        return table + (failures.isEmpty() ? "" : "\n" + String.join("", failures));
+    }
+
+    private static List<Figure> figures(List<Entry> line, Product system) {
+        return line.stream()
+                .filter(entry -> entry.system() == system)
+                .map(Entry::figure)
+                .toList();
+    }
+
+    private static String cell(List<Figure> figures) {
+        if (figures.isEmpty()) {
+            return "-";
+        }
+        DoubleSummaryStatistics range =
+                figures.stream().mapToDouble(Figure::value).summaryStatistics();
+        return number(Figures.median(figures, Figure::value))
+                + (figures.size() == 1 ? "" : " (" + number(range.getMin()) + " to " + number(range.getMax()) + ")");
+    }
+
+    /** Divides the medians so that a ratio above 1 means that zab is ahead. */
+    private static String ratio(List<Figure> zab, List<Figure> zooKeeper) {
+        if (zab.isEmpty() || zooKeeper.isEmpty()) {
+            return "-";
+        }
+        double ours = Figures.median(zab, Figure::value);
+        double theirs = Figures.median(zooKeeper, Figure::value);
+        if (ours <= 0 || theirs <= 0) {
+            return "-";
+        }
+        return String.format(Locale.ROOT, "%.2f", zab.get(0).higherIsBetter() ? ours / theirs : theirs / ours);
+    }
+}

@@ -1,0 +1,116 @@
+package io.zab.benchmarks.zookeeper;
+
+import io.zab.benchmarks.support.DataDirectory;
+import io.zab.benchmarks.support.Options;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Help.Visibility;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** The {@code zookeeper} command. The table goes to standard output and progress to standard error. */
+@Command(
+        name = "zookeeper",
+        description = "Measures zab and ZooKeeper through ZooKeeper's client protocol. Prints a Markdown table.",
+        showDefaultValues = true,
+        sortOptions = false,
+        footer = "%nThe exit status is 1 if a measurement or one of its checks fails.")
+public final class ZookeeperCommand implements Callable<Integer> {
+    private static final List<String> HEAP = List.of("-Xms1g", "-Xmx2g");
+
+    @Option(
+            names = "--rows",
+            split = ",",
+            paramLabel = "ROW",
+            showDefaultValue = Visibility.NEVER,
+            description = "Rows to measure: ${COMPLETION-CANDIDATES}. The default is all.")
+    private List<Row> rows = List.of(Row.values());
+
+    @Option(names = "--systems", split = ",", paramLabel = "SYSTEM", description = "Systems to measure.")
+    private List<Product> systems = List.of(Product.values());
+
+    @Option(names = "--warmup", description = "Seconds of load after the start of each cluster.")
+    private double warmup = 30;
+
+    @Option(names = "--seconds", description = "Seconds of each measurement under load, and of load before each kill.")
+    private double seconds = 3;
+
+    @Option(names = "--repetitions", description = "Measurements under load, kills and restarts per system and row.")
+    private int repetitions = 3;
+
+    @Option(names = "--watchers", description = "Sessions that watch one node.")
+    private int watchers = 1_000;
+
+    @Option(names = "--sessions", description = "Idle sessions.")
+    private int sessions = 5_000;
+
+    @Option(names = "--idle", description = "Seconds for which those sessions only send pings.")
+    private double idle = 12;
+
+    @Option(names = "--nodes", description = "Nodes in the large tree.")
+    private int nodes = 1_000_000;
+
+    @Option(
+            names = "--snapshot-every",
+            paramLabel = "COUNT",
+            description = "The transactions that trigger a snapshot. The default is that of both systems.")
+    private int snapshotEvery = 100_000;
+
+    @Option(
+            names = "--jvm-option",
+            paramLabel = "OPTION",
+            showDefaultValue = Visibility.NEVER,
+            description = "An option for every server's JVM, after -Xms1g -Xmx2g. May be repeated.")
+    private List<String> jvmOptions = new ArrayList<>();
+
+    @Option(names = "--dir", description = "Directory on a real disk for temporary data.")
+    private Path directory = Path.of("target", "benchmark-data");
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            description = "Print this help.")
+    boolean help;
+
+    @Spec
+    @SuppressWarnings("NullAway.Init") // Picocli injects it.
+    CommandSpec spec;
+
+    @Override
+    public Integer call() throws Exception {
+        CommandLine commandLine = spec.commandLine();
+        Options.rejectThoseOfParent(commandLine);
+        Settings settings = new Settings(
+                Options.duration(commandLine, "--warmup", warmup),
+                Options.duration(commandLine, "--seconds", seconds),
+                Options.positive(commandLine, "--repetitions", repetitions),
+                Options.positive(commandLine, "--watchers", watchers),
+                Options.positive(commandLine, "--sessions", sessions),
+                Options.duration(commandLine, "--idle", idle),
+                Options.positive(commandLine, "--nodes", nodes),
+                Options.positive(commandLine, "--snapshot-every", snapshotEvery),
+                Stream.concat(HEAP.stream(), jvmOptions.stream()).toList());
+        DataDirectory data = new DataDirectory(commandLine, directory);
+        Results results = new Results(commandLine.getErr());
+        new Run(settings, EnumSet.copyOf(systems), EnumSet.copyOf(rows), results).measure(data);
+        commandLine
+                .getOut()
+                .printf(
+                        "%s; %s; --warmup %s --seconds %s --repetitions %d --snapshot-every %d%n%n%s",
+                        data.describeMachine(),
+                        String.join(" ", settings.jvmOptions()),
+                        warmup,
+                        seconds,
+                        repetitions,
+                        snapshotEvery,
+                        results.markdown());
+        return results.hasFailures() ? 1 : 0;
+    }
+}
