@@ -51,6 +51,11 @@
     </dependency>
 
     <dependency>
+      <groupId>io.zab</groupId>
+      <artifactId>zab-zookeeper</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-core</artifactId>
       <version>${micrometer.version}</version>
@@ -135,6 +140,11 @@
     <dependency>
       <groupId>io.zab</groupId>
       <artifactId>zab-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.curator</groupId>
+      <artifactId>curator-recipes</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

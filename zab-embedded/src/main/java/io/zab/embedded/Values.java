@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 /** Reads the {@code zab.*} keys in the forms that Spring Boot accepts. It collects all errors for one report. */
 final class Values {
     private static final Pattern OURS = Pattern.compile("(?i)zab[._].*");
+    private static final Pattern ZOOKEEPER = Pattern.compile("(?i)zab[._]zookeeper[._].*");
     private static final Pattern INDEXED = Pattern.compile("(.+?)(?:\\[(\\d{1,5})]|[._](\\d{1,5})_?)");
     private static final Pattern AMOUNT = Pattern.compile("([+-]?\\d+)\\s*([a-zA-Z]*)");
 
@@ -68,6 +69,8 @@ final class Values {
             int index = Integer.parseInt(indexed.group(2) != null ? indexed.group(2) : indexed.group(3));
             String other = peers.put(index, value);
             requireSame(key + "[" + index + "]", other == null ? value : other, value);
+        } else if (ZOOKEEPER.matcher(name).matches()) {
+            report(name + " works only in Spring Boot. Build a ZkServer, and add its mount in the setup function");
         } else if (key == null || (isElement && key != Key.RECIPE_NAMES)) {
             // The value is left out, because it may be a secret.
             report(name + " is not a setting of zab. Correct its spelling or remove it");

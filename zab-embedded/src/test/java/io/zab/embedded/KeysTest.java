@@ -57,6 +57,7 @@ class KeysTest {
             zab.tls.bundle=nodes                  | zab.tls.bundle works only in Spring Boot
             zab.enabled=false                     | zab.enabled=false works only in Spring Boot
             zab.metrics.recipe-names[0]=a         | zab.metrics.recipe-names works only in Spring Boot
+            ZAB_ZOOKEEPER_ENABLED=true            | ZAB_ZOOKEEPER_ENABLED works only in Spring Boot
             zab.data-dir=${DATA}/zab              | zab.data-dir is
             zab.cluster=                          | zab.cluster=""
             zab.payload-max=4GB                   | zab.payload-max is invalid

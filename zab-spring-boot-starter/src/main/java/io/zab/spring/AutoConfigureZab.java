@@ -15,6 +15,9 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
  * <p>The node opens no port and is ready when the context has started. Its temporary directory is deleted when the
  * context closes. The application's settings for the cluster, the network and the directory are overridden, so a test
  * never joins a real cluster. Test classes that share a cached context share the node and its state.
+ *
+ * <p>With {@code zab.zookeeper.enabled=true}, it serves ZooKeeper clients on a free port of 127.0.0.1, without TLS or an
+ * import. The {@code ZkServer} bean returns the address.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

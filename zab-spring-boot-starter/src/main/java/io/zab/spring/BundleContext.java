@@ -17,22 +17,32 @@ import org.springframework.boot.ssl.SslBundles;
  * its keys, and the bundle's other users still receive the update.
  */
 final class BundleContext implements Supplier<SSLContext> {
+    private final String property;
     private final String name;
+    private final boolean checksCertificates;
     private SslBundle bundle;
     private @Nullable SSLContext context;
 
-    private BundleContext(String name, SslBundle bundle) {
+    private BundleContext(String property, String name, SslBundle bundle, boolean checksCertificates) {
+        this.property = property;
         this.name = name;
+        this.checksCertificates = checksCertificates;
         this.bundle = bundle;
     }
 
+    /** Returns the context of the links between nodes. */
     static BundleContext of(String name, @Nullable SslBundles bundles) {
+        return of("zab.tls.bundle", name, bundles, true);
+    }
+
+    /** Returns the context of the bundle that {@code property} names. It needs a truststore if it checks certificates. */
+    static BundleContext of(String property, String name, @Nullable SslBundles bundles, boolean checksCertificates) {
         List<String> defined = bundles == null ? List.of() : bundles.getBundleNames();
         if (bundles == null || !defined.contains(name)) {
-            throw new PropertyException("zab.tls.bundle is \"" + name + "\", but the SSL bundles are " + defined
+            throw new PropertyException(property + " is \"" + name + "\", but the SSL bundles are " + defined
                     + ". Define it under spring.ssl.bundle");
         }
-        BundleContext source = new BundleContext(name, bundles.getBundle(name));
+        BundleContext source = new BundleContext(property, name, bundles.getBundle(name), checksCertificates);
         bundles.addBundleUpdateHandler(name, source::update);
         SSLContext unused = source.get(); // Fails the start before the data directory is opened.
         return source;
@@ -58,15 +68,15 @@ final class BundleContext implements Supplier<SSLContext> {
                 throw new IllegalStateException("it has no keystore. Add this node's certificate and private key");
             }
             // Spring Boot would fall back to the JVM's trust store, and so admit certificates of any public CA.
-            if (bundle.getStores().getTrustStore() == null) {
-                throw new IllegalStateException("it has no truststore. Add the certificate of the cluster's CA");
+            if (checksCertificates && bundle.getStores().getTrustStore() == null) {
+                throw new IllegalStateException("it has no truststore. Add the certificate of the CA to trust");
             }
             // The bundle's protocol is for its other users, and may rule out TLS 1.3.
             SSLContext created = SSLContext.getInstance("TLSv1.3");
             created.init(keyManagers(keys), bundle.getManagers().getTrustManagers(), null);
             return created;
         } catch (GeneralSecurityException | RuntimeException e) {
-            throw new PropertyException("zab.tls.bundle \"" + name + "\" cannot be used: " + e.getMessage(), e);
+            throw new PropertyException(property + " \"" + name + "\" cannot be used: " + e.getMessage(), e);
         }
     }
 

@@ -17,6 +17,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * platform adds names of its own: Kubernetes sets {@code ZAB_PORT} for a service named {@code zab}.
  */
 final class IgnoredVariables {
+    /** An entry of the only map. Spring Boot does not bind one from {@code ZAB_ZOOKEEPER_SASL_USERS_ALICE}. */
+    private static final String SASL_USER = "(?i)zab[._]zookeeper[._]sasl-?users[._\\[].+";
+
     private IgnoredVariables() {}
 
     /** Returns their names in alphabetical order. */
@@ -26,6 +29,7 @@ final class IgnoredVariables {
                 .map(Map::keySet)
                 .flatMap(Set::stream)
                 .filter(name -> name.matches("(?i)zab[._].*") && !known.contains(letters(name)))
+                .filter(name -> !name.matches(SASL_USER))
                 .sorted()
                 .toList();
     }

@@ -49,6 +49,16 @@ record ManagedNode(
         }
     }
 
+    /** Lets the mount finish its start. If that fails, nothing is left running. */
+    void finishStart(OptionalMount mount) throws InterruptedException {
+        try {
+            mount.afterStart();
+        } catch (InterruptedException | RuntimeException e) {
+            close();
+            throw e;
+        }
+    }
+
     private static void awaitReady(ZabNode node, Duration timeout) throws InterruptedException {
         if (timeout.isZero()) {
             return;

@@ -44,6 +44,11 @@ final class PropertyException extends StartException {
         if (original.contains(" cannot use TLS: ")) {
             return new PropertyException(Transports.keyProperty(properties.tls()) + " is invalid: " + message, failure);
         }
+        if (original.contains("Cannot listen for ZooKeeper clients")) {
+            String source = "The address comes from zab.zookeeper.bind-host, and from zab.zookeeper.bind-port or"
+                    + " zab.zookeeper.tls.bind-port";
+            return new PropertyException(message + "\n" + source, failure);
+        }
         if (original.contains(" cannot listen on ")) {
             String source = "The address comes from zab.peers, unless zab.transport.bind-host or"
                     + " zab.transport.bind-port overrides it";

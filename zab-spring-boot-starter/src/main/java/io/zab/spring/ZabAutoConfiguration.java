@@ -34,12 +34,13 @@ import org.springframework.integration.support.locks.LockRegistry;
  * {@link Coordination}, {@link ClusterAdmin} and {@link JsonCodecs} beans.
  *
  * <p>The node gets every {@link Mount} bean of the context, and its {@link StateMachine} bean if there is one. A
- * {@link Transport} bean replaces the TCP transport. Set {@code zab.enabled=false} to start no node.
+ * {@link Transport} bean replaces the TCP transport. Set {@code zab.enabled=false} to start no node. With
+ * {@code zab.zookeeper.enabled=true}, the node also serves ZooKeeper clients, and there is a {@code ZkServer} bean.
  */
 @AutoConfiguration
 @ConditionalOnProperty(name = "zab.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ZabProperties.class)
-@Import({ActuatorConfiguration.class, EndpointConfiguration.class})
+@Import({ActuatorConfiguration.class, EndpointConfiguration.class, ZookeeperConfiguration.class})
 public final class ZabAutoConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(ZabAutoConfiguration.class);
 
@@ -57,6 +58,7 @@ public final class ZabAutoConfiguration {
             ConfigurableEnvironment environment,
             NodeEventPublisher events,
             ObjectProvider<Mount<?, ?, ?>> mounts,
+            ObjectProvider<OptionalMount> optionalMount,
             ObjectProvider<StateMachine> stateMachine,
             ObjectProvider<Transport> transport,
             ObjectProvider<SslBundles> bundles)
@@ -67,18 +69,24 @@ public final class ZabAutoConfiguration {
         }
         Transport given = transport.getIfAvailable();
         NodeOptions.requireComplete(properties, given != null);
+        OptionalMount zookeeper = optionalMount.getIfAvailable();
+        NodeOptions.ifSet(properties.zookeeper(), set -> set.requireHonoured(zookeeper != null));
         ZabNodeBuilder builder = NodeOptions.builder(properties).listener(events);
         mounts.orderedStream().forEach(builder::mount);
+        NodeOptions.ifSet(zookeeper, enabled -> builder.mount(enabled.mount()));
         stateMachine.ifAvailable(builder::stateMachine);
         Coordination coordination = Coordination.create(NodeOptions.recipes(properties.recipes()));
-        if (properties.standalone()) {
-            return ManagedNode.standalone(properties, builder, coordination);
+        ManagedNode managed = properties.standalone()
+                ? ManagedNode.standalone(properties, builder, coordination)
+                : ManagedNode.start(
+                        properties,
+                        builder,
+                        coordination,
+                        given != null ? given : Transports.create(properties, bundles.getIfAvailable()));
+        if (zookeeper != null) {
+            managed.finishStart(zookeeper);
         }
-        return ManagedNode.start(
-                properties,
-                builder,
-                coordination,
-                given != null ? given : Transports.create(properties, bundles.getIfAvailable()));
+        return managed;
     }
 
     @Bean(destroyMethod = "")

@@ -1,5 +1,6 @@
 package io.zab.spring;
 
+import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +66,8 @@ record ZabProperties(
         @DefaultValue OutstandingMax outstandingMax,
         @DefaultValue SnapshotEvery snapshotEvery,
         @DefaultValue Recipes recipes,
-        @DefaultValue Metrics metrics) {
+        @DefaultValue Metrics metrics,
+        @NestedConfigurationProperty @Nullable ZookeeperProperties zookeeper) {
 
     /**
      * The security of the links between nodes.

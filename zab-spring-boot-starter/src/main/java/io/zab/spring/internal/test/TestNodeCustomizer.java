@@ -20,8 +20,8 @@ import org.springframework.util.FileSystemUtils;
 /**
  * Sets the properties of a test's node. It is a record because it is part of the key of the context cache.
  *
- * @param annotated whether the test has {@code @AutoConfigureZab}. If not, only a standalone node's default directory is
- *     replaced, which cached contexts and the running application would otherwise compete for
+ * @param annotated whether the test has {@code @AutoConfigureZab}. If not, only a standalone node's default directory and
+ *     ZooKeeper port are replaced, which cached contexts and the running application would otherwise compete for
  */
 record TestNodeCustomizer(boolean annotated) implements ContextCustomizer {
     private static final String NAME = "zabTestNode";
@@ -42,6 +42,12 @@ record TestNodeCustomizer(boolean annotated) implements ContextCustomizer {
             entry("zab.tls.enabled", "false"),
             entry("zab.transport.bind-port", "0"));
 
+    private static final Map<String, Object> FREE_CLIENT_PORT = Map.of(
+            "zab.zookeeper.bind-host", "127.0.0.1",
+            "zab.zookeeper.bind-port", "0",
+            "zab.zookeeper.tls.bind-port", "-1",
+            "zab.zookeeper.import-file", "");
+
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
         MutablePropertySources sources = context.getEnvironment().getPropertySources();
@@ -49,13 +55,29 @@ record TestNodeCustomizer(boolean annotated) implements ContextCustomizer {
             Map<String, Object> properties = new HashMap<>(STANDALONE);
             properties.put(DATA_DIR, temporaryDirectory(context));
             sources.addFirst(new MapPropertySource(NAME, properties));
+            useFreeClientPort(context);
             return;
         }
         Binder binder = Binder.get(context.getEnvironment());
         if (binder.bind("zab.standalone", String.class).isBound()
                 && !binder.bind(DATA_DIR, String.class).isBound()) {
             sources.addLast(new MapPropertySource(NAME, Map.of(DATA_DIR, temporaryDirectory(context))));
+            useFreeClientPort(context);
         }
+    }
+
+    /** Cached contexts would compete for ZooKeeper's port. A post-processor also sees the sources that are added later. */
+    private void useFreeClientPort(ConfigurableApplicationContext context) {
+        context.addBeanFactoryPostProcessor(beans -> {
+            if (Binder.get(context.getEnvironment()).bind("zab.zookeeper.enabled", String.class).isBound()) {
+                MutablePropertySources sources = context.getEnvironment().getPropertySources();
+                if (annotated) {
+                    sources.addFirst(new MapPropertySource(NAME + "Clients", FREE_CLIENT_PORT));
+                } else {
+                    sources.addLast(new MapPropertySource(NAME + "Clients", Map.of("zab.zookeeper.bind-port", "0")));
+                }
+            }
+        });
     }
 
     private static String temporaryDirectory(ConfigurableApplicationContext context) {

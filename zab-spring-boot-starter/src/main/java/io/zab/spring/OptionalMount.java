@@ -1,0 +1,11 @@
+package io.zab.spring;
+
+import io.zab.Mount;
+
+/** A mount from an optional jar, whose types the main auto-configuration must not name. */
+interface OptionalMount {
+    Mount<?, ?, ?> mount();
+
+    /** Called once the node runs. An exception fails the start and closes the node. */
+    void afterStart() throws InterruptedException;
+}
