@@ -31,6 +31,10 @@
       <artifactId>zab-spring-boot-starter</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.zab</groupId>
+      <artifactId>zab-zookeeper</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
     </dependency>

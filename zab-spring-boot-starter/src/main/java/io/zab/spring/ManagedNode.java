@@ -1,6 +1,7 @@
 package io.zab.spring;
 
 import io.zab.StartException;
+import io.zab.ZabException;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.embedded.Standalone;
@@ -25,6 +26,8 @@ record ManagedNode(
             return new ManagedNode(Standalone.start(builder.mount(coordination.mount())), coordination, null);
         } catch (StartException e) {
             throw PropertyException.translate(e, properties);
+        } catch (ZabException e) {
+            throw explainStop(e);
         }
     }
 
@@ -71,7 +74,17 @@ record ManagedNode(
                             + PropertyException.withPropertyNames(String.valueOf(e.getMessage()))
                             + "\nStart the other nodes at the same time, or remove the property to start without waiting",
                     e);
+        } catch (ZabException e) {
+            throw explainStop(e);
         }
+    }
+
+    /** Names the property to set, if the node has stopped for lack of one. */
+    private static ZabException explainStop(ZabException stop) {
+        String message = String.valueOf(stop.getMessage());
+        return PropertyException.lacksZookeeperMount(message)
+                ? new PropertyException(PropertyException.withPropertyNames(message), stop)
+                : stop;
     }
 
     @Override

@@ -28,7 +28,16 @@ final class PropertyException extends StartException {
 
     /** Replaces the builder options in a message of the library with the properties that set them. */
     static String withPropertyNames(String message) {
-        return PropertyNames.replaceOptions(message);
+        String renamed = PropertyNames.replaceOptions(message)
+                .replace("Raise the heap or treeBytesMax", "Raise the heap or zab.zookeeper.tree-max");
+        return lacksZookeeperMount(message)
+                ? renamed + ". Set zab.zookeeper.enabled=true, which cannot be turned off once the cluster has used it"
+                : renamed;
+    }
+
+    /** Returns whether the node has stopped because the cluster serves ZooKeeper clients. */
+    static boolean lacksZookeeperMount(String message) {
+        return message.contains("(\"zookeeper\"), but this node was started without it");
     }
 
     /**

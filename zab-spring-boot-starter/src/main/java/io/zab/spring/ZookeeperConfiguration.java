@@ -1,10 +1,14 @@
 package io.zab.spring;
 
+import io.micrometer.core.instrument.binder.MeterBinder;
+import io.zab.ZabNode;
+import io.zab.micrometer.ZkMetrics;
 import io.zab.zookeeper.ZkServer;
 import org.springframework.beans.factory.BeanFactoryInitializer;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
@@ -47,5 +51,15 @@ final class ZookeeperConfiguration {
     @Bean
     BeanFactoryInitializer<ListableBeanFactory> zabZookeeperStarter() {
         return beans -> beans.getBean(ManagedNode.class);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterBinder.class)
+    static class Metrics {
+        @Bean
+        @ConditionalOnMissingBean
+        ZkMetrics zabZookeeperMetrics(ZabNode node, ZookeeperMount mount) {
+            return new ZkMetrics(node, mount.server());
+        }
     }
 }

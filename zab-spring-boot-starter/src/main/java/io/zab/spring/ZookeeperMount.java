@@ -4,6 +4,7 @@ import static io.zab.spring.PropertyException.naming;
 import static java.util.Objects.requireNonNullElse;
 
 import io.zab.Mount;
+import io.zab.StartException;
 import io.zab.ZabException;
 import io.zab.zookeeper.ZkServer;
 import io.zab.zookeeper.ZkServerBuilder;
@@ -56,7 +57,14 @@ final class ZookeeperMount implements OptionalMount {
         if (file != null) {
             builder.importTree(NodeOptions.path(PREFIX + "import-file", file));
         }
-        server = naming(file == null ? "zab.zookeeper" : PREFIX + "import-file", builder::build);
+        try {
+            server = builder.build();
+        } catch (StartException e) {
+            throw new PropertyException(
+                    PREFIX + "import-file is invalid: "
+                            + PropertyException.withPropertyNames(String.valueOf(e.getMessage())),
+                    e);
+        }
     }
 
     ZkServer server() {
@@ -93,8 +101,9 @@ final class ZookeeperMount implements OptionalMount {
         if (node.standalone()) {
             return STANDALONE_IMPORT_TIMEOUT;
         }
-        throw new PropertyException(PREFIX + "import-file is set, but zab.startup-timeout is not. Set it, such as to 10m,"
-                + " so that the start waits for the import and fails with it");
+        throw new PropertyException(
+                PREFIX + "import-file is set, but zab.startup-timeout is not. Set it, such as to 10m,"
+                        + " so that the start waits for the import and fails with it");
     }
 
     private static void setPorts(
@@ -126,8 +135,9 @@ final class ZookeeperMount implements OptionalMount {
         }
         BundleContext source = BundleContext.of(property, name, bundles, clientAuth != ZkServerBuilder.ClientAuth.NONE);
         if (Objects.requireNonNull(bundles).getBundle(name).getOptions().isSpecified()) {
-            throw new PropertyException(property + " \"" + name + "\" sets options.ciphers or options.enabled-protocols,"
-                    + " which this port cannot apply. Use a bundle without them");
+            throw new PropertyException(
+                    property + " \"" + name + "\" sets options.ciphers or options.enabled-protocols,"
+                            + " which this port cannot apply. Use a bundle without them");
         }
         AtomicReference<SSLContext> current = new AtomicReference<>(source.get());
         bundles.addBundleUpdateHandler(name, updated -> {

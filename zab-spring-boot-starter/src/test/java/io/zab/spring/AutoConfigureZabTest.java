@@ -3,6 +3,7 @@ package io.zab.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.zab.embedded.Zab;
+import io.zab.zookeeper.ZkServer;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -47,14 +48,19 @@ class AutoConfigureZabTest {
                 "zab.cluster-id=${CLUSTER_ID}",
                 "zab.data-dir=${DATA}",
                 "zab.tls.bundle=cluster",
-                "zab.transport.bind-port=${PORT_OF_ZAB}"
+                "zab.transport.bind-port=${PORT_OF_ZAB}",
+                "zab.zookeeper.enabled=true",
+                "zab.zookeeper.bind-host=${POD_IP}",
+                "zab.zookeeper.bind-port=${CLIENT_PORT}",
+                "zab.zookeeper.tls.bundle=clients",
+                "zab.zookeeper.import-file=${TREE}"
             })
     @AutoConfigureZab
     static class Production {}
 
     @SpringBootTest(
             classes = WithZab.class,
-            properties = {NO_HEALTH, "zab.standalone=true"})
+            properties = {NO_HEALTH, "zab.standalone=true", "zab.zookeeper.enabled=true"})
     static class Laptop {}
 
     @Test
@@ -70,6 +76,14 @@ class AutoConfigureZabTest {
                     .doesNotContainNull()
                     .doesNotHaveDuplicates();
             assertThat(zab(load(Inheriting.class))).isSameAs(zab(tests.get(0)));
+            assertThat(tests.get(0).getApplicationContext().getBeansOfType(ZkServer.class))
+                    .isEmpty();
+            assertThat(tests.subList(1, 3))
+                    .map(test -> test.getApplicationContext()
+                            .getBean(ZkServer.class)
+                            .address()
+                            .orElseThrow())
+                    .allMatch(address -> address.getAddress().isLoopbackAddress() && address.getPort() != 2181);
             assertThat(directories)
                     .allSatisfy(directory -> assertThat(directory).isNotEmptyDirectory());
         } finally {

@@ -18,9 +18,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryNTimes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -105,7 +109,7 @@ class ConsumerProjectTest {
                 .anyMatch(name -> name.contains("/netty-common-" + (boot.startsWith("3.") ? "4.1." : "4.2.")))
                 .noneMatch(
                         name -> name.matches(
-                                ".*/(junit|assertj|micrometer-core|jackson|shedlock|spring-(integration|test|boot-health|boot-actuator)).*"));
+                                ".*/(junit|assertj|micrometer-core|jackson|shedlock|zab-zookeeper|spring-(integration|test|boot-health|boot-actuator)).*"));
 
         try (ChildProcess minimal = startMinimal(boot, "--zab.id=1")) {
             assertThat(minimal.awaitExit(0)).contains("Migrated with token").doesNotContain(" ERROR ");
@@ -187,7 +191,7 @@ class ConsumerProjectTest {
 
     @ParameterizedTest
     @MethodSource(BOOT_VERSIONS)
-    void standaloneApplicationRunsAJobAListenerAndASetting(String boot) throws Exception {
+    void standaloneApplicationRunsAJobAListenerASettingAndAZookeeperServer(String boot) throws Exception {
         String id = UUID.randomUUID().toString();
         String order = "{\"id\":\"" + id + "\",\"items\":20,\"placed\":\"2030-01-02T03:04:05Z\"}";
         try (ChildProcess shop = ChildProcess.java(
@@ -195,6 +199,8 @@ class ConsumerProjectTest {
                 "-jar",
                 jar("shop", boot).toString(),
                 "--zab.standalone=true",
+                "--zab.zookeeper.enabled=true",
+                "--zab.zookeeper.bind-port=0",
                 "--reports.cron=* * * * * *",
                 "--server.address=127.0.0.1",
                 "--server.port=0",
@@ -207,6 +213,16 @@ class ConsumerProjectTest {
                     () -> shop.send("POST", "/orders", order).statusCode() == 200);
             shop.awaitOutput("Shipping Order[id=" + id + ", items=20, placed=2030-01-02T03:04:05Z]");
             shop.awaitOutput("Writing the report");
+
+            Matcher clients = Pattern.compile("ZooKeeper clients on (127\\.0\\.0\\.1:\\d+)")
+                    .matcher(shop.output());
+            assertThat(clients.find()).as(shop.output()).isTrue();
+            try (CuratorFramework client =
+                    CuratorFrameworkFactory.newClient(clients.group(1), new RetryNTimes(10, 1000))) {
+                client.start();
+                assertThat(client.getChildren().forPath("/")).containsExactly("zookeeper");
+            }
+            assertThat(shop.send("GET", "/actuator/metrics", "").body()).contains("zab.zookeeper.sessions");
 
             // Exposing all endpoints grants no more than reading.
             assertThat(shop.send("GET", "/actuator/zab", "").body()).contains("\"voters\":[1]");

@@ -69,7 +69,9 @@ record TestNodeCustomizer(boolean annotated) implements ContextCustomizer {
     /** Cached contexts would compete for ZooKeeper's port. A post-processor also sees the sources that are added later. */
     private void useFreeClientPort(ConfigurableApplicationContext context) {
         context.addBeanFactoryPostProcessor(beans -> {
-            if (Binder.get(context.getEnvironment()).bind("zab.zookeeper.enabled", String.class).isBound()) {
+            if (Binder.get(context.getEnvironment())
+                    .bind("zab.zookeeper.enabled", String.class)
+                    .isBound()) {
                 MutablePropertySources sources = context.getEnvironment().getPropertySources();
                 if (annotated) {
                     sources.addFirst(new MapPropertySource(NAME + "Clients", FREE_CLIENT_PORT));
