@@ -41,6 +41,12 @@ public final class ProcessHost {
         return process.dead();
     }
 
+    /** Returns the epoch in which the process is ready, or 0 while it is not. */
+    public long readyEpoch() {
+        PeerStatus status = process.status();
+        return status.ready() ? status.epoch() : 0;
+    }
+
     /** Returns the machine's monotonic clock, which drifts and is subject to {@link Fault#CLOCK}. */
     public long clock() {
         return process.clock();

@@ -84,7 +84,8 @@ final class Handshakes {
     private boolean proceed(long number, Handshake handshake) {
         Connection connection = handshake.connection;
         ConnectRequest request = handshake.request;
-        if (server.turnsClientsAway() || server.now() - handshake.deadline >= 0) {
+        // A claim would end the suspicion of an owner that cannot time its sessions.
+        if (server.turnsClientsAway() || server.owner().isInOutage() || server.now() - handshake.deadline >= 0) {
             connection.close("this node is not serving");
         }
         if (connection.isClosed()) {

@@ -106,7 +106,8 @@ public final class LeaderDuties {
             long id = entry.key();
             Sessions.Session session =
                     Objects.requireNonNull(state.get().sessions().byId().get(id));
-            if (suspectedFor >= TimeUnit.MILLISECONDS.toNanos(session.timeoutMillis()) && current.expiring.add(id)) {
+            long timeout = TimeUnit.MILLISECONDS.toNanos(session.timeoutMillis());
+            if (suspectedFor >= Timing.lease(timeout) + timeout && current.expiring.add(id)) {
                 LOG.info(
                         "Expiring ZooKeeper session 0x{}: its node {} failed and its client did not reconnect within {} ms",
                         Long.toHexString(id),

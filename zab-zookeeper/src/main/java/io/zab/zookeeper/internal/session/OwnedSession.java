@@ -20,6 +20,7 @@ public final class OwnedSession {
     private final long timeout;
     private final PausableClock clock;
     private long heardAt;
+    /** The latest time at which any process can have sent the client a frame. */
     private long sentAt;
 
     @Nullable
@@ -33,7 +34,8 @@ public final class OwnedSession {
         this.timeout = TimeUnit.MILLISECONDS.toNanos(session.timeoutMillis());
         this.clock = clock;
         this.heardAt = clock.elapsed();
-        this.sentAt = heardAt;
+        // The client may have abandoned this handshake, and still use the previous owner until that one's lease ends.
+        this.sentAt = generation == id ? heardAt : heardAt + Timing.lease(timeout);
     }
 
     public long id() {
@@ -62,7 +64,7 @@ public final class OwnedSession {
     }
 
     public void onSent() {
-        sentAt = clock.elapsed();
+        sentAt = Math.max(sentAt, clock.elapsed());
     }
 
     boolean isSilent() {
@@ -71,7 +73,7 @@ public final class OwnedSession {
 
     /** A client reports a disconnection after two thirds of the timeout without any frame, including events. */
     boolean clientKnows() {
-        return clock.elapsed() - sentAt >= timeout * 3 / 4;
+        return clock.elapsed() - sentAt >= timeout;
     }
 
     void disconnect(String reason) {

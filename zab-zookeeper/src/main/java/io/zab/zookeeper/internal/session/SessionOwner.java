@@ -17,8 +17,9 @@ import org.slf4j.LoggerFactory;
  * Times the clients of this process, and holds the lease under which it may answer them.
  *
  * <p>If a linearizable read that began at t0 shows this owner unsuspected, no node had applied a later suspicion or move
- * at t0. So no other process ends one of its sessions before t0 plus the timeout T. The owner sends only until t0 + T/4,
- * and a client notices silence after 2T/3. It therefore knows before its ephemeral nodes go.
+ * at t0. The owner then sends until t0 + T/4, where T is the session's timeout. Whichever process expires the session
+ * waits for T after the last moment at which a frame can have been sent. A client notices silence after 2T/3, so it knows
+ * before its ephemeral nodes go. The remaining T/3 covers a delay of T/10 and clocks that are 10% fast or slow.
  */
 public final class SessionOwner {
     private static final Logger LOG = LoggerFactory.getLogger(SessionOwner.class);
@@ -98,9 +99,14 @@ public final class SessionOwner {
         return running.elapsed() - readyAt >= 2 * timing.followerTimeout();
     }
 
+    /** Returns whether this owner has been without a lease for so long that it suspects itself. */
+    public boolean isInOutage() {
+        return unconfirmed() >= timing.outage();
+    }
+
     /** Returns whether the session's client may be sent anything now. If not, a barrier will try to renew the lease. */
     public boolean maySend(OwnedSession session) {
-        if (host.nanoTime() - leaseStart < session.timeout() / 4) {
+        if (host.nanoTime() - leaseStart < Timing.lease(session.timeout())) {
             return true;
         }
         if (state.sessions().suspicionOf(id) == 0) {
@@ -193,12 +199,13 @@ public final class SessionOwner {
         followEpoch();
         if (owned.isEmpty() && outbox.size() == 0) {
             renewedAt = running.elapsed();
+            gaveUp = false;
         } else {
             barriers.keepRunning();
         }
         barriers.startIfWanted();
         resumeIfSuspected();
-        if (!gaveUp && unconfirmed() >= timing.outage()) {
+        if (!gaveUp && isInOutage()) {
             // The leader still hears a node whose state machine is stalled, but that node times no client.
             gaveUp = true;
             suspicions.suspect(id, () -> gaveUp = false);

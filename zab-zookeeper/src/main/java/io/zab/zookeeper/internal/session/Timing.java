@@ -13,7 +13,12 @@ public record Timing(long sessionMin, long sessionMax, long heartbeat, long foll
     private static final long TICK_MIN = TimeUnit.MILLISECONDS.toNanos(2);
     private static final int OUTAGE_TIMEOUTS = 5;
 
-    /** Returns the time between two ticks. Each renews the lease, which lasts a quarter of a session's timeout. */
+    /** Returns how long an owner may send to a session's client after the start of a successful barrier. */
+    static long lease(long sessionTimeout) {
+        return sessionTimeout / 4;
+    }
+
+    /** Returns the time between two ticks. Each renews the lease. */
     public long tick() {
         return Math.max(TICK_MIN, Math.min(heartbeat, sessionMin / 8));
     }

@@ -1,0 +1,34 @@
+package io.zab.zookeeper.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class ZkSimulationTest {
+    private static Set<Activity> exercisedBy(String seeds) throws InterruptedException {
+        ByteArrayOutputStream output = new ByteArrayOutputStream();
+        ZkCampaign campaign = new ZkCampaign(new PrintStream(output, true, StandardCharsets.UTF_8));
+        int status = campaign.run("--seeds=" + seeds);
+        assertThat(status).as(output.toString(StandardCharsets.UTF_8)).isZero();
+        return campaign.counts.keySet();
+    }
+
+    @Test
+    void invariantsHoldForAFewSeeds() throws InterruptedException {
+        Set<Activity> rare = Set.of(Activity.IGNORED_EXPIRIES, Activity.CATCH_UPS, Activity.RESTARTS_OF_ALL);
+        assertThat(exercisedBy("1..5")).containsAll(EnumSet.complementOf(EnumSet.copyOf(rare)));
+    }
+
+    @Test
+    @Tag("long")
+    void invariantsHoldInACampaignThatExercisesEverything() throws InterruptedException {
+        boolean full = !"ci".equals(System.getProperty("zab.long.size"));
+        assertThat(exercisedBy(full ? "101..300" : "101..115")).contains(Activity.values());
+    }
+}
