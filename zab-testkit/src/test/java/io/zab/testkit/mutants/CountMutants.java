@@ -24,7 +24,10 @@ final class CountMutants {
 
     private static final String TESTS = "io.zab.testkit.mutants.NamedTests";
     private static final String THREADED = "io.zab.testkit.threads.ThreadedRuns";
-    private static final String RECIPES = "io.zab.recipes.sim.RecipeCampaign";
+    /** The options that select another module's campaign. */
+    private static final Map<String, String> CAMPAIGNS =
+            Map.of("--recipes", "io.zab.recipes.sim.RecipeCampaign", "--zookeeper", "io.zab.zookeeper.sim.ZkCampaign");
+
     private static final String SCENARIOS = "zab-testkit/src/test/resources/scenarios";
 
     private final Path root;
@@ -208,7 +211,7 @@ final class CountMutants {
     /** Returns the names that fail. Each module's tests run in that module's folder. */
     private List<String> run(List<String> named, String classes) throws IOException, InterruptedException {
         List<String> failed = new ArrayList<>();
-        for (String module : List.of("zab-core", "zab-testkit", "zab-recipes")) {
+        for (String module : List.of("zab-core", "zab-testkit", "zab-recipes", "zab-zookeeper")) {
             failed.addAll(run(
                     module,
                     named.stream().filter(name -> moduleOf(name).equals(module)).toList(),
@@ -220,6 +223,9 @@ final class CountMutants {
     private static String moduleOf(String name) {
         if (name.endsWith(".txt") || name.startsWith("io.zab.testkit.")) {
             return "zab-testkit";
+        }
+        if (name.startsWith("io.zab.zookeeper.")) {
+            return "zab-zookeeper";
         }
         return name.startsWith("io.zab.recipes.") ? "zab-recipes" : "zab-core";
     }
@@ -267,8 +273,12 @@ final class CountMutants {
         }
         // Logback is on the class path for the tests. Its output would mix with the lines parsed here.
         String noLogging = "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider";
-        if (options.contains("--recipes")) {
-            return List.of(noLogging, "-cp", tree.tests(List.of(RECIPES)) + File.pathSeparator + classes, RECIPES);
+        for (String option : options) {
+            String campaign = CAMPAIGNS.get(option);
+            if (campaign != null) {
+                return List.of(
+                        noLogging, "-cp", tree.tests(List.of(campaign)) + File.pathSeparator + classes, campaign);
+            }
         }
         return List.of(noLogging, "-cp", classes, "io.zab.testkit.Simulate");
     }
@@ -283,7 +293,7 @@ final class CountMutants {
                 "--threads=" + threads,
                 "--lines=0",
                 "--failures=" + Integer.MAX_VALUE));
-        options.stream().filter(option -> !option.equals("--recipes")).forEach(arguments::add);
+        options.stream().filter(option -> !CAMPAIGNS.containsKey(option)).forEach(arguments::add);
         if (!steps.isEmpty()) {
             arguments.add(steps);
         }

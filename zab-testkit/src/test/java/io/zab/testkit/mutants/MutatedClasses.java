@@ -53,8 +53,12 @@ public final class MutatedClasses implements AutoCloseable {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         String classPath = System.getProperty("java.class.path");
         StringWriter problems = new StringWriter();
-        // The recipes are built after this module, so the compiler finds their types in source form.
-        String visible = classPath + File.pathSeparator + root.resolve("zab-recipes/src/main/java");
+        // These modules are built after this one, so the compiler finds their types in source form.
+        String visible = String.join(
+                File.pathSeparator,
+                classPath,
+                root.resolve("zab-recipes/src/main/java").toString(),
+                root.resolve("zab-zookeeper/src/main/java").toString());
         List<String> options = List.of(
                 "-proc:none", "-nowarn", "-implicit:none", "--release=17", "-cp", visible, "-d", work.toString());
         if (!compiler.getTask(problems, null, null, options, null, sources).call()) {

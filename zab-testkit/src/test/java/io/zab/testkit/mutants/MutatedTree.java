@@ -20,8 +20,16 @@ import javax.tools.ToolProvider;
 final class MutatedTree {
     private static final List<String> MAIN =
             List.of("zab-core/src/main/java", "zab-testkit/src/main/java", "zab-recipes/src/main/java");
-    private static final List<String> TEST =
-            List.of("zab-core/src/test/java", "zab-testkit/src/test/java", "zab-recipes/src/test/java");
+    private static final List<String> TEST = List.of(
+            "zab-core/src/test/java",
+            "zab-testkit/src/test/java",
+            "zab-recipes/src/test/java",
+            "zab-zookeeper/src/test/java");
+    /** Parts of this module need Netty, so only the frontend and what it uses are compiled. */
+    private static final String ZOOKEEPER = "zab-zookeeper/src/main/java";
+
+    private static final List<String> ZOOKEEPER_ROOTS =
+            List.of("connection/Frontend.java", "state/ZkStateMachine.java");
     /** The module declaration and the sources that need JUnit. */
     private static final Pattern UNNEEDED = Pattern.compile("module-info|testkit[/\\\\]transport");
 
@@ -50,7 +58,10 @@ final class MutatedTree {
                             .forEach(files::add);
                 }
             }
-            compile("the unchanged sources", libraries, classes, files, List.of());
+            Path zookeeper = root.resolve(ZOOKEEPER);
+            ZOOKEEPER_ROOTS.forEach(file -> files.add(
+                    zookeeper.resolve("io/zab/zookeeper/internal/" + file).toString()));
+            compile("the unchanged sources", libraries + File.pathSeparator + zookeeper, classes, files, List.of());
         }
         return classes + File.pathSeparator + libraries;
     }
