@@ -1,0 +1,82 @@
+package io.zab.zookeeper.internal.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.zookeeper.internal.state.State;
+import io.zab.zookeeper.internal.state.Step;
+import io.zab.zookeeper.internal.tree.Change;
+import io.zab.zookeeper.internal.wire.Reply;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** Tests the queue between the apply thread and the server's thread. */
+class InboxTest {
+    private static final Step STEP = step("/a");
+
+    private final AtomicInteger wakeUps = new AtomicInteger();
+    private final Inbox inbox = new Inbox(wakeUps::incrementAndGet);
+
+    private static Step step(String path) {
+        Change change = new Change(
+                Change.Type.DATA_CHANGED, path, State.INITIAL.tree().find("/").acl());
+        return new Step(State.INITIAL, null, Reply.OK, List.of(change), false);
+    }
+
+    /** An interrupted thread does not wait for the server, as if that were stuck. */
+    private void addWithoutWaiting(Step step) {
+        Thread.currentThread().interrupt();
+        inbox.addStep(step, 10);
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void keepsTheOrderAndWakesTheServerOncePerBatch() {
+        Runnable task = () -> {};
+
+        inbox.addStep(STEP, 10);
+        inbox.addTask(task);
+        inbox.addJump(State.INITIAL);
+
+        assertThat(inbox.take()).containsExactly(STEP, task, new Inbox.Jump(State.INITIAL));
+        assertThat(wakeUps).hasValue(1);
+        inbox.addTask(task);
+        assertThat(wakeUps).hasValue(2);
+    }
+
+    @Test
+    void stepsThatDoNotFitBecomeOneJumpAheadOfLaterCompletions() {
+        Runnable task = () -> {};
+        State last = new State(9, State.INITIAL.tree(), State.INITIAL.sessions(), State.INITIAL.imports());
+        inbox.addStep(STEP, 16 << 20);
+
+        addWithoutWaiting(STEP);
+        inbox.addTask(task);
+        addWithoutWaiting(new Step(last, null, Reply.OK, List.of(), false));
+
+        assertThat(inbox.take()).containsExactly(STEP, new Inbox.Jump(last), task);
+        inbox.addStep(STEP, 10);
+        assertThat(inbox.take()).containsExactly(STEP);
+    }
+
+    @Test
+    void stepCountsTheAncestorsThatItKeepsAlive() {
+        Step deep = step("/a".repeat(1000));
+
+        for (int i = 0; i < 1000; i++) {
+            addWithoutWaiting(deep);
+        }
+
+        assertThat(inbox.take().size()).isLessThan(200);
+    }
+
+    @Test
+    void closedInboxHoldsNothing() {
+        inbox.addStep(STEP, 16 << 20);
+
+        inbox.close();
+        inbox.addStep(STEP, 10);
+
+        assertThat(inbox.take()).isEmpty();
+    }
+}
