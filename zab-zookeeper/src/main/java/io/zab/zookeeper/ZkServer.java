@@ -22,7 +22,10 @@ import java.util.concurrent.TimeoutException;
  * belongs to one node, so build a new one for each start. All methods may be called by any thread.
  */
 public final class ZkServer {
-    /** A {@code payloadBytesMax} that fits every request. With the node's default, one near 1 MiB gets an error. */
+    /**
+     * A {@code payloadBytesMax} that fits every request. With the node's default, one near 1 MiB gets an error. The limit
+     * is fixed at a cluster's first start, so keep it when you add the mount to an existing cluster.
+     */
     public static final int PAYLOAD_BYTES = 2 << 20;
 
     private final NodeDriver driver;

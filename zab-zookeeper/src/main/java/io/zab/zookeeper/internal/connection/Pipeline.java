@@ -283,7 +283,7 @@ final class Pipeline {
         switch (outcome) {
             case TOO_LARGE -> {
                 server.warn(
-                        "Refused a ZooKeeper write that does not fit the node's payloadBytesMax. Set that to 2 MiB on all nodes to accept every request");
+                        "Refused a ZooKeeper write that does not fit the node's payloadBytesMax. Write less at once. A cluster created with 2 MiB accepts every request");
                 pending.answer = () -> Reply.failed(ErrorCode.BAD_ARGUMENTS);
             }
             case DISK_LOW -> {

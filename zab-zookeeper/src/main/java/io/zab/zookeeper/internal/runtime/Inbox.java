@@ -1,7 +1,10 @@
 package io.zab.zookeeper.internal.runtime;
 
+import io.zab.zookeeper.internal.state.Command;
 import io.zab.zookeeper.internal.state.State;
 import io.zab.zookeeper.internal.state.Step;
+import io.zab.zookeeper.internal.tree.Change;
+import io.zab.zookeeper.internal.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +16,9 @@ import java.util.concurrent.TimeUnit;
 final class Inbox {
     private static final int STEPS_MAX = 16_384;
     private static final long BYTES_MAX = 16 << 20;
+    /** A step keeps its own copy of each ancestor of a changed node alive. */
+    private static final long ANCESTOR_BYTES = 150;
+
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** Replaces the steps that did not fit, or those that a snapshot skipped. */
@@ -34,6 +40,7 @@ final class Inbox {
 
     /** Adds a step. The apply thread waits here for a slow server, but not for a stuck one. */
     void addStep(Step step, int recordBytes) {
+        long stepBytes = recordBytes + ANCESTOR_BYTES * ancestors(step);
         boolean first;
         synchronized (this) {
             if (overflow < 0 && !awaitRoom()) {
@@ -46,10 +53,28 @@ final class Inbox {
                 return;
             }
             steps++;
-            bytes += recordBytes;
+            bytes += stepBytes;
             first = append(step);
         }
         wakeIf(first);
+    }
+
+    private static long ancestors(Step step) {
+        long count = step.command() instanceof Command.Write write && write.request() instanceof Request.SetAcl set
+                ? depth(set.path())
+                : 0;
+        for (Change change : step.changes()) {
+            count += depth(change.path());
+        }
+        return count;
+    }
+
+    private static int depth(String path) {
+        int depth = 0;
+        for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
+            depth++;
+        }
+        return depth;
     }
 
     void addJump(State state) {
@@ -114,6 +139,6 @@ final class Inbox {
 
     synchronized void close() {
         closed = true;
-        notifyAll();
+        take();
     }
 }

@@ -128,10 +128,7 @@ public final class NodeDriver implements MountListener, TypedStateMachine<byte[]
         loop = running;
         if (importing != null) {
             importer = importing;
-            running.ask(frontend -> {
-                frontend.setAdmitting(false);
-                return true;
-            });
+            post(frontend -> frontend.setAdmitting(false));
             importing.start(() -> post(frontend -> frontend.setAdmitting(true)));
         }
         Ports bound = new Ports(running, name);

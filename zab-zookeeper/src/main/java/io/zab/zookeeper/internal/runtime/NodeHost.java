@@ -64,8 +64,16 @@ final class NodeHost implements Host {
             inbox.addTask(() -> failed.accept(Outcome.TOO_LARGE));
             return true;
         }
+        if (propose(command, failed)) {
+            return true;
+        }
+        capacityWanted = true;
+        // The last write in flight may have completed before it could see the flag.
+        return propose(command, failed);
+    }
+
+    private boolean propose(byte[] command, Consumer<Outcome> failed) {
         if (!node.hasRoom(command.length)) {
-            capacityWanted = true;
             return false;
         }
         CompletableFuture<?> future = node.propose(command, 1, NO_DEADLINE, MountHost.Lane.DIRECT);
@@ -73,7 +81,6 @@ final class NodeHost implements Host {
         if (future.isCompletedExceptionally()
                 && future.handle((result, failure) -> failure instanceof OverloadedException)
                         .getNow(false)) {
-            capacityWanted = true;
             return false;
         }
         var unused = future.whenComplete((result, failure) -> {

@@ -59,7 +59,14 @@ final class Ports {
         ChannelFuture bound = new ServerBootstrap()
                 .group(loop.group())
                 .channel(NioServerSocketChannel.class)
+                .handler(new ChannelInitializer<NioServerSocketChannel>() {
+                    @Override
+                    protected void initChannel(NioServerSocketChannel listener) {
+                        loop.own(listener);
+                    }
+                })
                 .childOption(ChannelOption.TCP_NODELAY, true)
+                .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                 .childHandler(new ChannelInitializer<SocketChannel>() {
                     @Override
                     protected void initChannel(SocketChannel socket) {
@@ -89,17 +96,28 @@ final class Ports {
             var unused = socket.close();
             return;
         }
-        SslHandler tls = secure == null ? null : new SslHandler(newEngine(secure), tlsTasks);
+        SslHandler tls;
+        try {
+            tls = secure == null ? null : new SslHandler(newEngine(secure), tlsTasks);
+        } catch (RuntimeException e) {
+            loop.frontend()
+                    .warn("Closed the ZooKeeper connection from " + remote + " because the SSLContext is unusable: "
+                            + e);
+            var unused = socket.close();
+            return;
+        }
         if (tls != null) {
             // A closed connection must free its unsent bytes, also if the client does not read.
             tls.setCloseNotifyFlushTimeoutMillis(100);
             socket.pipeline().addLast(tls);
         }
         socket.pipeline().addLast(new SocketHandler(loop, socket, remote, tls));
+        loop.own(socket);
     }
 
     private static SSLEngine newEngine(Listeners.Secure secure) {
-        SSLEngine engine = secure.context().get().createSSLEngine();
+        SSLEngine engine = Objects.requireNonNull(secure.context().get(), "the supplier returned null")
+                .createSSLEngine();
         engine.setUseClientMode(false);
         switch (secure.clientAuth()) {
             case NEED -> engine.setNeedClientAuth(true);

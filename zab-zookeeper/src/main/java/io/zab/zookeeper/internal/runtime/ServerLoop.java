@@ -1,5 +1,7 @@
 package io.zab.zookeeper.internal.runtime;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
@@ -11,6 +13,9 @@ import io.zab.zookeeper.internal.connection.ServerSettings;
 import io.zab.zookeeper.internal.connection.Words;
 import io.zab.zookeeper.internal.state.State;
 import io.zab.zookeeper.internal.state.Step;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -27,7 +32,9 @@ final class ServerLoop {
     private final EventLoop loop;
     private final Inbox inbox = new Inbox(() -> execute(this::drain));
     private final Frontend frontend;
+    private final Set<Channel> channels = new HashSet<>();
     private boolean resumeQueued;
+    private volatile boolean stopped;
 
     @SuppressWarnings("deprecation") // Netty 4.1 has no other group, and 4.2 still has this one.
     ServerLoop(MountHost node, ServerSettings settings, String threadName, Words words) {
@@ -51,6 +58,15 @@ final class ServerLoop {
         return frontend;
     }
 
+    /** Makes {@link #stop} close a new listener or socket. Only the server's thread may call it. */
+    void own(Channel channel) {
+        channels.add(channel);
+        channel.closeFuture().addListener(done -> channels.remove(channel));
+        if (stopped) {
+            closeChannels();
+        }
+    }
+
     private void onCapacity() {
         frontend.onCapacity();
     }
@@ -72,10 +88,17 @@ final class ServerLoop {
                     ((Runnable) item).run();
                 }
             } catch (RuntimeException | Error e) {
-                recover(e, item instanceof Step step ? step.state() : frontend.state());
+                recover(e, stateAfter(item));
             }
         }
         flush();
+    }
+
+    private State stateAfter(Object item) {
+        if (item instanceof Step step) {
+            return step.state();
+        }
+        return item instanceof Inbox.Jump jump ? jump.state() : frontend.state();
     }
 
     void flush() {
@@ -104,8 +127,14 @@ final class ServerLoop {
 
     /** After an unexpected failure, a client may have missed an event. A reconnect repairs that. */
     private void recover(Throwable failure, State state) {
-        LOG.error("The ZooKeeper server failed, and closes its connections. Their sessions stay open", failure);
-        frontend.onRestored(state);
+        // Closing comes first, because it frees the memory that logging needs.
+        try {
+            frontend.onRestored(state);
+        } catch (RuntimeException | Error e) {
+            // The caller must go on, or it would drop the completions that the sessions wait for.
+            LOG.error("The ZooKeeper server could not close its connections", e);
+        }
+        LOG.error("The ZooKeeper server failed, and closed its connections. Their sessions stay open", failure);
     }
 
     private void execute(Runnable task) {
@@ -120,6 +149,8 @@ final class ServerLoop {
     <T> @Nullable T ask(Function<Frontend, T> query) {
         if (loop.inEventLoop()) {
             return query.apply(frontend);
+        } else if (stopped) {
+            return null;
         }
         try {
             var answer = loop.submit(() -> query.apply(frontend));
@@ -134,8 +165,19 @@ final class ServerLoop {
 
     /** Closes every socket and ends the thread, without waiting. */
     void stop() {
+        stopped = true;
         inbox.close();
+        // Netty 4.2 leaves its channels open if the shutdown begins while its thread runs a task.
+        execute(this::closeChannels);
         var unused = group.shutdownGracefully(0, WAIT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void closeChannels() {
+        for (Channel channel : List.copyOf(channels)) {
+            // This bypasses the TLS handler, which would wait for a blocked socket.
+            ChannelHandlerContext first = channel.pipeline().firstContext();
+            var unused = first == null ? channel.close() : first.close();
+        }
     }
 
     void awaitStopped() {

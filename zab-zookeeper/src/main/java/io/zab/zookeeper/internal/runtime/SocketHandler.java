@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.zab.zookeeper.ZkServer;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Objects;
 import java.util.function.Consumer;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +29,9 @@ final class SocketHandler extends ChannelInboundHandlerAdapter implements Client
     private final InetSocketAddress address;
     private final @Nullable SslHandler tls;
     private @Nullable Connection connection;
+    /** Why the socket closes, if an operator should see that. */
+    private @Nullable String failure;
+
     private long unsent;
 
     SocketHandler(ServerLoop loop, SocketChannel socket, InetSocketAddress address, @Nullable SslHandler tls) {
@@ -41,6 +46,9 @@ final class SocketHandler extends ChannelInboundHandlerAdapter implements Client
     @Override
     public void channelActive(ChannelHandlerContext context) {
         loop.guarded(() -> connection = loop.frontend().accept(this));
+        if (connection == null) {
+            close();
+        }
         loop.flush();
     }
 
@@ -60,25 +68,42 @@ final class SocketHandler extends ChannelInboundHandlerAdapter implements Client
     }
 
     @Override
-    public void channelInactive(ChannelHandlerContext context) {
-        notifyConnection(Connection::onClosed);
-        loop.flush();
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            notifyConnection(failure == null ? Connection::onEndOfInput : this::end);
+            loop.flush();
+        }
     }
 
     @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        if (cause instanceof IOException || tls == null) {
-            LOG.debug("The ZooKeeper connection from {} failed: {}", address, cause.toString());
-        } else {
-            // The message of a TLS failure can quote the client's bytes, so only its type is logged here.
-            String type = Objects.requireNonNullElse(cause.getCause(), cause)
-                    .getClass()
-                    .getSimpleName();
-            LOG.debug("The TLS connection from {} failed", address, cause);
-            later(open -> open.refuse("TLS failed (" + type
-                    + "). Check that the client uses TLS, and that each side trusts the other's certificate"));
+    public void channelInactive(ChannelHandlerContext context) {
+        notifyConnection(this::end);
+        loop.flush();
+    }
+
+    /** This can run inside a call of the connection, so it leaves the rest to {@link #channelInactive}. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable thrown) {
+        LOG.debug("The ZooKeeper connection from {} failed", address, thrown);
+        Throwable cause =
+                thrown instanceof IOException ? thrown : Objects.requireNonNullElse(thrown.getCause(), thrown);
+        // The message of a TLS failure can quote the client's bytes, so a warning names only its type.
+        String type = cause.getClass().getSimpleName();
+        if (cause instanceof SSLException) {
+            failure = "TLS failed (" + type
+                    + "). Check that the client uses TLS, and that each side trusts the other's certificate";
+        } else if (!(cause instanceof IOException)) {
+            failure = "its socket failed with " + type;
         }
         close();
+    }
+
+    private void end(Connection open) {
+        if (failure == null) {
+            open.onClosed();
+        } else {
+            open.refuse(failure);
+        }
     }
 
     private void notifyConnection(Consumer<Connection> event) {
@@ -131,7 +156,7 @@ final class SocketHandler extends ChannelInboundHandlerAdapter implements Client
         } else {
             written.addListener(done -> {
                 unsent -= length;
-                later(done.isSuccess() ? Connection::onSent : Connection::onClosed);
+                later(done.isSuccess() ? Connection::onSent : this::end);
             });
         }
     }

@@ -160,14 +160,18 @@ class BackpressureTest {
     @ValueSource(longs = {ScriptedNode.CLIENT_BYTES, Long.MAX_VALUE})
     void watcherThatNeverReadsIsClosedAndTheWriterContinues(long clientBytes) {
         ScriptedNode server = new ScriptedNode(clientBytes);
-        String path = "/" + "p".repeat(500_000);
+        String path = "/" + "p".repeat(100_000);
         ScriptedSocket watcher = server.connect();
         ScriptedSocket writer = server.connect();
         writer.call(create(1, path, 0));
         watcher.call(watchPersistently(1, path));
         watcher.clientReads = false;
+        // The socket starts a megabyte below the lower of the shared limit and that of one connection.
+        watcher.unsent.add(new byte[(int) Math.min(clientBytes, 64 << 20) - (1 << 20)]);
+        writer.call(set(1, path, "x"));
+        assertThat(watcher.closed).isFalse();
 
-        for (int i = 0; i < 140 && !watcher.closed; i++) {
+        for (int i = 0; i < 12 && !watcher.closed; i++) {
             assertThat(writer.call(set(i, path, "x")).error()).isZero();
         }
 

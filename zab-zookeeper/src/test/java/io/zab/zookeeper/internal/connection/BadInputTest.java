@@ -99,6 +99,18 @@ class BadInputTest {
     }
 
     @Test
+    void clientThatClosesItsSideStillGetsTheWholeAnswerToItsWord() {
+        ScriptedSocket probe = node.accept();
+        probe.clientReads = false;
+
+        probe.send("ruok".getBytes(StandardCharsets.US_ASCII)).endInput();
+        probe.readUnsent();
+
+        assertThat(probe.received).hasSize(1);
+        assertThat(probe.closed).isTrue();
+    }
+
+    @Test
     void oneAddressGetsSixtyConnectionsAtATime() {
         List<ScriptedSocket> sockets =
                 Stream.generate(() -> new ScriptedSocket(node, 999)).limit(62).toList();

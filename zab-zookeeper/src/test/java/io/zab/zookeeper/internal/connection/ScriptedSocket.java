@@ -63,6 +63,11 @@ final class ScriptedSocket implements ClientChannel {
         node.flush();
     }
 
+    void endInput() {
+        connection.onEndOfInput();
+        node.flush();
+    }
+
     void disconnect() {
         connection.onClosed();
         node.flush();

@@ -71,6 +71,8 @@ class ClientLoginTest {
 
     private static RealClient withSasl(String login) throws Exception {
         ZKClientConfig config = new ZKClientConfig();
+        // In its default FIPS mode, the client refuses DIGEST-MD5.
+        config.setProperty("zookeeper.fips-mode", "false");
         config.setProperty(ZKClientConfig.LOGIN_CONTEXT_NAME_KEY, login);
         return new RealClient(single.address(), config);
     }

@@ -20,6 +20,7 @@ import io.zab.zookeeper.internal.wire.ErrorCode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.math.BigInteger;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,6 +39,9 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import javax.security.auth.x500.X500Principal;
 import org.apache.zookeeper.client.ZKClientConfig;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
@@ -69,6 +73,14 @@ class ClientTlsTest {
                     Date.from(now.plusSeconds(3600)),
                     subject,
                     keys.getPublic());
+            // The client checks the name that the address resolves to.
+            GeneralName[] hosts = {
+                new GeneralName(GeneralName.iPAddress, SingleNode.HOST),
+                new GeneralName(
+                        GeneralName.dNSName,
+                        InetAddress.getByName(SingleNode.HOST).getHostName())
+            };
+            builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(hosts));
             var signer = new JcaContentSignerBuilder("SHA256withECDSA").build(keys.getPrivate());
             return new Party(keys, new JcaX509CertificateConverter().getCertificate(builder.build(signer)));
         }
@@ -159,7 +171,6 @@ class ClientTlsTest {
         ZKClientConfig config = new ZKClientConfig();
         config.setProperty(ZKClientConfig.SECURE_CLIENT, "true");
         config.setProperty(ZKClientConfig.ZOOKEEPER_CLIENT_CNXN_SOCKET, "org.apache.zookeeper.ClientCnxnSocketNetty");
-        config.setProperty("zookeeper.ssl.hostnameVerification", "false");
         for (String store : List.of("keyStore", "trustStore")) {
             config.setProperty("zookeeper.ssl." + store + ".location", file.toString());
             config.setProperty("zookeeper.ssl." + store + ".password", PASSWORD);

@@ -87,6 +87,21 @@ class ServerLifecycleTest {
         }
     }
 
+    /** Netty 4.2 leaves its channels open if the shutdown begins while its thread runs a task. */
+    @Test
+    void closeWhileTheServerIsBusyFreesThePort() throws Exception {
+        for (int i = 0; i < 10; i++) {
+            SingleNode single = SingleNode.start(settings -> {});
+            try (RawClient client = RawClient.connect(single.address())) {
+                assertThat(single.server().connections()).hasSize(1);
+                single.close();
+
+                assertPortIsFree(single.address());
+                assertThat(client.awaitClosed()).isZero();
+            }
+        }
+    }
+
     @Test
     void closeFromTheServersOwnThreadEndsIt() throws Exception {
         SSLContext context = SSLContext.getDefault();
