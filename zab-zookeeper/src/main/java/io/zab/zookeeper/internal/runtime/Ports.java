@@ -109,7 +109,7 @@ final class Ports {
         if (tls != null) {
             // A closed connection must free its unsent bytes, also if the client does not read.
             tls.setCloseNotifyFlushTimeoutMillis(100);
-            socket.pipeline().addLast(tls);
+            socket.pipeline().addLast(tls).addFirst(new TlsReadLimit(tls.handshakeFuture()));
         }
         socket.pipeline().addLast(new SocketHandler(loop, socket, remote, tls));
         loop.own(socket);

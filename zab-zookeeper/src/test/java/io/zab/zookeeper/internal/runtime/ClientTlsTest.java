@@ -3,7 +3,9 @@ package io.zab.zookeeper.internal.runtime;
 import static io.zab.zookeeper.internal.connection.ClientFrames.PING;
 import static io.zab.zookeeper.internal.connection.ClientFrames.get;
 import static io.zab.zookeeper.internal.connection.ClientFrames.hello;
+import static io.zab.zookeeper.internal.connection.ClientFrames.join;
 import static io.zab.zookeeper.internal.connection.ClientFrames.ping;
+import static io.zab.zookeeper.internal.connection.ClientFrames.set;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -215,6 +217,16 @@ class ClientTlsTest {
     void noneAsksForNoCertificate() throws Exception {
         try (SingleNode single = start(ClientAuth.NONE)) {
             assertThat(identities(single, alice)).containsExactly("ip:127.0.0.1");
+        }
+    }
+
+    @Test
+    void largeRequestRightBehindTheHandshakesIsAnswered() throws Exception {
+        try (SingleNode single = start(ClientAuth.NEED);
+                RawClient client = socket(single, alice, server)) {
+            client.shake(join(hello(RawClient.SESSION_MILLIS), set(1, "/", "x".repeat(1_000_000))));
+
+            assertThat(client.read().error()).isZero();
         }
     }
 
