@@ -12,9 +12,11 @@ import io.zab.ZabNode;
 import io.zab.micrometer.RecipeMetrics;
 import io.zab.micrometer.TlsMetrics;
 import io.zab.micrometer.ZabMetrics;
+import io.zab.micrometer.ZkMetrics;
 import io.zab.recipes.Coordination;
 import io.zab.testkit.cluster.TestCluster;
 import io.zab.transport.netty.NettyTransport;
+import io.zab.zookeeper.ZkServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +61,7 @@ class MonitorPageTest {
             return zab;
         });
         bind(cluster.node(1), cluster.get(1), REGISTRY);
+        new ZkMetrics(cluster.node(1), ZkServer.builder().build()).bindTo(REGISTRY);
     }
 
     private static void bind(ZabNode node, Coordination zab, MeterRegistry registry) {

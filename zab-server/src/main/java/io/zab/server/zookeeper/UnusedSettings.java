@@ -43,7 +43,7 @@ final class UnusedSettings {
             rule(
                     "(X509AuthenticationProvider\\.)?superUser.*",
                     is(""),
-                    "use DigestAuthenticationProvider.superDigest, or the SASL user super"),
+                    "use DigestAuthenticationProvider.superDigest instead"),
             rule("portUnification", OFF, "use --allow-plaintext while the links between nodes migrate to TLS"),
             rule("client\\.portUnification", OFF, "use clientPort without TLS, and secureClientPort with TLS"),
             rule("ssl\\.(quorum\\.)?(crl|ocsp)", OFF, "zab does not check whether a certificate is revoked"),

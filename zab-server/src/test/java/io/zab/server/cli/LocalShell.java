@@ -52,11 +52,15 @@ final class LocalShell implements AutoCloseable {
 
     /** Starts a node and waits until it serves HTTP. */
     CommandRun node(String options) {
-        CommandRun node = new CommandRun(words("node " + options));
+        return start("node " + options, "://");
+    }
+
+    /** Starts a command that runs a node, and waits until it has printed {@code text}. */
+    CommandRun start(String line, String text) {
+        CommandRun node = new CommandRun(words(line));
         started.add(node);
         RawClient.await(
-                "the start of node " + options,
-                () -> node.hasEnded() || node.out().contains("://"));
+                "the start of " + line, () -> node.hasEnded() || node.out().contains(text));
         assertThat(node.hasEnded()).as(node::err).isFalse();
         return node;
     }

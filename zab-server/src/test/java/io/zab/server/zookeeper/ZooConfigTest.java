@@ -1,0 +1,389 @@
+package io.zab.server.zookeeper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.zab.PeerAddress;
+import io.zab.server.program.CommandFailed;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.assertj.core.api.AbstractThrowableAssert;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ZooConfigTest {
+    private static final String PORT = "clientPort=2181";
+    private static final String THREE = "server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=c:2888:3888";
+    private static final String JAAS = "java.security.auth.login.config";
+    private static final String DIGEST_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule";
+
+    @TempDir
+    Path directory;
+
+    private final Properties system = new Properties();
+
+    @BeforeEach
+    void writeMyid() throws IOException {
+        write("myid", "2\n");
+    }
+
+    private Path write(String name, String text) throws IOException {
+        return Files.writeString(directory.resolve(name), text);
+    }
+
+    private String dataDir() {
+        return directory.toString().replace('\\', '/');
+    }
+
+    private ZooConfig read(String... lines) throws IOException {
+        return ZooConfig.read(write("zoo.cfg", "dataDir=" + dataDir() + "\n" + String.join("\n", lines)), system);
+    }
+
+    private AbstractThrowableAssert<?, ?> assertRefused(String... lines) {
+        return assertThatThrownBy(() -> read(lines).server()).isInstanceOf(CommandFailed.class);
+    }
+
+    private static InetSocketAddress at(String host, int port) {
+        return InetSocketAddress.createUnresolved(host, port);
+    }
+
+    private static List<String> voters(ZooConfig config) {
+        return config.ensemble.voters().stream().map(PeerAddress::toString).toList();
+    }
+
+    @Test
+    void fileWithoutServersIsStandaloneWithZookeepersDefaults() throws IOException {
+        ZooConfig config = read(PORT);
+
+        assertThat(config.ensemble.standalone()).isTrue();
+        assertThat(config.nodeId()).as("whatever myid holds").isEqualTo(1);
+        assertThat(config.nodeDir()).isEqualTo(directory.resolve("zab"));
+        assertThat(config.clientAddress).isEqualTo(at("0.0.0.0", 2181));
+        assertThat(config.sessionMin).hasSeconds(6);
+        assertThat(config.sessionMax).hasSeconds(60);
+        assertThat(config.connectionsPerAddress).isEqualTo(60);
+        assertThat(config.warnings).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8,true", "UTF-8,false", "UTF-16LE,true", "UTF-16BE,true", "UTF-16LE,false"})
+    void readsFilesAsEditorsSaveThem(String encoding, boolean byteOrderMark) throws IOException {
+        String mark = byteOrderMark ? "\uFEFF" : "";
+        String text = mark + """
+                tickTime = 500   # half a second
+                \u00A0 # ssl.crl=true
+                ! another comment, with an \u00E9
+
+                \tdataDir: "%s"\s
+                clientPort\u00A0=\u00A02181\u200B
+                server.1 = a:2888:3888:participant
+                server.2 = b : 2888 : 3888 ; 2181
+                server.3 = c:2888:3888:OBSERVER;0.0.0.0:2181
+                """.formatted(dataDir()).replace("\n", "\r\n");
+        Charset charset = Charset.forName(encoding);
+        Files.writeString(directory.resolve("myid"), mark + " 2 \r\n\r\n", charset);
+
+        ZooConfig config = ZooConfig.read(Files.writeString(directory.resolve("zoo.cfg"), text, charset), system);
+
+        assertThat(config.dataDir).isEqualTo(directory);
+        assertThat(config.nodeId()).isEqualTo(2);
+        assertThat(voters(config)).containsExactly("1=a:2888", "2=b:2888");
+        assertThat(config.clientAddress).isEqualTo(at("0.0.0.0", 2181));
+        assertThat(config.sessionMin).hasSeconds(1);
+        assertThat(config.warnings).isEmpty();
+    }
+
+    @Test
+    void readsLatin1Comments() throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("zoo.cfg"), "# Gr\u00FC\u00DFe\ndataDir=d\n" + PORT, StandardCharsets.ISO_8859_1);
+
+        assertThat(ZooConfig.read(file, system).dataDir).isEqualTo(Path.of("d"));
+    }
+
+    @Test
+    void existingDirectoryKeepsTextThatLooksLikeAComment() throws IOException {
+        Path literal = Files.createDirectory(directory.resolve("data #1"));
+
+        assertThat(read(PORT, "dataDir=" + dataDir() + "/data #1").dataDir).isEqualTo(literal);
+        assertThat(read(PORT, "dataDir=" + dataDir() + "/data #2").dataDir).isEqualTo(directory.resolve("data"));
+    }
+
+    @Test
+    void readsIpv6WildcardAndMultipleAddresses() throws IOException {
+        ZooConfig config = read(
+                "server.1=[2001:db8::1]:2888:3888|[2001:db8::2]:2889:3889",
+                "server.2=0.0.0.0:2888:3888;[::1]:2182",
+                "server.3=zoo_3:2888:3888");
+
+        assertThat(voters(config)).containsExactly("1=[2001:db8::1]:2888", "2=0.0.0.0:2888", "3=zoo_3:2888");
+        assertThat(config.ensemble.bindHost()).isEqualTo("0.0.0.0");
+        assertThat(config.clientAddress).isEqualTo(at("::1", 2182));
+        assertThat(config.warnings).singleElement().asString().contains("server.1 has several addresses");
+        assertThat(read(PORT, THREE).ensemble.bindHost()).isNull();
+        assertThat(read(PORT, THREE, "quorumListenOnAllIPs=true").ensemble.bindHost())
+                .isEqualTo("0.0.0.0");
+    }
+
+    @Test
+    void clientPortAddressNarrowsTheWildcardOfTheServerEntry() throws IOException {
+        assertThat(read("server.2=b:2888:3888;2181", "clientPortAddress=127.0.0.1").clientAddress)
+                .isEqualTo(at("127.0.0.1", 2181));
+        assertRefused("server.2=b:2888:3888;127.0.0.2:2181", "clientPortAddress=127.0.0.1")
+                .hasMessageContaining("has the client host 127.0.0.2");
+    }
+
+    @Test
+    void singleServerNeedsNoMyid() throws IOException {
+        Files.delete(directory.resolve("myid"));
+
+        ZooConfig config = read("server.5=localhost:2888:3888;2181");
+
+        assertThat(config.nodeId()).isEqualTo(5);
+        assertThat(config.ensemble.standalone()).isTrue();
+        assertRefused(PORT, THREE).hasMessageContaining("myid does not exist");
+    }
+
+    @Test
+    void mapsIdsOutsideZabsRange() throws IOException {
+        write("myid", "0");
+
+        ZooConfig config = read(PORT, "server.0=a:1:2", "server.1=b:1:2", "server.100000=c:1:2");
+
+        assertThat(config.nodeId()).isEqualTo(32_767);
+        assertThat(voters(config)).containsExactly("32767=a:1", "1=b:1", "1699=c:1");
+        assertThat(config.warnings).anyMatch(warning -> warning.startsWith("server.0 is node 32767"));
+        assertRefused(PORT, "server.0=a:1:2", "server.32767=b:1:2").hasMessageContaining("would both be");
+    }
+
+    @Test
+    void roleInTheServerEntryWinsOverPeerType() throws IOException {
+        assertThat(read(PORT, "server.1=a:1:2", "server.2=b:1:2:observer")
+                        .ensemble
+                        .observer())
+                .isTrue();
+
+        ZooConfig config = read(PORT, THREE, "peerType=observer");
+
+        assertThat(config.ensemble.observer()).isFalse();
+        assertThat(config.warnings).singleElement().asString().contains("peerType differs");
+    }
+
+    @Test
+    void readsTheDynamicFileBesideTheConfiguration() throws IOException {
+        String key = "dynamicConfigFile=zoo.cfg.dynamic.100000000";
+        assertRefused(key).hasMessageContaining("it does not exist");
+        write("zoo.cfg.dynamic.100000000", "\uFEFFserver.1=a:1:2;2181\r\nserver.2=b:1:2:participant;2182\r\nversion=1");
+
+        ZooConfig config = read(key);
+
+        assertThat(voters(config)).containsExactly("1=a:1", "2=b:1");
+        assertThat(config.clientAddress).isEqualTo(at("0.0.0.0", 2182));
+        assertThat(config.warnings).isEmpty();
+        assertRefused(key, THREE).hasMessageContaining("cannot be combined");
+        write("zoo.cfg.dynamic.100000000", THREE + "\nweight.1=2");
+        assertRefused(key, PORT).hasMessageContaining("weight.1");
+        write("zoo.cfg.dynamic.100000000", "");
+        assertRefused(key, PORT).hasMessageContaining("has no server.N");
+    }
+
+    @Test
+    void readsLimitsAndWords() throws IOException {
+        ZooConfig config = read(
+                PORT,
+                "tickTime=100",
+                "minSessionTimeout=-1",
+                "maxSessionTimeout=90000",
+                "maxClientCnxns=0",
+                "4lw.commands.whitelist=stat, ruok,dump,");
+
+        assertThat(config.sessionMin).hasMillis(200);
+        assertThat(config.sessionMax).hasSeconds(90);
+        assertThat(config.connectionsPerAddress).isZero();
+        assertThat(config.words).containsExactly("stat", "ruok");
+        assertThat(config.warnings).singleElement().asString().endsWith("that zab lacks: dump");
+    }
+
+    @Test
+    void fileWinsOverSystemProperties() throws IOException {
+        system.setProperty("zookeeper.4lw.commands.whitelist", "mntr");
+        system.setProperty("zookeeper.DigestAuthenticationProvider.superDigest", "super:x");
+        system.setProperty("znode.container.checkIntervalMs", "250");
+        system.setProperty("zookeeper.secureClientPort", "2281");
+
+        ZooConfig config = read(PORT, "4lw.commands.whitelist=*");
+
+        assertThat(config.words).containsExactly("*");
+        assertThat(config.superDigest).isEqualTo("super:x");
+        assertThat(config.reapInterval).isEqualTo(Duration.ofMillis(250));
+        assertThat(config.secureAddress).isNull();
+    }
+
+    @Test
+    void reportsTuningKeysAndRepeatedKeys() throws IOException {
+        ZooConfig config = read(PORT, "clientPort=2182", "initLimit=10", "autopurge.purgeInterval=1");
+
+        assertThat(config.clientAddress.getPort()).isEqualTo(2182);
+        assertThat(config.warnings)
+                .satisfiesExactly(
+                        first -> assertThat(first).contains("sets clientPort more than once"),
+                        second -> assertThat(second).endsWith("in zab: autopurge.purgeInterval, initLimit"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            clientPort=21x81                 | clientPort is "21x81"
+            clientPort=65536                 | from 0 to 65535
+            clientPort=                      | clientPort is not set
+            clientPortAddress=host:2181      | without a port
+            clientportaddress=127.0.0.1      | the key is spelled clientPortAddress
+            secureClientPortAddress=host     | it needs secureClientPort
+            secureClientPort=2281            | needs ssl.keyStore.location
+            tickTime=0                       | tickTime is "0"
+            minSessionTimeout=90000          | maxSessionTimeout is only 60000
+            dataDir=                         | specify a path
+            dataDir=${ZOO_DATA}              | not expanded
+            dataDir=C:\\temp                 | forward slashes
+            dataDir=C:\\users                | forward slashes
+            server.2=b                       | server.2 is "b"
+            server.2=::1:2888:3888           | in brackets
+            server.2=b:2888:3888:witness     | :observer
+            server.2=b:0:3888                | use ports from 1
+            server.2=b:1:2;2182              | has the client port 2182
+            server.2=b:1:2:observer          | Every server.N is an observer
+            server.1=a:1:2                   | there is no server.2
+            server2=b:1:2                    | server2: write each server as
+            Server.2=b:1:2                   | Server.2: write each server as
+            peerType=observer                | there is no server.N
+            peerType=leader                  | use participant or observer
+            standaloneEnabled=false          | there is no server.N
+            sslQuorum=yes                    | use true or false
+            DigestAuthenticationProvider.superDigest=super:plain | superDigest: The super digest is malformed
+            """)
+    void invalidValueIsRefusedWithItsKey(String line, String message) {
+        assertRefused(PORT, line).hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "two", "-1", "1\n2"})
+    void myidMustHoldOneId(String text) throws IOException {
+        write("myid", text);
+
+        assertRefused(PORT, THREE).hasMessageContaining("myid is \"");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "authProvider.1=com.example.Provider",
+                "ssl.authProvider=custom",
+                "kerberos.removeHostFromPrincipal=true",
+                "quorum.auth.enableSasl=true",
+                "sessionRequireClientSASLAuth=true",
+                "requireClientAuthScheme=sasl",
+                "enforce.auth.enabled=true",
+                "enforce.auth.schemes=digest",
+                "allowSaslFailedClients=true",
+                "skipACL=yes",
+                "superUser=admin",
+                "X509AuthenticationProvider.superUser=CN=admin",
+                "DigestAuthenticationProvider.enabled=false",
+                "DigestAuthenticationProvider.digestAlg=SHA3-256",
+                "portUnification=true",
+                "client.portUnification=true",
+                "ssl.crl=true",
+                "ssl.quorum.ocsp=true",
+                "ssl.quorum.ciphersuites=TLS_AES_256_GCM_SHA384",
+                "ssl.clientHostnameVerification=true",
+                "ssl.context.supplier.class=com.example.Supplier",
+                "admin.forceHttps=true",
+                "audit.enable=true",
+                "ensembleAuthName=production",
+                "fips-mode=true",
+                "group.1=1:2:3",
+                "weight.1=0",
+                "oraclePath=/oracle",
+                "zookeeper.skipACL=yes",
+                "ssl.keystore.pasword=hunter2"
+            })
+    void unsupportedSecuritySettingIsRefusedByNameWithoutItsValue(String line) {
+        String[] setting = line.split("=", 2);
+        assertRefused(PORT, line).hasMessageContaining("  " + setting[0] + ": ").hasMessageNotContaining("hunter2");
+
+        system.setProperty("zookeeper." + setting[0], setting[1]);
+        assertRefused(PORT).hasMessageContaining("  -Dzookeeper." + setting[0] + ": ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
+                "reconfigEnabled=true",
+                "localSessionsEnabled=true",
+                "admin.serverPort=8080",
+                "serverCnxnFactory=org.apache.zookeeper.server.NettyServerCnxnFactory",
+                "metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider",
+                "quorum.auth.enableSasl=false",
+                "sessionRequireClientSASLAuth=FALSE",
+                "skipACL=no",
+                "ssl.crl=false",
+                "portUnification=false",
+                "DigestAuthenticationProvider.digestAlg=SHA1",
+                "digest.enabled=true",
+                "jaasLoginRenew=3600000"
+            })
+    void harmlessSettingIsReportedAsIgnored(String line) throws IOException {
+        system.setProperty("readonlymode.enabled", "true");
+
+        assertThat(read(PORT, line).warnings)
+                .singleElement()
+                .asString()
+                .contains(line.substring(0, line.indexOf('=')), "-Dreadonlymode.enabled");
+    }
+
+    @Test
+    void readsSaslUsersFromTheServerSection() throws IOException {
+        String server = "Server {\r\n " + DIGEST_MODULE + " required\r\n user_super=\"a b\" user_bob=\"c\";\r\n};";
+        system.setProperty(JAAS, write("jaas.conf", "\uFEFF" + server).toString());
+        assertThat(read(PORT).saslUsers).isEqualTo(Map.of("super", "a b", "bob", "c"));
+
+        system.setProperty(
+                JAAS,
+                "=" + write("jaas.conf", server.replace("Server", "Other")).toUri());
+        assertThat(read(PORT).saslUsers).isEmpty();
+        assertThat(read(PORT, "sasl.serverconfig=Other", "SASLAuthenticationProvider.superPassword=d").saslUsers)
+                .isEqualTo(Map.of("super", "d", "bob", "c"));
+        assertRefused(PORT, "sasl.serverconfig=Absent").hasMessageContaining("no such section");
+
+        write("jaas.conf", "");
+        assertThat(read(PORT).saslUsers).isEmpty();
+    }
+
+    @Test
+    void unusableJaasFileIsRefusedWithoutItsPasswords() throws IOException {
+        Path file = directory.resolve("jaas.conf");
+        system.setProperty(JAAS, file.toString());
+        assertRefused(PORT).hasMessageContaining("it does not exist");
+
+        write("jaas.conf", "Server { com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true; };");
+        assertRefused(PORT).hasMessageContaining("Krb5LoginModule");
+
+        write("jaas.conf", "Server { " + DIGEST_MODULE + " required\n user_bob hunter2; };");
+        assertRefused(PORT).hasMessageContaining("syntax error").hasMessageNotContaining("hunter2");
+
+        Files.writeString(file, "Server { " + DIGEST_MODULE + " required user_bob=\"c\"; };", StandardCharsets.UTF_16);
+        assertRefused(PORT).hasMessageContaining("UTF-8");
+    }
+}
