@@ -24,6 +24,7 @@ class ArchitectureTest {
                     ".cli",
                     ".zookeeper",
                     ".node",
+                    ".zookeeper.export",
                     ".program",
                     ".client",
                     ".page",

@@ -2,6 +2,7 @@ package io.zab.server.cli;
 
 import io.zab.server.program.CommandGroup;
 import io.zab.server.program.Terminal;
+import io.zab.server.zookeeper.export.ZookeeperExportCommand;
 import picocli.CommandLine;
 
 /** The {@code zookeeper} command and its subcommands. */
@@ -12,6 +13,8 @@ final class ZookeeperCommand extends CommandGroup {
     private ZookeeperCommand() {}
 
     static CommandLine create(Terminal terminal) {
-        return new CommandLine(new ZookeeperCommand()).addSubcommand(new ZookeeperServeCommand(terminal));
+        return new CommandLine(new ZookeeperCommand())
+                .addSubcommand(new ZookeeperServeCommand(terminal))
+                .addSubcommand(new ZookeeperExportCommand(terminal));
     }
 }
