@@ -42,8 +42,9 @@ public final class Importer {
     public Importer(TreeFile file, MountHost host, Supplier<State> state, String threadName) {
         long needed = (long) file.blockBytesMax() + CommandFormat.IMPORT_HEADER_BYTES;
         if (needed > host.payloadBytesMax()) {
-            throw new StartException("Cannot import " + file.path() + ": its largest node needs a payloadBytesMax of "
-                    + needed + ", but the node has " + host.payloadBytesMax() + ". Raise it on all nodes");
+            throw new StartException("Cannot import " + file.path() + ": its largest block has " + needed
+                    + " bytes, and the node's payloadBytesMax is " + host.payloadBytesMax()
+                    + ". Import into a new cluster with a payloadBytesMax of at least " + needed);
         }
         this.file = file;
         this.host = host;
@@ -98,15 +99,8 @@ public final class Importer {
         if (!isNeeded(Integer.MAX_VALUE)) {
             return;
         }
-        int[] blocks = {0};
-        TreeFile read = TreeFile.read(file.path(), (number, block) -> {
-            propose(number, block);
-            blocks[0] = number + 1;
-        });
-        if (read.id() != file.id()) {
-            throw new IOException("the file changed during the import. Empty the data directories and import it again");
-        }
-        propose(blocks[0], new byte[0]);
+        file.readBlocks(this::propose);
+        propose(file.blockChecksums().size(), new byte[0]);
     }
 
     private void propose(int number, byte[] block) throws IOException, InterruptedException {
