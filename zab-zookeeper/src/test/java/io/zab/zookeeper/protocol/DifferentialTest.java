@@ -2,6 +2,8 @@ package io.zab.zookeeper.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.zab.zookeeper.ZkTestServer;
 import io.zab.zookeeper.protocol.RawClients.Claim;
 import java.io.IOException;
@@ -15,18 +17,24 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.apache.zookeeper.ZooDefs.OpCode;
 import org.apache.zookeeper.proto.GetSASLRequest;
 import org.apache.zookeeper.server.NIOServerCnxnFactory;
 import org.apache.zookeeper.server.ServerCnxnFactory;
 import org.apache.zookeeper.server.ZooKeeperServer;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /**
  * Sends the same random requests to zab and to ZooKeeper, and compares every frame that the clients receive. The
@@ -39,6 +47,9 @@ class DifferentialTest {
     /** The seeds of a group share a pair of servers, and so the root node. */
     private static final int GROUP = 10;
 
+    /** A group mostly waits for replies. */
+    private static final int PARALLEL_GROUPS = 6;
+
     private static final int TIMEOUT_MIN = 300_000;
     private static final int TIMEOUT_MAX = 600_000;
     private static final Map<String, String> PROPERTIES = Map.of(
@@ -50,15 +61,19 @@ class DifferentialTest {
             "false");
 
     private final Map<String, String> oldProperties = new HashMap<>();
-    private int requests;
+    private final Logger zooKeeperLog = (Logger) LoggerFactory.getLogger("org.apache.zookeeper");
+    private final @Nullable Level oldLevel = zooKeeperLog.getLevel();
 
     @BeforeEach
     void configureZooKeeper() {
+        // ZooKeeper logs a stack trace for each malformed request.
+        zooKeeperLog.setLevel(Level.OFF);
         PROPERTIES.forEach((name, value) -> oldProperties.put(name, System.setProperty(name, value)));
     }
 
     @AfterEach
-    void restoreProperties() {
+    void restoreSettings() {
+        zooKeeperLog.setLevel(oldLevel);
         oldProperties.forEach((name, value) -> {
             if (value == null) {
                 System.clearProperty(name);
@@ -74,10 +89,18 @@ class DifferentialTest {
         long first = Long.getLong("differential.first", 1);
         long end = first + Long.getLong("differential.seeds", GROUP);
         Set<String> seen = new TreeSet<>();
-        for (long seed = first; seed < end; seed += GROUP) {
-            seen.addAll(runGroup(directory.resolve("group-" + seed), seed, Math.min(end, seed + GROUP)));
+        ExecutorService pool = Executors.newFixedThreadPool(PARALLEL_GROUPS);
+        try {
+            List<Future<Set<String>>> groups = LongStream.iterate(first, seed -> seed < end, seed -> seed + GROUP)
+                    .mapToObj(seed -> pool.submit(
+                            () -> runGroup(directory.resolve("group-" + seed), seed, Math.min(end, seed + GROUP))))
+                    .toList();
+            for (Future<Set<String>> group : groups) {
+                seen.addAll(group.get());
+            }
+        } finally {
+            pool.shutdownNow();
         }
-        System.out.println("Compared " + requests + " requests of " + (end - first) + " seeds");
 
         assertThat(seen)
                 .containsAll(each("op ", 1, 2, 3, 4, 5, 6, 7, 8, 9, 11, 12, 14, 15, 17, 18, 19, 21, 22, -11))
@@ -95,7 +118,7 @@ class DifferentialTest {
         return IntStream.of(codes).mapToObj(code -> prefix + code).toList();
     }
 
-    private Set<String> runGroup(Path directory, long first, long end) throws Exception {
+    private static Set<String> runGroup(Path directory, long first, long end) throws Exception {
         ZooKeeperServer real = new ZooKeeperServer(directory.toFile(), directory.toFile(), 100);
         real.setMinSessionTimeout(TIMEOUT_MIN);
         real.setMaxSessionTimeout(TIMEOUT_MAX);
@@ -110,6 +133,7 @@ class DifferentialTest {
             for (long seed = first; seed < end; seed++) {
                 new Run(seed, zab, zooKeeper).run();
             }
+            System.out.println("Seeds " + first + " to " + (end - 1) + ": " + zab.requests() + " requests agreed");
             return zab.transcriber.seen;
         } finally {
             port.shutdown();
@@ -122,7 +146,7 @@ class DifferentialTest {
     }
 
     /** The requests of one seed. */
-    private final class Run {
+    private static final class Run {
         private final long seed;
         private final RawClients zab;
         private final RawClients zooKeeper;
@@ -196,7 +220,6 @@ class DifferentialTest {
             connect(client, Claim.LAST_SESSION);
             logIn(client, client);
             long paths = random.nextLong();
-            requests++;
             compare("setWatches after write " + lastSeen, clients -> {
                 Call call = new RandomCalls(new Random(paths), home).setWatches(clients.transcriber.zxidOf(lastSeen));
                 return clients.send(client, List.of(call), false);
@@ -221,13 +244,12 @@ class DifferentialTest {
         }
 
         private void send(int client, boolean expectClose, Call... batch) throws IOException {
-            requests += batch.length;
             compare(List.of(batch), clients -> clients.send(client, List.of(batch), expectClose));
         }
 
         private void compare(Object what, Action action) throws IOException {
             List<String> expected = action.run(zooKeeper);
-            assertThat(action.run(zab)).as(() -> "seed " + seed + ": " + what).containsExactlyElementsOf(expected);
+            assertThat(action.run(zab)).as(() -> "seed " + seed + ": " + what).isEqualTo(expected);
         }
     }
 }

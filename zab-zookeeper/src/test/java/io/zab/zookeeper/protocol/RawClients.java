@@ -52,6 +52,11 @@ final class RawClients implements Closeable {
         this.port = port;
     }
 
+    /** Returns the number of requests, without handshakes and pings. */
+    int requests() {
+        return lastXid;
+    }
+
     List<String> connect(int client, Claim claim, int timeoutMillis, boolean readOnlyFlag) throws IOException {
         Link old = links.remove(client);
         Socket socket = new Socket("127.0.0.1", port);
