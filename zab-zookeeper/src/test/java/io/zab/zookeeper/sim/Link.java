@@ -74,6 +74,8 @@ final class Link extends TestChannel {
     public void close() {
         if (!closed) {
             closed = true;
+            // A client must not depend on seeing the close.
+            cutToClient |= run.isFaulty() && run.oneIn(2);
             reply(client::disconnect);
         }
     }

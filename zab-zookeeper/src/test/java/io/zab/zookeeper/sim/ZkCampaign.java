@@ -102,9 +102,11 @@ public final class ZkCampaign {
     private void onEnd(Plan plan, Simulation simulation, Failure failure) {
         running.remove(simulation).counts.forEach((activity, count) -> counts.merge(activity, count, Long::sum));
         if (failure != null) {
-            if (tracesLeft-- > 0 && lines > 0) {
+            if (tracesLeft-- > 0) {
                 out.println(simulation.trace(lines));
-                failure.thrown().printStackTrace(out);
+                if (failure.thrown().getCause() != null && lines > 0) {
+                    failure.thrown().getCause().printStackTrace(out);
+                }
             }
             out.println(failure.message() + " at event " + failure.events());
             out.println("replay with: java -cp \"$ZK\" " + ZkCampaign.class.getName() + " " + plan.words());

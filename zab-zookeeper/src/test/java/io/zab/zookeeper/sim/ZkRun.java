@@ -213,7 +213,7 @@ final class ZkRun implements Workload {
 
     void check(boolean holds, String invariant, String format, Object... values) {
         if (!holds) {
-            throw new Violation(invariant, "sessions", String.format(Locale.ROOT, format, values));
+            throw new Violation(invariant, "core", String.format(Locale.ROOT, format, values));
         }
     }
 
