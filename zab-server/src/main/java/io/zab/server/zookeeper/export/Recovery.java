@@ -153,7 +153,8 @@ final class Recovery {
             throw new ExportException(
                     "a log is missing: the snapshot reaches zxid " + Zxids.format(snapshot.endZxid)
                             + ", but the logs end before it",
-                    "Check --log-dir, or export another server of the ensemble");
+                    "Check --log-dir, or export another server of the ensemble. A follower also looks like this until the first"
+                            + " write after it has received the leader's snapshot");
         }
     }
 
