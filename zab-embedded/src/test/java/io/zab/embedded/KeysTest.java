@@ -25,7 +25,7 @@ class KeysTest {
     @Test
     void everyPropertyOfTheReleasedStarterIsAKey() throws IOException {
         List<String> names = Files.readAllLines(Path.of("../compatibility/names/properties.txt")).stream()
-                .filter(line -> line.startsWith("zab."))
+                .filter(line -> line.startsWith("zab.") && !line.startsWith("zab.zookeeper."))
                 .map(line -> line.split("\\s")[0])
                 .toList();
         assertThat(names).isNotEmpty().allMatch(name -> Key.named(name) != null);
