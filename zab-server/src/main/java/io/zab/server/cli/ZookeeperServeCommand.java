@@ -1,5 +1,7 @@
 package io.zab.server.cli;
 
+import io.zab.DataDirectoryException;
+import io.zab.StartException;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
 import io.zab.micrometer.ZkMetrics;
@@ -11,9 +13,11 @@ import io.zab.server.program.ExitStatus;
 import io.zab.server.program.Terminal;
 import io.zab.server.zookeeper.ZooConfig;
 import io.zab.server.zookeeper.ZookeeperNode;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,7 +99,7 @@ final class ZookeeperServeCommand extends ServingCommand {
             NodeEvents events = new NodeEvents(terminal, json, config.nodeId(), this::end);
             ZabNodeBuilder builder =
                     join.applyTo(ZabNode.builder()).cluster(name).listener(events);
-            ZookeeperNode started = ZookeeperNode.start(config, tree, builder, runtime);
+            ZookeeperNode started = start(config, builder, runtime);
             events.servingClients(name, started.server());
             if (address != null) {
                 events.listening(name, serveHttp(runtime, started, address), api.isHttps());
@@ -105,6 +109,24 @@ final class ZookeeperServeCommand extends ServingCommand {
             }
             return awaitEnd(runtime);
         }
+    }
+
+    /** Starts the node. An error names the keys of zoo.cfg instead of the options of {@code node}. */
+    private ZookeeperNode start(ZooConfig config, ZabNodeBuilder builder, NodeRuntime runtime) throws IOException {
+        try {
+            return ZookeeperNode.start(config, tree, builder, runtime);
+        } catch (DataDirectoryException e) {
+            throw new DataDirectoryException(inZooCfgTerms(e), e);
+        } catch (StartException e) {
+            // The cause decides the exit status.
+            throw new StartException(inZooCfgTerms(e), Objects.requireNonNullElse(e.getCause(), e));
+        }
+    }
+
+    private static String inZooCfgTerms(StartException e) {
+        return String.valueOf(e.getMessage())
+                .replace("peers(...)", "server.N")
+                .replaceAll("\\bid\\(\\.\\.\\.\\)", "myid");
     }
 
     private InetSocketAddress serveHttp(NodeRuntime runtime, ZookeeperNode started, InetSocketAddress address) {

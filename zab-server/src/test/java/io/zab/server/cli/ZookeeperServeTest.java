@@ -160,6 +160,16 @@ class ZookeeperServeTest {
     void secondStandaloneServerCannotBringItsOwnTreeIntoAnEnsemble() throws Exception {
         shell.start(serve(2), "serves requests").stop();
 
-        assertThat(shell.run(4, serve(2, entry(1), entry(2), entry(3))).err()).contains("1", "2");
+        assertThat(shell.run(4, serve(2, entry(1), entry(2), entry(3))).err())
+                .contains("belongs to peer 1", "this node is peer 2");
+    }
+
+    @Test
+    void startErrorNamesTheKeyOfZooCfg() throws Exception {
+        String serve = serve(1, entry(1), entry(1).replace("server.1", "server.2"));
+
+        assertThat(shell.run(2, serve).err())
+                .contains("server.N", "same address")
+                .doesNotContain("--cluster");
     }
 }
