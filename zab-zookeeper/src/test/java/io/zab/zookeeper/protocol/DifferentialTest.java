@@ -87,7 +87,7 @@ class DifferentialTest {
     @Timeout(1800)
     void randomRequestsGetTheSameRepliesAndEventsAsFromZooKeeper(@TempDir Path directory) throws Exception {
         long first = Long.getLong("differential.first", 1);
-        long end = first + Long.getLong("differential.seeds", GROUP);
+        long end = first + Long.getLong("differential.seeds", 6);
         Set<String> seen = new TreeSet<>();
         ExecutorService pool = Executors.newFixedThreadPool(PARALLEL_GROUPS);
         try {

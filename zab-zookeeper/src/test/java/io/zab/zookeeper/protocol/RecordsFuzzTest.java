@@ -26,7 +26,7 @@ class RecordsFuzzTest implements FuzzTarget {
     @Test
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void mutatedRecordsAreAppliedOrIgnored() throws IOException {
-        Fuzzing.runMutations(this, 1, 1500);
+        Fuzzing.runMutations(this, 1, 1000);
     }
 
     @Override

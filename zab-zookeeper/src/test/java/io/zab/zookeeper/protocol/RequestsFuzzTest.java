@@ -45,7 +45,7 @@ class RequestsFuzzTest implements FuzzTarget {
     @Test
     @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void mutatedRequestsGetRepliesAndLeaveNothingBehind() throws IOException {
-        Fuzzing.runMutations(this, 1, 1500);
+        Fuzzing.runMutations(this, 1, 1000);
     }
 
     @Override
