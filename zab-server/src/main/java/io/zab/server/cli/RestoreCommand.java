@@ -106,6 +106,9 @@ final class RestoreCommand extends Command {
                         "restored " + data + " as node " + id + " of cluster " + name + "; its epochs exceed " + epoch);
         terminal.out().println(loss);
         terminal.out()
+                .println("If it holds ZooKeeper's data, it must be the folder zab of dataDir, and the command below is"
+                        + " zookeeper serve zoo.cfg --name " + name + " instead of node.");
+        terminal.out()
                 .println("Restore no other node. This one is the only voter. Start it with: node --dynamic --id " + id
                         + " --name " + name
                         + ", and all planned voters in --cluster. Start the others likewise with empty directories, then run:"
@@ -115,8 +118,5 @@ final class RestoreCommand extends Command {
                                 .limit(2)
                                 .mapToObj(String::valueOf)
                                 .collect(Collectors.joining(",")));
-        terminal.out()
-                .println("For ZooKeeper's data, the directory must be the folder zab of dataDir. Start each node with:"
-                        + " zookeeper serve zoo.cfg --name " + name);
     }
 }
