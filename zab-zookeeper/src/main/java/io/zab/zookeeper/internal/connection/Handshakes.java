@@ -84,6 +84,9 @@ final class Handshakes {
     private boolean proceed(long number, Handshake handshake) {
         Connection connection = handshake.connection;
         ConnectRequest request = handshake.request;
+        if (server.state().imports().running() != null) {
+            connection.refuse("an import has not finished. If no node is running it, start one with its file");
+        }
         // A claim would end the suspicion of an owner that cannot time its sessions.
         if (server.turnsClientsAway() || server.owner().isInOutage() || server.now() - handshake.deadline >= 0) {
             connection.close("this node is not serving");
