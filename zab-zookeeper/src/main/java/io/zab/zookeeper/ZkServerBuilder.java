@@ -47,8 +47,9 @@ public final class ZkServerBuilder {
     private Duration sessionTimeoutMax = Duration.ofSeconds(40);
     private Duration reapInterval = Duration.ofMinutes(1);
     private int connectionsPerAddressMax = 60;
-    private long treeBytesMax = heap / 5 * 2;
-    private long clientBytesMax = Math.max(CLIENT_BYTES_MIN, heap / 6);
+    // With the node's default memory budget of half the heap, these two still fit into it.
+    private long treeBytesMax = heap / 3;
+    private long clientBytesMax = Math.max(CLIENT_BYTES_MIN, heap / 8);
     private Set<String> words = Set.of("srvr");
     private @Nullable String superDigest;
     private Map<String, String> saslUsers = Map.of();
@@ -116,7 +117,7 @@ public final class ZkServerBuilder {
 
     /**
      * Limits the estimated heap of the tree. A write through this node that would exceed it gets {@code SystemError}.
-     * The default is 40% of the heap. Every node holds the whole tree, so set it if the nodes' heaps differ.
+     * The default is a third of the heap. Every node holds the whole tree, so set it if the nodes' heaps differ.
      */
     public ZkServerBuilder treeBytesMax(long bytes) {
         require(bytes > 0, "treeBytesMax is " + bytes + ". It must be positive");
@@ -126,7 +127,7 @@ public final class ZkServerBuilder {
 
     /**
      * Limits the memory of this node's connections: their requests, replies and watches. Above it, the connection that
-     * holds the most is closed. The default is a sixth of the heap, and the minimum is 16 MiB.
+     * holds the most is closed. The default is an eighth of the heap, and the minimum is 16 MiB.
      */
     public ZkServerBuilder clientBytesMax(long bytes) {
         require(bytes >= CLIENT_BYTES_MIN, "clientBytesMax is " + bytes + ". It must be at least " + CLIENT_BYTES_MIN);

@@ -93,7 +93,7 @@ public final class ZookeeperNode implements AutoCloseable {
                 .stateMachine(new KvStore())
                 .mount(server.mount())
                 .payloadBytesMax(ZkServer.PAYLOAD_BYTES)
-                // The tree and the connections may take more than half of the heap.
+                // The tree and the connections may take almost half of the heap, and a snapshot keeps old nodes alive.
                 .memoryBudget(Math.max(MEMORY_BUDGET_MIN, Runtime.getRuntime().maxMemory() / 4));
         ZabNode node = runtime.start(
                 ensemble.observer() ? builder.observer() : builder.dynamicMembership(), ensemble.standalone());

@@ -43,6 +43,11 @@ final class ServerLoop {
         this.loop = group.next();
         long tick = settings.timing().tick();
         var unused = loop.scheduleWithFixedDelay(this::tick, tick, tick, TimeUnit.NANOSECONDS);
+        long reap = Math.max(TimeUnit.MILLISECONDS.toNanos(1), settings.timing().reap());
+        if (reap < tick) {
+            var unusedReaps = loop.scheduleWithFixedDelay(
+                    () -> guarded(frontend.leader()::reap), reap, reap, TimeUnit.NANOSECONDS);
+        }
     }
 
     EventLoopGroup group() {

@@ -98,7 +98,16 @@ public final class LeaderDuties {
         }
         current.toSuspect.removeIf(id -> state.get().sessions().owners().get(id) == null);
         current.seenAt = seenAt;
-        current.reaper.tick(state.get().tree(), now, host.wallMillis());
+        reap();
+    }
+
+    /** Continues the scan for container and TTL nodes. Each tick does so too. */
+    public void reap() {
+        Term current = term;
+        if (current != null) {
+            current.clock.advance(host.nanoTime(), true);
+            current.reaper.tick(state.get().tree(), current.clock.elapsed(), host.wallMillis());
+        }
     }
 
     private void expireOverdue(Term current, Sessions.Owner owner, long suspectedFor) {
