@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeoutException;
 
 /**
@@ -30,8 +31,10 @@ public final class ZkServer {
 
     private final NodeDriver driver;
     private final Mount<?, ?, ?> mount;
+    private final OptionalLong importedZxid;
 
-    ZkServer(NodeDriver driver) {
+    ZkServer(NodeDriver driver, OptionalLong importedZxid) {
+        this.importedZxid = importedZxid;
         this.driver = driver;
         this.mount = driver.mount();
     }
@@ -44,6 +47,11 @@ public final class ZkServer {
     /** Returns the mount to pass to the node's builder. Its id is 257. */
     public Mount<?, ?, ?> mount() {
         return mount;
+    }
+
+    /** Returns the source's last zxid in the file of {@link ZkServerBuilder#importTree}, also before the node starts. */
+    public OptionalLong importedZxid() {
+        return importedZxid;
     }
 
     /** Returns the address without TLS, with its actual port. It is empty before the node starts, or if none is bound. */

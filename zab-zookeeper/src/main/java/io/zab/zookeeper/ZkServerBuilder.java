@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -200,7 +201,8 @@ public final class ZkServerBuilder {
         int sessions = (int) Math.min(SESSIONS_MAX, heap / HEAP_PER_SESSION);
         Credentials credentials = new Credentials(superDigest, saslUsers);
         Set<String> allowed = words;
-        return new ZkServer(new NodeDriver(
+        TreeFile tree = importFile == null ? null : verify(importFile);
+        NodeDriver driver = new NodeDriver(
                 (peer, timeouts) -> new ServerSettings(
                         peer,
                         new Timing(
@@ -216,7 +218,8 @@ public final class ZkServerBuilder {
                         credentials,
                         allowed),
                 new Listeners(plain, secure),
-                importFile == null ? null : verify(importFile)));
+                tree);
+        return new ZkServer(driver, tree == null ? OptionalLong.empty() : OptionalLong.of(tree.sourceZxid()));
     }
 
     private TreeFile verify(Path file) {

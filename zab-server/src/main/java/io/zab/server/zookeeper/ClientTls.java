@@ -101,9 +101,10 @@ final class ClientTls implements Supplier<SSLContext> {
         keys = keyStore;
         trust = Store.of(settings, "ssl.trustStore");
         clientAuth = clientAuth(settings.nonEmpty("ssl.clientAuth"));
+        // The JVM's authorities would admit anyone with a public certificate.
         if (trust == null && clientAuth != ClientAuth.NONE) {
-            warnings.add(
-                    "ssl.trustStore.location is not set, so a client's certificate may come from any authority that the JVM trusts");
+            throw ZooConfig.invalid(
+                    "secureClientPort needs ssl.trustStore.location to check the clients' certificates. Set it, or set ssl.clientAuth=none");
         }
         SSLParameters supported = newContext("TLS").getSupportedSSLParameters();
         List<String> ofProtocol = protocols(settings.nonEmpty("ssl.protocol"));

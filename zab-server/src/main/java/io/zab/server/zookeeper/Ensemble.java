@@ -45,16 +45,18 @@ record Ensemble(
                 throw ZooConfig.invalid((standalone ? "peerType is observer" : "standaloneEnabled is false")
                         + ", but there is no server.N. List the servers, or remove that key");
             }
-            // The id ignores myid. If several such servers are later listed as an ensemble, only server.1 accepts its
-            // directory; with their own ids, each would remain the only voter of its own tree.
-            return new Ensemble(1, List.of(new PeerAddress(new PeerId(1), "standalone", 1)), false, true, null, null);
+            return alone("standalone", 1, null);
+        }
+        if (standalone && !servers.get(0).observer()) {
+            ServerLine only = servers.get(0);
+            return alone(only.address().host(), only.address().port(), only.client());
         }
         Path myidFile = dataDir.resolve("myid");
         Long myid = readMyid(myidFile);
-        if (myid == null && !standalone) {
+        if (myid == null) {
             throw ZooConfig.invalid(myidFile + " does not exist. Write the N of this server's server.N into it");
         }
-        ServerLine own = myid == null ? servers.get(0) : find(servers, myid, myidFile);
+        ServerLine own = find(servers, myid, myidFile);
         if (peerTypeObserver != null && peerTypeObserver != own.observer()) {
             warnings.add("peerType differs from the role in server." + own.serverId() + ", which is used");
         }
@@ -67,7 +69,15 @@ record Ensemble(
         }
         String host = own.address().host();
         String bindHost = ServerLine.isWildcard(host) ? host : allInterfaces ? ServerLine.ALL_INTERFACES : null;
-        return new Ensemble(own.address().peer().value(), voters, own.observer(), standalone, bindHost, own.client());
+        return new Ensemble(own.address().peer().value(), voters, own.observer(), false, bindHost, own.client());
+    }
+
+    /**
+     * A standalone server is always node 1. If several of them are later listed as an ensemble, only server.1 accepts its
+     * directory. With their own ids, each would remain the only voter of its own tree.
+     */
+    private static Ensemble alone(String host, int port, @Nullable InetSocketAddress client) {
+        return new Ensemble(1, List.of(new PeerAddress(new PeerId(1), host, port)), false, true, null, client);
     }
 
     private static void addDynamicFile(Settings settings, Path configDir, List<String> warnings) {

@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.zookeeper.server.persistence.FileTxnLog;
 
 /**
  * Keeps a node from serving an empty or outdated tree in the place of ZooKeeper's data. After an import, a file in
@@ -50,10 +51,10 @@ final class OldData {
     /**
      * Throws if the start would hide ZooKeeper's data.
      *
-     * @return whether the node must not create a cluster, because its tree would lack the import
+     * @return whether the node must not create a cluster if it is empty, because that tree would lack the import
      */
     boolean check(boolean importing) throws IOException {
-        boolean hasState = !list(config.nodeDir()).isEmpty();
+        boolean hasState = hasState();
         if (files.isEmpty() || importing && !(hasState && Files.exists(marker))) {
             return false;
         }
@@ -73,7 +74,25 @@ final class OldData {
                         + " away on every node, then export and import again");
             }
         }
-        return !hasState;
+        // Files in the folder prove nothing, because a node that waits for its cluster creates some too.
+        return !importing;
+    }
+
+    /** Throws if this server's own log goes beyond the export, which is then old or from a server that lagged. */
+    void checkExport(long lastZxid) {
+        for (Path folder : files.stream()
+                .filter(file -> name(file).startsWith("log."))
+                .map(Path::getParent)
+                .distinct()
+                .toList()) {
+            long logged = new FileTxnLog(folder.toFile()).getLastLoggedZxid();
+            if (logged > lastZxid) {
+                throw refused(String.format(
+                        "The file to import ends at zxid 0x%x, but %s has writes up to 0x%x. Export this server, and give every"
+                                + " node the file with the highest last zxid. To drop those writes, move version-2 away",
+                        lastZxid, folder, logged));
+            }
+        }
     }
 
     private static CommandFailed refused(String message) {
@@ -82,9 +101,13 @@ final class OldData {
 
     /** Forgets an earlier import if the node has lost its result, so that an interrupted new one does not count. */
     void beginImport() throws IOException {
-        if (list(config.nodeDir()).isEmpty()) {
+        if (!hasState()) {
             Files.deleteIfExists(marker);
         }
+    }
+
+    private boolean hasState() throws IOException {
+        return list(config.nodeDir()).stream().anyMatch(file -> !name(file).matches("LOCK|lost\\+found"));
     }
 
     /** Records that the import has finished. */

@@ -59,6 +59,10 @@ final class UnusedSettings {
                     "admin\\.(forceHttps|needClientAuth|portUnification)",
                     OFF,
                     "zab has no admin server. Secure --http with --http-cert and --http-tokens"),
+            rule(
+                    "(datadir|db)\\.autocreate",
+                    is("true"),
+                    "zab creates its folder. To keep an empty node from starting a cluster, use --join-only"),
             rule("audit\\..*", OFF, "zab writes no audit log"),
             rule("(group|weight)\\b.*|oraclePath", NEVER, "a quorum is always a majority of the voters"),
             rule("server[\\W_]*\\d+|server(\\..*)?", NEVER, "write each server as server.N=host:port:port"),

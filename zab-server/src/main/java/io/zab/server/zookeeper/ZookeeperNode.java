@@ -74,15 +74,15 @@ public final class ZookeeperNode implements AutoCloseable {
         checkLinks(config, runtime.linkSecurity());
         OldData oldData = new OldData(config);
         if (oldData.check(tree != null)) {
-            LOG.warn(
-                    "{} is empty after an import, so this node waits for the existing cluster. If no node has data, start all with --import",
-                    config.nodeDir());
+            LOG.info(
+                    "ZooKeeper's data was imported, so this node creates no new cluster. If no node has data, start all with --import");
             builder.joinOnly();
         }
         ZkServerBuilder settings = config.server();
         ZkServer server = (tree == null ? settings : settings.importTree(tree)).build();
         config.warnings.forEach(warning -> LOG.warn("{}", warning));
         if (tree != null) {
+            server.importedZxid().ifPresent(oldData::checkExport);
             oldData.beginImport();
         }
         Ensemble ensemble = config.ensemble;

@@ -179,6 +179,14 @@ class ClientTlsTest {
     }
 
     @Test
+    void requiredCertificatesNeedATrustStore() {
+        zooCfg.remove("ssl.trustStore.location");
+        zooCfg.remove("ssl.trustStore.password");
+
+        assertThatThrownBy(this::config).hasMessageContainingAll("ssl.trustStore.location", "ssl.clientAuth");
+    }
+
+    @Test
     void unusableSettingsAreRefusedByName() throws IOException {
         Files.writeString(directory.resolve("password"), "hunter2");
         assertThatThrownBy(this::config)

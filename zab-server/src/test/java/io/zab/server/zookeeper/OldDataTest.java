@@ -8,6 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;
+import org.apache.zookeeper.ZooDefs.OpCode;
+import org.apache.zookeeper.server.Request;
+import org.apache.zookeeper.server.persistence.FileTxnLog;
+import org.apache.zookeeper.txn.DeleteTxn;
+import org.apache.zookeeper.txn.TxnHeader;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +58,7 @@ class OldDataTest {
         create("data/version-2/snapshot.a.gz");
         create("data/zab/state");
         oldData().markImported();
-        assertThat(oldData().check(false)).isFalse();
+        assertThat(oldData().check(false)).as("only joins").isTrue();
 
         create("log/version-2/log.b");
 
@@ -70,6 +75,35 @@ class OldDataTest {
         create("data/myid");
         zooCfg.putAll(Map.of("server.1", "a:1:2", "server.2", "b:1:2", "server.3", "c:1:2"));
         assertThat(oldData().check(false)).as("only joins").isTrue();
+
+        create("data/zab/LOCK");
+        create("data/zab/left-by-that-start");
+        assertThat(oldData().check(false)).as("only joins after a restart").isTrue();
+    }
+
+    @Test
+    void emptyVolumeIsNotTheResultOfAnImport() throws IOException {
+        create("data/version-2/snapshot.a");
+        oldData().markImported();
+        Files.createDirectories(directory.resolve("data/zab/lost+found"));
+
+        assertThatThrownBy(() -> oldData().check(false)).hasMessageContaining("has not been imported");
+    }
+
+    @Test
+    void exportThatLacksTheLastWritesOfThisServerIsRefused() throws IOException {
+        FileTxnLog log = new FileTxnLog(
+                Files.createDirectories(directory.resolve("log/version-2")).toFile());
+        FileTxnLog.setPreallocSize(64 << 10);
+        for (long zxid = 1; zxid <= 11; zxid++) {
+            log.append(new Request(
+                    1, 1, OpCode.delete, new TxnHeader(1, 1, zxid, 0, OpCode.delete), new DeleteTxn("/a"), zxid));
+        }
+        log.commit();
+        log.close();
+
+        oldData().checkExport(11);
+        assertThatThrownBy(() -> oldData().checkExport(10)).hasMessageContainingAll("0xa", "0xb", "Export");
     }
 
     @Test
@@ -77,6 +111,7 @@ class OldDataTest {
         create("data/version-2/snapshot.a");
         oldData().markImported();
 
+        create("data/zab/LOCK");
         oldData().beginImport();
         create("data/zab/state");
 

@@ -151,9 +151,29 @@ class ZooConfigTest {
 
         ZooConfig config = read("server.5=localhost:2888:3888;2181");
 
-        assertThat(config.nodeId()).isEqualTo(5);
+        assertThat(config.nodeId()).isEqualTo(1);
         assertThat(config.ensemble.standalone()).isTrue();
         assertRefused(PORT, THREE).hasMessageContaining("myid does not exist");
+    }
+
+    @Test
+    void standaloneServerIsNodeOneWhateverItsEntryAndMyidSay() throws IOException {
+        assertThat(voters(read(PORT, "server.2=b:2888:3888"))).containsExactly("1=b:2888");
+        assertThat(read("server.1=localhost:2888:3888;2181").nodeId()).isEqualTo(1);
+        assertThat(read(PORT, "server.2=b:2888:3888", "standaloneEnabled=false").nodeId())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void myidWithoutAnEntryInAnEnsembleIsRefused() {
+        assertRefused(PORT, "server.1=a:1:2", "server.3=c:1:2").hasMessageContaining("there is no server.2");
+    }
+
+    @Test
+    void guardsAgainstAnEmptyDirectoryAreNotIgnored() {
+        assertRefused(PORT, "db.autocreate=false").hasMessageContainingAll("db.autocreate", "--join-only");
+        system.setProperty("zookeeper.datadir.autocreate", "false");
+        assertRefused(PORT).hasMessageContaining("zookeeper.datadir.autocreate");
     }
 
     @Test
@@ -263,7 +283,6 @@ class ZooConfigTest {
             server.2=b:0:3888                | use ports from 1
             server.2=b:1:2;2182              | has the client port 2182
             server.2=b:1:2:observer          | Every server.N is an observer
-            server.1=a:1:2                   | there is no server.2
             server2=b:1:2                    | server2: write each server as
             Server.2=b:1:2                   | Server.2: write each server as
             peerType=observer                | there is no server.N
