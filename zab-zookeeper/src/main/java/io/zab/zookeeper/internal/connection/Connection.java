@@ -82,7 +82,15 @@ public final class Connection implements OwnedSession.Attachment {
 
     public void onSent() {
         server.advance();
+        noteSending();
         process();
+    }
+
+    /** A blocked socket sends long after it got the bytes, and its client feels connected for as long. */
+    private void noteSending() {
+        if (pipeline != null) {
+            pipeline.session().onSent();
+        }
     }
 
     /** The client sends nothing more. It may still read a last reply, as {@code echo stat | nc} does. */
@@ -283,7 +291,14 @@ public final class Connection implements OwnedSession.Attachment {
         }
     }
 
-    void checkDeadline() {
+    /** Checks the deadline, and answers a ping that may be stuck in the socket behind the client's writes. */
+    void tick() {
+        if (phase == Phase.OPEN && !reading && output.size() == 0 && isHeldBack()) {
+            Pipeline requests = Objects.requireNonNull(pipeline);
+            if (requests.session().isPingDue()) {
+                requests.ping();
+            }
+        }
         if ((phase == Phase.NEW || phase == Phase.FINISHING) && server.now() - deadline >= 0) {
             close(phase == Phase.NEW ? "it sent no handshake in time" : "it did not read its last reply in time");
         }
@@ -304,6 +319,9 @@ public final class Connection implements OwnedSession.Attachment {
         }
         LOG.debug("The ZooKeeper connection from {} ends because {}", channel.remoteAddress(), reason);
         phase = Phase.CLOSED;
+        if (channel.unsentBytes() > 0) {
+            noteSending();
+        }
         input.clear();
         output.discard();
         if (pipeline != null) {

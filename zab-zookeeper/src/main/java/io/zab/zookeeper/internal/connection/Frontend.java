@@ -122,7 +122,7 @@ public final class Frontend {
         owner.tick();
         handshakes.proceedAll();
         connections.onCapacity();
-        connections.all().forEach(Connection::checkDeadline);
+        connections.all().forEach(Connection::tick);
     }
 
     /** Sends what the last events have queued. Returns true if {@link #resume} must be called soon. */

@@ -4,6 +4,7 @@ import io.zab.zookeeper.internal.state.Command;
 import io.zab.zookeeper.internal.state.State;
 import io.zab.zookeeper.internal.state.Step;
 import io.zab.zookeeper.internal.tree.Change;
+import io.zab.zookeeper.internal.tree.ZNode;
 import io.zab.zookeeper.internal.wire.Request;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +41,7 @@ final class Inbox {
 
     /** Adds a step. The apply thread waits here for a slow server, but not for a stuck one. */
     void addStep(Step step, int recordBytes) {
-        long stepBytes = recordBytes + ANCESTOR_BYTES * ancestors(step);
+        long stepBytes = recordBytes + ANCESTOR_BYTES * ancestors(step) + aclBytes(step);
         boolean first;
         synchronized (this) {
             if (overflow < 0 && !awaitRoom()) {
@@ -57,6 +58,19 @@ final class Inbox {
             first = append(step);
         }
         wakeIf(first);
+    }
+
+    /** The scheme {@code auth} makes an ACL much larger than its record. */
+    private static long aclBytes(Step step) {
+        long sum = 0;
+        if (step.command() instanceof Command.Write write && write.request() instanceof Request.SetAcl set) {
+            ZNode node = step.state().tree().find(set.path());
+            sum = node == null ? 0 : node.acl().bytes();
+        }
+        for (Change change : step.changes()) {
+            sum += change.type() == Change.Type.CREATED ? change.acl().bytes() : 0;
+        }
+        return sum;
     }
 
     private static long ancestors(Step step) {

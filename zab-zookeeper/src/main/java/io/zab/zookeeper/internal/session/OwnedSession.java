@@ -20,6 +20,7 @@ public final class OwnedSession {
     private final long timeout;
     private final PausableClock clock;
     private long heardAt;
+    private long lastSentAt;
     /** The latest time at which any process can have sent the client a frame. */
     private long sentAt;
 
@@ -64,7 +65,13 @@ public final class OwnedSession {
     }
 
     public void onSent() {
+        lastSentAt = clock.elapsed();
         sentAt = Math.max(sentAt, clock.elapsed());
+    }
+
+    /** Returns whether the client has been sent nothing for as long as clients wait before they ping. */
+    public boolean isPingDue() {
+        return clock.elapsed() - lastSentAt >= timeout / 3;
     }
 
     boolean isSilent() {

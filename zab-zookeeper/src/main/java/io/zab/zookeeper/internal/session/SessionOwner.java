@@ -128,7 +128,9 @@ public final class SessionOwner {
     public long advance() {
         long now = host.nanoTime();
         running.advance(now, true);
-        serving.advance(now, epoch != 0 && unconfirmed() < Math.max(timing.sessionMin() / 4, timing.pause()));
+        // A slow barrier gives a lease that is already over, so this counts from its start.
+        serving.advance(
+                now, epoch != 0 && now - leaseStart < Math.max(Timing.lease(timing.sessionMin()), timing.pause()));
         return now;
     }
 

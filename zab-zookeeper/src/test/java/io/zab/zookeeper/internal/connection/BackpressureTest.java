@@ -54,6 +54,32 @@ class BackpressureTest {
     }
 
     @Test
+    void clientWhosePingsAreStuckBehindItsWritesStillHearsFromTheServer() {
+        node.capacity = 0;
+        client.send(set(1, "/a", "x"), set(2, "/a", MEGABYTE), ping());
+        assertThat(client.serverReads).isFalse();
+
+        for (int i = 0; i < 5; i++) {
+            node.elapse(4000);
+            assertThat(client.xids()).containsOnly(ClientFrames.PING);
+        }
+    }
+
+    @Test
+    void timeInWhichEveryLeaseArrivesTooLateEndsNoSession() {
+        ScriptedSocket brief = node.accept().send(ClientFrames.hello(4000));
+        node.settle();
+        brief.disconnect();
+
+        for (int i = 0; i < 20; i++) {
+            node.elapse(1200, node::applyAll);
+            node.passBarriers();
+        }
+
+        assertThat(node.frontend.status().sessions()).isEqualTo(2);
+    }
+
+    @Test
     void smallWritesDoNotStarveALargeOneThatWaitsForCapacity() {
         ScriptedSocket busy = node.connect();
         node.capacity = 1100;
@@ -127,7 +153,7 @@ class BackpressureTest {
     }
 
     @Test
-    void silentClientThatNeverReadsExpires() {
+    void silentClientThatIsStillBeingSentToExpiresOneTimeoutAfterItsConnectionCloses() {
         client.call(set(1, "/a", MEGABYTE));
         client.clientReads = false;
         client.send(IntStream.range(0, 2000).mapToObj(i -> get(i, "/a", false)).toArray(byte[][]::new));
@@ -135,6 +161,8 @@ class BackpressureTest {
         node.elapse(11_000);
 
         assertThat(client.closed).isTrue();
+        assertThat(node.frontend.status().sessions()).isOne();
+        node.elapse(10_000);
         assertThat(node.frontend.status().sessions()).isZero();
         assertThat(node.frontend.status().clientBytes()).isZero();
     }

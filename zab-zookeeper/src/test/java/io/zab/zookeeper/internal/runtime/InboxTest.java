@@ -2,9 +2,12 @@ package io.zab.zookeeper.internal.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.zab.zookeeper.internal.auth.Acl;
 import io.zab.zookeeper.internal.state.State;
 import io.zab.zookeeper.internal.state.Step;
 import io.zab.zookeeper.internal.tree.Change;
+import io.zab.zookeeper.internal.wire.AclEntry;
+import io.zab.zookeeper.internal.wire.Id;
 import io.zab.zookeeper.internal.wire.Reply;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -68,6 +71,19 @@ class InboxTest {
         }
 
         assertThat(inbox.take().size()).isLessThan(200);
+    }
+
+    @Test
+    void stepCountsTheAclsOfTheNodesThatItCreates() {
+        Acl large = Acl.of(List.of(new AclEntry(AclEntry.ALL, new Id("sasl", "u".repeat(1 << 20)))));
+        Step step =
+                new Step(State.INITIAL, null, Reply.OK, List.of(new Change(Change.Type.CREATED, "/a", large)), false);
+
+        for (int i = 0; i < 100; i++) {
+            addWithoutWaiting(step);
+        }
+
+        assertThat(inbox.take().size()).isLessThan(20);
     }
 
     @Test
