@@ -31,10 +31,10 @@ public final class ZkServer {
 
     private final NodeDriver driver;
     private final Mount<?, ?, ?> mount;
-    private final OptionalLong importedZxid;
+    private final OptionalLong importSourceZxid;
 
-    ZkServer(NodeDriver driver, OptionalLong importedZxid) {
-        this.importedZxid = importedZxid;
+    ZkServer(NodeDriver driver, OptionalLong importSourceZxid) {
+        this.importSourceZxid = importSourceZxid;
         this.driver = driver;
         this.mount = driver.mount();
     }
@@ -50,8 +50,8 @@ public final class ZkServer {
     }
 
     /** Returns the source's last zxid in the file of {@link ZkServerBuilder#importTree}, also before the node starts. */
-    public OptionalLong importedZxid() {
-        return importedZxid;
+    public OptionalLong importSourceZxid() {
+        return importSourceZxid;
     }
 
     /** Returns the address without TLS, with its actual port. It is empty before the node starts, or if none is bound. */

@@ -92,7 +92,11 @@ public final class CuratorCluster implements Cluster {
 
     /** Returns a new handle of a lock. */
     public static Mutex mutex(CuratorFramework client, String name) {
-        InterProcessMutex mutex = new InterProcessMutex(client, "/locks/" + name);
+        return adapt(new InterProcessMutex(client, "/locks/" + name));
+    }
+
+    /** Returns Curator's lock as the workloads use it. */
+    public static Mutex adapt(InterProcessMutex mutex) {
         return new Mutex() {
             @Override
             public void lock() throws Exception {

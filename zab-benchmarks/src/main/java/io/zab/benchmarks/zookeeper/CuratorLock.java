@@ -1,6 +1,7 @@
 package io.zab.benchmarks.zookeeper;
 
 import io.zab.benchmarks.cluster.Cluster;
+import io.zab.benchmarks.cluster.CuratorCluster;
 import io.zab.benchmarks.load.Timing;
 import io.zab.benchmarks.load.Waits;
 import io.zab.benchmarks.workload.Locks;
@@ -17,18 +18,6 @@ import org.apache.curator.retry.RetryNTimes;
 /** Contenders for one {@link InterProcessMutex}, each with its own thread and its own session at a follower. */
 final class CuratorLock {
     private static final int CONTENDERS = 16;
-
-    private record Handle(InterProcessMutex mutex) implements Cluster.Mutex {
-        @Override
-        public void lock() throws Exception {
-            mutex.acquire();
-        }
-
-        @Override
-        public void unlock() throws Exception {
-            mutex.release();
-        }
-    }
 
     private CuratorLock() {}
 
@@ -51,7 +40,7 @@ final class CuratorLock {
                 if (!curator.blockUntilConnected((int) Waits.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
                     throw new TimeoutException("Curator could not connect to a follower");
                 }
-                handles.add(new Handle(new InterProcessMutex(curator, path)));
+                handles.add(CuratorCluster.adapt(new InterProcessMutex(curator, path)));
             }
             Figure rate = Figure.rate(
                     "Curator's lock, " + CONTENDERS + " contenders", () -> Locks.contended(handles, timing));

@@ -82,7 +82,7 @@ public final class ZookeeperNode implements AutoCloseable {
         ZkServer server = (tree == null ? settings : settings.importTree(tree)).build();
         config.warnings.forEach(warning -> LOG.warn("{}", warning));
         if (tree != null) {
-            server.importedZxid().ifPresent(oldData::checkExport);
+            server.importSourceZxid().ifPresent(oldData::checkExport);
             oldData.beginImport();
         }
         Ensemble ensemble = config.ensemble;

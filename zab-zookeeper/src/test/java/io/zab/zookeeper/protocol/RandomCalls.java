@@ -51,7 +51,7 @@ final class RandomCalls {
             new Id("ip", "10.0.0.0/0"),
             new Id("ip", "::/0"));
     private static final List<Id> ODD_IDS = List.of(
-            new Id("world", "nobody"),
+            new Id("world", "other"),
             new Id("super", ""),
             new Id("unknown", "a"),
             new Id("", ""),

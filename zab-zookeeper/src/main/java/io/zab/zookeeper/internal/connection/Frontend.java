@@ -201,7 +201,7 @@ public final class Frontend {
     }
 
     /** Returns whether a new client should try another node at once. During an election it waits instead. */
-    boolean turnsClientsAway() {
+    boolean rejectsHandshakes() {
         return !admitting || state().imports().running() != null || (owner.isCutOff() && host.epoch() == 0);
     }
 

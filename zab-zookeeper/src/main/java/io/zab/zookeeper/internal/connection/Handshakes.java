@@ -88,7 +88,7 @@ final class Handshakes {
             connection.refuse("an import has not finished. If no node is running it, start one with its file");
         }
         // A claim would end the suspicion of an owner that cannot time its sessions.
-        if (server.turnsClientsAway() || server.owner().isInOutage() || server.now() - handshake.deadline >= 0) {
+        if (server.rejectsHandshakes() || server.owner().isInOutage() || server.now() - handshake.deadline >= 0) {
             connection.close("this node is not serving");
         }
         if (connection.isClosed()) {

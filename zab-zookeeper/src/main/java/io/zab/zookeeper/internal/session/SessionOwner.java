@@ -45,7 +45,7 @@ public final class SessionOwner {
     private long renewedAt;
     private long readyAt;
     private boolean resuming;
-    private boolean gaveUp;
+    private boolean suspectedSelf;
 
     /** Creates the owner of a new process. {@code onBarrier} runs after each barrier that has passed. */
     public SessionOwner(Host host, Timing timing, int peer, Runnable onBarrier) {
@@ -120,7 +120,7 @@ public final class SessionOwner {
         if (state.sessions().suspicionOf(id) == 0 && startedAt - leaseStart >= 0) {
             leaseStart = startedAt;
             renewedAt = running.elapsed();
-            gaveUp = false;
+            suspectedSelf = false;
         }
     }
 
@@ -201,16 +201,16 @@ public final class SessionOwner {
         followEpoch();
         if (owned.isEmpty() && outbox.size() == 0) {
             renewedAt = running.elapsed();
-            gaveUp = false;
+            suspectedSelf = false;
         } else {
             barriers.keepRunning();
         }
         barriers.startIfWanted();
         resumeIfSuspected();
-        if (!gaveUp && isInOutage()) {
+        if (!suspectedSelf && isInOutage()) {
             // The leader still hears a node whose state machine is stalled, but that node times no client.
-            gaveUp = true;
-            suspicions.suspect(id, () -> gaveUp = false);
+            suspectedSelf = true;
+            suspicions.suspect(id, () -> suspectedSelf = false);
         }
         if (epoch != 0) {
             suspicions.suspectPredecessors(state.sessions());
@@ -239,7 +239,7 @@ public final class SessionOwner {
             if (!session.expiring && epoch != 0 && session.clientKnows()) {
                 expire(session);
             }
-        } else if (unconfirmed() >= timing.holdMax(session.timeout())) {
+        } else if (unconfirmed() >= timing.leaseWaitMax(session.timeout())) {
             session.disconnect("this node has lost contact with the leader");
         }
     }

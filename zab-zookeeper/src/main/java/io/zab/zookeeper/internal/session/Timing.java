@@ -34,7 +34,7 @@ public record Timing(long sessionMin, long sessionMax, long heartbeat, long foll
     }
 
     /** Returns how long a session's connection waits for a lease. An election fits, and the client has time to move. */
-    long holdMax(long sessionTimeout) {
+    long leaseWaitMax(long sessionTimeout) {
         return Math.min(outage(), Math.max(sessionTimeout / 2, Math.min(sessionTimeout, 2 * followerTimeout)));
     }
 }

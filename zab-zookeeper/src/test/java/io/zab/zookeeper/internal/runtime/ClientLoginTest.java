@@ -113,7 +113,7 @@ class ClientLoginTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"alice:other", "nobody:secret"})
+    @ValueSource(strings = {"alice:other", "unknown:secret"})
     void saslLoginFailsForAWrongPasswordOrUser(String login) throws Exception {
         try (RealClient client = withSasl(login)) {
             assertThat(client.next().getState()).isEqualTo(KeeperState.AuthFailed);
