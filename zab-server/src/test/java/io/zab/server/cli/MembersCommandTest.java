@@ -7,6 +7,8 @@ import io.zab.server.http.RawClient;
 import io.zab.server.http.Response;
 import io.zab.server.json.Json;
 import io.zab.server.json.JsonReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -97,6 +99,15 @@ class MembersCommandTest {
         assertThat(shell.run(0, "status --server 8081 --timeout 60000").out()).contains("without --join-only");
     }
 
+    /** The key-value store serves before the recipes do, and their routes answer 503 until then. */
+    private boolean recipesAreActive(int port) {
+        try (RawClient client = new RawClient(shell.port(port))) {
+            return client.ask("DELETE /jobs/absent").status() != 503;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     @Test
     void nodeRunsStandaloneOnlyOnRequestAndCanThenGrow() throws Exception {
         assertThat(shell.run(2, "node --data n1 --http 8081").err()).contains("--cluster is missing");
@@ -105,6 +116,7 @@ class MembersCommandTest {
         CommandRun standalone = shell.node("--standalone --data n1 --http 8081");
         shell.json("put a 1 --server 8081");
         assertThat(standalone.err()).contains("runs standalone");
+        RawClient.await("the activation of the recipes", () -> recipesAreActive(8081));
         try (RawClient client = new RawClient(shell.port(8081))) {
             assertThat(client.ask("DELETE /jobs/a/runs/1", "X-Forwarded-For: 192.0.2.1")
                             .status())
