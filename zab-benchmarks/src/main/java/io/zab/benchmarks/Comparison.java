@@ -4,7 +4,7 @@ package io.zab.benchmarks;
  * One line of a result table.
  *
  * @param first zab, or the smaller size
- * @param second Curator, or the larger size
+ * @param second Curator, the bare log, or the larger size
  * @param target the ratio of the first rate to the second that zab aims for
  */
 record Comparison(Kind kind, String label, Variant first, Variant second, double target) {
@@ -13,10 +13,16 @@ record Comparison(Kind kind, String label, Variant first, Variant second, double
         THROUGHPUT,
         /** zab against Curator, with one event per repetition. */
         EVENT,
+        /** A recipe of zab against the bare log, under the same load. */
+        OVERHEAD,
         /** zab with little data against zab with much. */
         SCALING,
         /** The same, with one event per repetition. */
-        SCALING_EVENT
+        SCALING_EVENT;
+
+        boolean isScaling() {
+            return this == SCALING || this == SCALING_EVENT;
+        }
     }
 
     Comparison withKind(Kind other) {

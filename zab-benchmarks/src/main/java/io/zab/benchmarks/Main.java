@@ -34,13 +34,21 @@ public final class Main implements Callable<Integer> {
             description = "Rows to measure: ${COMPLETION-CANDIDATES}. The default is all.")
     private List<Row> rows = new ArrayList<>();
 
+    @Option(
+            names = "--systems",
+            split = ",",
+            paramLabel = "SYSTEM",
+            description = "Systems to measure: ${COMPLETION-CANDIDATES}.")
+    private List<Product> systems = List.of(Product.values());
+
     @Option(names = "--seconds", description = "Measured seconds per system and repetition.")
     private double seconds = 3;
 
     @Option(
             names = "--warmup",
-            description = "Seconds of load before each measurement; three times as many in the first repetition.")
-    private double warmup = 1.5;
+            description = "Seconds of load before the first measurement of each system and row. Later repetitions get"
+                    + " a quarter. Rows that compare two sizes get a quarter of both times.")
+    private double warmup = 20;
 
     @Option(names = "--repetitions", description = "Measurements per system and row.")
     private int repetitions = 3;
@@ -70,7 +78,7 @@ public final class Main implements Callable<Integer> {
         Options.positive(commandLine, "--repetitions", repetitions);
         DataDirectory data = new DataDirectory(commandLine, directory);
         PrintWriter errors = commandLine.getErr();
-        Runner runner = new Runner(data, timing, repetitions, errors);
+        Runner runner = new Runner(data, systems, timing, repetitions, errors);
         Report report = new Report();
         int status = 0;
         for (Row row : rows.isEmpty() ? List.of(Row.values()) : rows) {

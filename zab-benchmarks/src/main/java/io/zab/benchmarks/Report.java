@@ -19,37 +19,58 @@ final class Report {
             | Operation and sizes | Small, per second | p50, ms | p99, ms | Large, per second | p50, ms | p99, ms | Cost ratio (range) | Target |
             |---|--:|--:|--:|--:|--:|--:|--:|--:|
             """;
+    private static final String OVERHEAD_HEADER = """
+            | Operation | Recipe, per second | p50, ms | p99, ms | Bare log, per second | p50, ms | p99, ms | Share (range) | Target | Met |
+            |---|--:|--:|--:|--:|--:|--:|--:|--:|---|
+            """;
 
     private final StringBuilder speed = new StringBuilder();
+    private final StringBuilder overhead = new StringBuilder();
     private final StringBuilder scaling = new StringBuilder();
 
-    /** Adds a line. Both lists have one sample per repetition, in the same order. */
+    /**
+     * Adds a line. Both lists have one sample per repetition, in the same order. The list of a system that was not
+     * selected is empty.
+     */
     void add(Comparison comparison, List<Sample> first, List<Sample> second) {
-        double ratio = median(first, Sample::rate) / median(second, Sample::rate);
-        List<Double> ratios = IntStream.range(0, first.size())
-                .mapToObj(i -> first.get(i).rate() / second.get(i).rate())
-                .toList();
-        String line = String.format(
-                Locale.ROOT,
-                "| %s | %s | %s | %.2f (%.2f to %.2f) | ",
-                comparison.label(),
-                cells(comparison.kind(), first),
-                cells(comparison.kind(), second),
-                ratio,
-                Collections.min(ratios),
-                Collections.max(ratios));
+        if (first.isEmpty() && second.isEmpty()) {
+            return;
+        }
+        Comparison.Kind kind = comparison.kind();
+        String line = "| " + comparison.label() + " | " + cells(kind, first) + " | " + cells(kind, second) + " | ";
+        StringBuilder table = kind == Comparison.Kind.OVERHEAD ? overhead : speed;
         String target = number(comparison.target());
-        if (comparison.kind() == Comparison.Kind.SCALING || comparison.kind() == Comparison.Kind.SCALING_EVENT) {
-            scaling.append(line)
-                    .append(comparison.target() > 1 ? "at most " : "about ")
-                    .append(target)
-                    .append(" |\n");
+        if (kind.isScaling()) {
+            String bound = comparison.target() > 1 ? "at most " : "about ";
+            scaling.append(line + ratioWithRange(first, second) + " | " + bound + target + " |\n");
+        } else if (first.isEmpty() || second.isEmpty()) {
+            table.append(line + "- | " + target + " | - |\n");
         } else {
-            speed.append(line).append(target).append(ratio >= comparison.target() ? " | yes |\n" : " | no |\n");
+            String met = ratio(first, second) >= comparison.target() ? "yes" : "no";
+            table.append(line + ratioWithRange(first, second) + " | " + target + " | " + met + " |\n");
         }
     }
 
+    private static double ratio(List<Sample> first, List<Sample> second) {
+        return median(first, Sample::rate) / median(second, Sample::rate);
+    }
+
+    private static String ratioWithRange(List<Sample> first, List<Sample> second) {
+        List<Double> ratios = IntStream.range(0, first.size())
+                .mapToObj(i -> first.get(i).rate() / second.get(i).rate())
+                .toList();
+        return String.format(
+                Locale.ROOT,
+                "%.2f (%.2f to %.2f)",
+                ratio(first, second),
+                Collections.min(ratios),
+                Collections.max(ratios));
+    }
+
     private static String cells(Comparison.Kind kind, List<Sample> samples) {
+        if (samples.isEmpty()) {
+            return "- | - | -";
+        }
         String p50 = number(median(samples, Sample::p50Nanos) / 1e6);
         if (kind == Comparison.Kind.EVENT || kind == Comparison.Kind.SCALING_EVENT) {
             // By nearest rank, the 99th percentile of up to 99 events is the slowest one.
@@ -63,6 +84,7 @@ final class Report {
 
     String markdown() {
         return (speed.isEmpty() ? "" : "\n" + SPEED_HEADER + speed)
+                + (overhead.isEmpty() ? "" : "\n" + OVERHEAD_HEADER + overhead)
                 + (scaling.isEmpty() ? "" : "\n" + SCALING_HEADER + scaling);
     }
 }

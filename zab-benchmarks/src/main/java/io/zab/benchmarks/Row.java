@@ -2,6 +2,7 @@ package io.zab.benchmarks;
 
 import io.zab.benchmarks.cluster.Cluster;
 import io.zab.benchmarks.cluster.CuratorCluster;
+import io.zab.benchmarks.cluster.LogCluster;
 import io.zab.benchmarks.cluster.ZabCluster;
 import io.zab.benchmarks.load.Sample;
 import io.zab.benchmarks.load.Timing;
@@ -11,6 +12,7 @@ import io.zab.benchmarks.workload.IdleWatches;
 import io.zab.benchmarks.workload.Kills;
 import io.zab.benchmarks.workload.Locks;
 import io.zab.benchmarks.workload.Messages;
+import io.zab.benchmarks.workload.Proposals;
 import io.zab.benchmarks.workload.Puts;
 import io.zab.benchmarks.workload.WorkItems;
 import java.util.List;
@@ -53,11 +55,7 @@ enum Row {
                 List.of(againstCurator(
                         "256 independent locks", 8, (cluster, timing) -> Locks.independent(cluster, 256, timing)));
             case QUEUE -> List.of(queue("three nodes", Cluster.NODES), queue("one node", 1));
-            case CONFIG ->
-                List.of(againstCurator(
-                        "Configuration put, 1 KiB, 256 in flight",
-                        8,
-                        (cluster, timing) -> Puts.measure(cluster, 256, KIB, timing)));
+            case CONFIG -> puts();
             case KILL -> kills();
             case BACKLOG ->
                 List.of(scaling(
@@ -95,10 +93,24 @@ enum Row {
                 (cluster, timing) -> Messages.measure(cluster, 64, consumerNodes, KIB, timing));
     }
 
+    private static List<Comparison> puts() {
+        int inFlight = 256;
+        Comparison put = againstCurator(
+                "Configuration put, 1 KiB, 256 in flight",
+                8,
+                (cluster, timing) -> Puts.measure(cluster, inFlight, KIB, timing));
+        Variant log = new Variant(Product.ZAB, "bare log", (directory, timing) -> {
+            try (LogCluster cluster = LogCluster.start(directory)) {
+                return Proposals.measure(cluster, inFlight, KIB, timing);
+            }
+        });
+        return List.of(put, new Comparison(Comparison.Kind.OVERHEAD, put.label(), put.first(), log, 0.8));
+    }
+
     private static List<Comparison> kills() {
-        Variant curator = new Variant("Curator", (directory, timing) -> Kills.curator(directory));
-        Variant follower = new Variant("zab", (directory, timing) -> Kills.zab(directory, false));
-        Variant leader = new Variant("zab", (directory, timing) -> Kills.zab(directory, true));
+        Variant curator = new Variant(Product.CURATOR, "Curator", (directory, timing) -> Kills.curator(directory));
+        Variant follower = new Variant(Product.ZAB, "zab", (directory, timing) -> Kills.zab(directory, false));
+        Variant leader = new Variant(Product.ZAB, "zab", (directory, timing) -> Kills.zab(directory, true));
         String label = "`kill -9` until the next holder, zab's holder is ";
         return List.of(
                 new Comparison(Comparison.Kind.EVENT, label + "a follower", follower, curator, 10),
@@ -109,13 +121,13 @@ enum Row {
         return new Comparison(
                 Comparison.Kind.THROUGHPUT,
                 label,
-                on("zab", ZabCluster::start, workload),
-                on("Curator", CuratorCluster::start, workload),
+                on(Product.ZAB, "zab", ZabCluster::start, workload),
+                on(Product.CURATOR, "Curator", CuratorCluster::start, workload),
                 target);
     }
 
-    private static Variant on(String name, Cluster.Factory factory, Workload workload) {
-        return new Variant(name, (directory, timing) -> {
+    private static Variant on(Product system, String name, Cluster.Factory factory, Workload workload) {
+        return new Variant(system, name, (directory, timing) -> {
             try (Cluster cluster = factory.start(directory)) {
                 return workload.run(cluster, timing);
             }
@@ -128,7 +140,7 @@ enum Row {
     }
 
     private static Variant sized(int size, SizedWorkload workload) {
-        return new Variant("size " + size, (directory, timing) -> {
+        return new Variant(Product.ZAB, "size " + size, (directory, timing) -> {
             try (ZabCluster cluster = ZabCluster.start(directory)) {
                 return workload.run(cluster, size, timing);
             }

@@ -16,17 +16,22 @@ import java.util.concurrent.TimeUnit;
 
 /** Repeats the measurements of a row in alternating order, each in a new directory. */
 final class Runner {
-    /** The first repetition also has to wait for the JIT compiler. */
-    private static final int FIRST_WARM_UP_FACTOR = 3;
+    /** Later repetitions find their code compiled, so they need only this part of the warm-up. */
+    private static final int REPEATED_WARM_UP_DIVISOR = 4;
+
+    /** Both sizes of a scaling row run the same code, and their ratio matters more than their rates. */
+    private static final int SCALING_WARM_UP_DIVISOR = 4;
 
     private final DataDirectory directory;
+    private final List<Product> systems;
     private final Timing timing;
     private final int repetitions;
     private final PrintWriter progress;
     private final long startNanos = System.nanoTime();
 
-    Runner(DataDirectory directory, Timing timing, int repetitions, PrintWriter progress) {
+    Runner(DataDirectory directory, List<Product> systems, Timing timing, int repetitions, PrintWriter progress) {
         this.directory = directory;
+        this.systems = systems;
         this.timing = timing;
         this.repetitions = repetitions;
         this.progress = progress;
@@ -34,22 +39,23 @@ final class Runner {
 
     /** Measures the comparisons and adds them to the report. A variant that several of them share runs once. */
     void run(List<Comparison> comparisons, Report report) throws Exception {
-        Map<Variant, String> labels = new LinkedHashMap<>();
+        Map<Variant, Comparison> lines = new LinkedHashMap<>();
         for (Comparison comparison : comparisons) {
-            labels.putIfAbsent(comparison.first(), comparison.label());
-            labels.putIfAbsent(comparison.second(), comparison.label());
+            lines.putIfAbsent(comparison.first(), comparison);
+            lines.putIfAbsent(comparison.second(), comparison);
         }
-        List<Variant> order = new ArrayList<>(labels.keySet());
+        List<Variant> order = new ArrayList<>(lines.keySet());
+        order.removeIf(variant -> !systems.contains(variant.system()));
         Map<Variant, List<Sample>> samples = new HashMap<>();
-        Timing first = new Timing(timing.warmUp().multipliedBy(FIRST_WARM_UP_FACTOR), timing.measured());
         for (int repetition = 0; repetition < repetitions; repetition++) {
             for (Variant variant : order) {
-                Sample sample = measure(variant, repetition == 0 ? first : timing);
+                Comparison line = Objects.requireNonNull(lines.get(variant));
+                Sample sample = measure(variant, timing(line.kind(), repetition));
                 samples.computeIfAbsent(variant, key -> new ArrayList<>()).add(sample);
                 progress.printf(
                         "[%3d s] %s; %s: %s per second, p50 %s ms%n",
                         TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos),
-                        labels.get(variant),
+                        line.label(),
                         variant.name(),
                         Figures.number(sample.rate()),
                         Figures.number(sample.p50Nanos() / 1e6));
@@ -59,9 +65,15 @@ final class Runner {
         for (Comparison comparison : comparisons) {
             report.add(
                     comparison,
-                    Objects.requireNonNull(samples.get(comparison.first())),
-                    Objects.requireNonNull(samples.get(comparison.second())));
+                    samples.getOrDefault(comparison.first(), List.of()),
+                    samples.getOrDefault(comparison.second(), List.of()));
         }
+    }
+
+    private Timing timing(Comparison.Kind kind, int repetition) {
+        int divisor =
+                (repetition == 0 ? 1 : REPEATED_WARM_UP_DIVISOR) * (kind.isScaling() ? SCALING_WARM_UP_DIVISOR : 1);
+        return new Timing(timing.warmUp().dividedBy(divisor), timing.measured());
     }
 
     private Sample measure(Variant variant, Timing length) throws Exception {

@@ -3,6 +3,7 @@ package io.zab.benchmarks.cluster;
 import io.zab.PeerId;
 import io.zab.Role;
 import io.zab.ZabNode;
+import io.zab.ZabNodeBuilder;
 import io.zab.benchmarks.load.Waits;
 import io.zab.recipes.Coordination;
 import io.zab.recipes.CoordinationOptions;
@@ -27,18 +28,23 @@ public final class ZabMember implements AutoCloseable {
     public ZabMember(int id, String peers, Path directory, CoordinationOptions options) {
         recipes = Coordination.create(options);
         try {
-            node = ZabNode.builder()
-                    .cluster("benchmark")
-                    .id(id)
-                    .peers(peers)
-                    .dataDir(directory.resolve("zab-" + id))
-                    .transport(transport)
+            node = builder(id, peers, directory, transport)
                     .mount(recipes.mount())
                     .start();
         } catch (RuntimeException e) {
             transport.close();
             throw e;
         }
+    }
+
+    /** Returns the settings of a node, without its state machine. */
+    static ZabNodeBuilder builder(int id, String peers, Path directory, NettyTransport transport) {
+        return ZabNode.builder()
+                .cluster("benchmark")
+                .id(id)
+                .peers(peers)
+                .dataDir(directory.resolve("zab-" + id))
+                .transport(transport);
     }
 
     /** Returns a list of three peers on free loopback ports. */

@@ -38,18 +38,21 @@ final class LeaderKills {
     record Kill(long epoch, double millis, long errors, List<String> timeline) {}
 
     private final JvmCluster cluster;
-    private final Duration warmUp;
+    private final Duration firstWarmUp;
+    private final Duration laterWarmUp;
 
     /** The last voter that was killed, or -1. */
     private int killed = -1;
 
-    LeaderKills(JvmCluster cluster, Duration warmUp) {
+    LeaderKills(JvmCluster cluster, Duration firstWarmUp, Duration laterWarmUp) {
         this.cluster = cluster;
-        this.warmUp = warmUp;
+        this.firstWarmUp = firstWarmUp;
+        this.laterWarmUp = laterWarmUp;
     }
 
     /** Restarts the previous victim, warms up and kills the leader. */
     Kill next() throws Exception {
+        Duration warmUp = killed < 0 ? firstWarmUp : laterWarmUp;
         if (killed < 0) {
             cluster.awaitLeader();
             for (int voter = 0; voter < cluster.voters(); voter++) {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the measurements of a plan, and saves and prints each result as it arrives. */
 final class PlanRunner {
@@ -26,6 +27,9 @@ final class PlanRunner {
     private final long startNanos = System.nanoTime();
     private String position = "";
 
+    /** The disk's limit for the current row and repetition, if it has one. */
+    private @Nullable Double diskLimit;
+
     PlanRunner(Plan plan, DataDirectory directory, Path resultFile, boolean timelines, PrintWriter progress) {
         this.plan = plan;
         this.directory = directory;
@@ -33,7 +37,8 @@ final class PlanRunner {
         this.timelines = timelines;
         this.progress = progress;
         setup = directory.describeMachine() + "; " + String.join(" ", plan.jvmOptions()) + "; --warmup "
-                + number(plan.timing().warmUp().toMillis() / 1e3) + " --seconds "
+                + number(plan.timing().warmUp().toMillis() / 1e3) + " --kill-warmup "
+                + number(plan.killWarmUp().toMillis() / 1e3) + " --seconds "
                 + number(plan.timing().measured().toMillis() / 1e3);
     }
 
@@ -50,11 +55,15 @@ final class PlanRunner {
             long total = Math.round(elapsed().toMillis() + (1 - share) * blend(expected, share));
             position = " of about " + clock(Duration.ofMillis(total)) + ", " + (i + 1) + "/" + all.size();
             try {
+                if (measurement.firstOfRow()) {
+                    measureDisk(measurement);
+                }
                 directory.inSubdirectory(data -> measure(measurement, data));
             } catch (Exception e) {
                 e.printStackTrace(progress);
                 record(
-                        new Result(measurement.row(), measurement.system(), setup, false, null, null, e.toString()),
+                        new Result(
+                                measurement.row(), measurement.system(), setup, false, null, null, e.toString(), null),
                         "failed. Run java with -Dlog=WARN to see the voters' logs");
             }
         }
@@ -65,6 +74,16 @@ final class PlanRunner {
     private double blend(double expectedMillis, double share) {
         double weight = 0.1;
         return (elapsed().toMillis() + weight * expectedMillis) / (share + weight);
+    }
+
+    private void measureDisk(Measurement measurement) throws Exception {
+        diskLimit = null;
+        if (measurement.measuresDisk()) {
+            Workload row = measurement.row();
+            double limit = directory.inSubdirectory(data -> DiskLimit.measure(row, data, plan.diskTime()));
+            diskLimit = limit;
+            print(row, "the disk's limit", number(limit) + " per second");
+        }
     }
 
     private boolean measure(Measurement measurement, Path data) throws Exception {
@@ -85,13 +104,14 @@ final class PlanRunner {
         VoterJvm.Load load = new VoterJvm.Load(
                 row.inFlight(),
                 row.payloadBytes(),
+                row == Workload.LINEARIZABLE_READS,
                 plan.timing().warmUp().toMillis(),
                 plan.timing().measured().toMillis(),
                 cluster.pids());
         Throughput result = cluster.jvm(voter).measure(voter, load);
         boolean leaderChanged = !cluster.awaitLeader().equals(leader);
         record(
-                new Result(row, measurement.system(), setup, leaderChanged, result, null, null),
+                new Result(row, measurement.system(), setup, leaderChanged, result, null, null, diskLimit),
                 number(result.perSecond()) + " per second, p50 " + number(result.p50Millis()) + " ms, p99.9 "
                         + number(result.p999Millis()) + " ms, " + number(result.cpuMicros()) + " us of CPU, "
                         + result.errors() + " errors"
@@ -100,12 +120,12 @@ final class PlanRunner {
     }
 
     private void killLeaders(Measurement measurement, JvmCluster cluster) throws Exception {
-        LeaderKills kills = new LeaderKills(cluster, plan.timing().warmUp());
+        LeaderKills kills = new LeaderKills(cluster, plan.timing().warmUp(), plan.killWarmUp());
         for (int i = 0; i < plan.kills(); i++) {
             LeaderKills.Kill kill = kills.next();
             Result.Failover failover = new Result.Failover(kill.millis(), kill.errors());
             record(
-                    new Result(measurement.row(), measurement.system(), setup, false, null, failover, null),
+                    new Result(measurement.row(), measurement.system(), setup, false, null, failover, null, null),
                     number(kill.millis()) + " ms, " + kill.errors() + " errors");
             if (timelines) {
                 kill.timeline().forEach(progress::println);
@@ -114,15 +134,13 @@ final class PlanRunner {
     }
 
     private void record(Result result, String summary) throws IOException {
-        progress.printf(
-                "[%s%s] %s; %s: %s%n",
-                clock(elapsed()),
-                position,
-                result.row().label(),
-                result.system().label(),
-                summary);
+        print(result.row(), result.system().label(), summary);
         ResultFile.append(resultFile, result);
         results.add(result);
+    }
+
+    private void print(Workload row, String subject, String summary) {
+        progress.printf("[%s%s] %s; %s: %s%n", clock(elapsed()), position, row.label(), subject, summary);
     }
 
     private Duration elapsed() {

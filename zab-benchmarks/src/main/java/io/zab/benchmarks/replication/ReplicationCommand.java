@@ -9,10 +9,12 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Visibility;
@@ -50,8 +52,15 @@ public final class ReplicationCommand implements Callable<Integer> {
     @Option(names = "--seconds", description = "Measured seconds per system and repetition.")
     private double seconds = 5;
 
-    @Option(names = "--warmup", description = "Seconds of load before each measurement and each kill.")
-    private double warmup = 5;
+    @Option(names = "--warmup", description = "Seconds of load before each measurement and a cluster's first kill.")
+    private double warmup = 20;
+
+    @Option(
+            names = "--kill-warmup",
+            paramLabel = "SECONDS",
+            showDefaultValue = Visibility.NEVER,
+            description = "Seconds of load before each later kill. The default is a quarter of --warmup.")
+    private @Nullable Double killWarmup;
 
     @Option(names = "--repetitions", description = "Measurements per system and row.")
     private int repetitions = 3;
@@ -112,15 +121,19 @@ public final class ReplicationCommand implements Callable<Integer> {
     }
 
     private List<Result> measure(CommandLine commandLine) throws IOException {
+        Duration warmUp = Options.duration(commandLine, "--warmup", warmup);
         Plan plan = new Plan(
                 rows.stream().distinct().toList(),
                 systems.stream().distinct().toList(),
                 Options.positive(commandLine, "--repetitions", repetitions),
                 Options.positive(commandLine, "--kills", kills),
-                new Timing(
-                        Options.duration(commandLine, "--warmup", warmup),
-                        Options.duration(commandLine, "--seconds", seconds)),
+                new Timing(warmUp, Options.duration(commandLine, "--seconds", seconds)),
+                killWarmup == null ? warmUp.dividedBy(4) : Options.duration(commandLine, "--kill-warmup", killWarmup),
                 Stream.concat(HEAP.stream(), jvmOptions.stream()).toList());
+        if (plan.measurements().isEmpty()) {
+            throw new ParameterException(
+                    commandLine, "--rows " + rows + " measures only zab, but --systems is " + systems + ". Add zab");
+        }
         DataDirectory data = new DataDirectory(commandLine, directory);
         prepareOutput(commandLine, "--results", resultFile);
         prepareChart(commandLine, List.of(resultFile));

@@ -45,7 +45,8 @@ final class ResultFile {
         // Gson leaves missing components and unknown enum constants null.
         if (result == null
                 || Stream.of(result.row(), result.system(), result.setup()).anyMatch(Objects::isNull)
-                || !hasOutcome(result)) {
+                || !hasOutcome(result)
+                || (result.diskLimit() != null && result.diskLimit() <= 0)) {
             throw new IOException(problem);
         }
         return result;

@@ -85,7 +85,7 @@ final class ScaleRun {
         if (!voters.awaitLeader().equals(leader)) {
             throw new IllegalStateException("The leader changed under load, so the wrong JVM was measured");
         }
-        LeaderKills killer = new LeaderKills(voters, timing.warmUp());
+        LeaderKills killer = new LeaderKills(voters, timing.warmUp(), timing.warmUp());
         List<LeaderKills.Kill> failovers = new ArrayList<>();
         while (failovers.size() < kills) {
             LeaderKills.Kill kill = killer.next();
@@ -112,7 +112,8 @@ final class ScaleRun {
         List<Long> pids = List.of(jvm.process().pid());
         long measuredMillis = timing.measured().toMillis();
         return jvm.measure(
-                leader.voter(), new VoterJvm.Load(inFlight, PAYLOAD_BYTES, warmUp.toMillis(), measuredMillis, pids));
+                leader.voter(),
+                new VoterJvm.Load(inFlight, PAYLOAD_BYTES, false, warmUp.toMillis(), measuredMillis, pids));
     }
 
     private void awaitObservers() throws Exception {

@@ -7,12 +7,16 @@ import io.zab.benchmarks.voter.Throughput;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** All results of one system in one row. The figures exist only if {@link #count()} is positive. */
 record Summary(Workload row, Product system, List<Result> results) {
+    /** A rate as a fraction of the disk's limit, which is in requests per second. */
+    record DiskShare(double fraction, double limit) {}
+
     /** Groups results by row and then by system, both in the order of their declaration. */
     static List<List<Summary>> byRow(List<Result> results) {
         return results.stream()
@@ -40,9 +44,9 @@ record Summary(Workload row, Product system, List<Result> results) {
         return row == Workload.FAILOVER;
     }
 
-    /** Returns whether these are a peer's reads, which its leader answers without a quorum. */
+    /** Returns whether these are a peer's unconfirmed reads beside linearizable ones, as older result files have. */
     boolean isWeakerRead() {
-        return row == Workload.READS && system.isPeer();
+        return !row.includes(system);
     }
 
     /** Counts the repetitions or kills that have a result. */
@@ -56,6 +60,18 @@ record Summary(Workload row, Product system, List<Result> results) {
 
     DoubleSummaryStatistics perSecondRange() {
         return loads().stream().mapToDouble(Throughput::perSecond).summaryStatistics();
+    }
+
+    /** Divides the median rate by the median limit of the disk, over the repetitions that have both. */
+    Optional<DiskShare> diskShare() {
+        List<Result> both = results.stream()
+                .filter(result -> result.throughput() != null && result.diskLimit() != null)
+                .toList();
+        if (both.isEmpty()) {
+            return Optional.empty();
+        }
+        double limit = median(both, result -> Objects.requireNonNull(result.diskLimit()));
+        return Optional.of(new DiskShare(new Summary(row, system, both).perSecond() / limit, limit));
     }
 
     /** Returns the median latency, or the median failover time. */
@@ -85,7 +101,7 @@ record Summary(Workload row, Product system, List<Result> results) {
             return OptionalDouble.empty();
         }
         return wholeRow.stream()
-                .filter(other -> other.system.isPeer() && other.count() > 0)
+                .filter(other -> other.system.isPeer() && other.count() > 0 && !other.isWeakerRead())
                 .mapToDouble(
                         peer -> isFailover() ? peer.medianMillis() / medianMillis() : perSecond() / peer.perSecond())
                 .min();

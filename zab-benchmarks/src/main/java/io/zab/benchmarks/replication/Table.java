@@ -11,8 +11,8 @@ import java.util.OptionalDouble;
 final class Table {
     private static final String HEADER = """
             | Requests in flight | System | Per second (range) | p50, ms | p99.9, ms | \
-            CPU per request, &micro;s | Runs | Errors | Ratio to the best peer |
-            |---|---|--:|--:|--:|--:|--:|--:|--:|
+            CPU per request, &micro;s | Runs | Errors | Ratio to the best peer | Share of the disk's limit |
+            |---|---|--:|--:|--:|--:|--:|--:|--:|--:|
             """;
 
     private Table() {}
@@ -28,7 +28,8 @@ final class Table {
                         figures(summary),
                         String.valueOf(summary.count()),
                         errors(summary),
-                        ratio.isPresent() ? String.format(Locale.ROOT, "**%.2f**", ratio.getAsDouble()) : "");
+                        ratio.isPresent() ? String.format(Locale.ROOT, "**%.2f**", ratio.getAsDouble()) : "",
+                        summary.diskShare().map(Table::share).orElse(""));
                 table.append("| ").append(String.join(" | ", cells)).append(" |\n");
             }
         }
@@ -51,6 +52,10 @@ final class Table {
         return number(summary.perSecond())
                 + (summary.count() == 1 ? "" : " (" + number(range.getMin()) + " to " + number(range.getMax()) + ")")
                 + " | " + times + " | " + number(summary.cpuMicros());
+    }
+
+    private static String share(Summary.DiskShare share) {
+        return Math.round(100 * share.fraction()) + "% of " + number(share.limit());
     }
 
     private static String errors(Summary summary) {

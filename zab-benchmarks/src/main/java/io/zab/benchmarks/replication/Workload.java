@@ -1,5 +1,7 @@
 package io.zab.benchmarks.replication;
 
+import com.google.gson.annotations.SerializedName;
+import io.zab.benchmarks.voter.Product;
 import java.util.Locale;
 
 /** The rows of the comparison. By default, three voters share a JVM and the load is at the leader. */
@@ -12,7 +14,11 @@ enum Workload {
     THREE_JVMS("256 x 1 KiB, three JVMs", 256, 1024),
     FIVE_VOTERS("256 x 1 KiB, five voters", 256, 1024),
     FOLLOWER("256 x 1 KiB, at a follower", 256, 1024),
-    READS("256 linearizable reads", 256, 0),
+    @SerializedName("LOCAL_READS")
+    READS("256 local reads", 256, 0),
+    /** In older result files, {@code READS} names this row. */
+    @SerializedName(value = "LINEARIZABLE_READS", alternate = "READS")
+    LINEARIZABLE_READS("256 linearizable reads", 256, 0),
     FAILOVER("Failover after kill -9", 1, 1024);
 
     private final String label;
@@ -36,6 +42,16 @@ enum Workload {
     /** Returns the size of a write, or 0 for reads. */
     int payloadBytes() {
         return payloadBytes;
+    }
+
+    /** Returns whether this row measures a rate of writes. */
+    boolean isWriteLoad() {
+        return payloadBytes > 0 && this != FAILOVER;
+    }
+
+    /** Returns whether a system takes part in this row. Neither peer has a read that a quorum confirms. */
+    boolean includes(Product system) {
+        return this != LINEARIZABLE_READS || !system.isPeer();
     }
 
     int voters() {

@@ -108,7 +108,7 @@ final class JGroupsVoter implements Voter {
 
     /** In version 1.1.4, a leader that has only reads to process answers them without waiting for a quorum. */
     @Override
-    public void read(Reply reply) throws Exception {
+    public void readLocal(Reply reply) throws Exception {
         reply.completeWith(handle.getAsync(EMPTY, 0, 0), 0);
     }
 

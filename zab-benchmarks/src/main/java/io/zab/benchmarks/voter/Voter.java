@@ -43,8 +43,13 @@ interface Voter {
     /** Starts a write. */
     void write(byte[] payload, Reply reply) throws Exception;
 
-    /** Starts the most consistent read that the system offers without a write. The value has eight bytes. */
-    void read(Reply reply) throws Exception;
+    /** Starts a read that this voter answers without asking the others. The value has eight bytes. */
+    void readLocal(Reply reply) throws Exception;
+
+    /** Starts a read of the same value for which a quorum confirms the leader, if the system has one. */
+    default void readLinearizable(Reply reply) {
+        throw new UnsupportedOperationException("This system has no read that a quorum confirms");
+    }
 
     /** Returns the recent steps of failovers, if the system reports them. */
     default List<FailoverStep> failoverSteps() {

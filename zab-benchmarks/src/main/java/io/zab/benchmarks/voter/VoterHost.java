@@ -75,7 +75,8 @@ public final class VoterHost {
 
     private static Throughput measure(Voter voter, VoterJvm.Load load) throws Exception {
         byte[] payload = payload(load.payloadBytes());
-        ClosedLoop.Operation operation = payload.length == 0 ? voter::read : reply -> voter.write(payload, reply);
+        ClosedLoop.Operation read = load.linearizable() ? voter::readLinearizable : voter::readLocal;
+        ClosedLoop.Operation operation = payload.length == 0 ? read : reply -> voter.write(payload, reply);
         Timing timing = new Timing(Duration.ofMillis(load.warmUpMillis()), Duration.ofMillis(load.measuredMillis()));
         voter.connect();
         return new ClosedLoop(load.inFlight(), operation).measure(timing, DRAIN, () -> cpuTime(load.pids()));

@@ -39,9 +39,16 @@ public final class VoterJvm implements AutoCloseable {
      * A load to measure.
      *
      * @param payloadBytes the size of a write, or 0 for reads
+     * @param linearizable whether reads are linearizable instead of local
      * @param pids the processes whose CPU time counts
      */
-    public record Load(int inFlight, int payloadBytes, long warmUpMillis, long measuredMillis, List<Long> pids) {}
+    public record Load(
+            int inFlight,
+            int payloadBytes,
+            boolean linearizable,
+            long warmUpMillis,
+            long measuredMillis,
+            List<Long> pids) {}
 
     /**
      * What a voter's writer has seen since an epoch ended.

@@ -3,15 +3,11 @@ package io.zab.benchmarks.voter;
 import io.zab.FailoverStep;
 import io.zab.NodeStatus;
 import io.zab.Role;
-import io.zab.Snapshot;
-import io.zab.StateMachine;
-import io.zab.Transaction;
 import io.zab.ZabNode;
 import io.zab.ZabNodeBuilder;
+import io.zab.benchmarks.cluster.WriteCounter;
 import io.zab.benchmarks.cluster.ZabMember;
 import io.zab.transport.Transport;
-import java.io.DataInputStream;
-import java.io.IOException;
 import java.util.List;
 
 /** A zab node with the default settings and its own transport. An index after the voters makes it an observer. */
@@ -19,7 +15,7 @@ final class ZabVoter implements Voter {
     /** Observers share a JVM, so each gets less than the default half of the heap. */
     private static final long OBSERVER_MEMORY_BYTES = 64 << 20;
 
-    private final Counter counter = new Counter();
+    private final WriteCounter counter = new WriteCounter();
     private final ZabNode node;
 
     ZabVoter(int index, Layout layout, Transport transport) {
@@ -70,36 +66,17 @@ final class ZabVoter implements Voter {
     }
 
     @Override
-    public void read(Reply reply) {
-        reply.completeWith(node.read(() -> counter.writes), 0);
+    public void readLocal(Reply reply) {
+        reply.completeWith(node.readLocal(counter::writes), 0);
+    }
+
+    @Override
+    public void readLinearizable(Reply reply) {
+        reply.completeWith(node.read(counter::writes), 0);
     }
 
     @Override
     public List<FailoverStep> failoverSteps() {
         return node.status().failoverSteps();
-    }
-
-    /** Only counts writes, so that the benchmark measures replication alone. */
-    private static final class Counter implements StateMachine {
-        private static final byte[] NO_RESULT = {};
-
-        private long writes;
-
-        @Override
-        public byte[] apply(Transaction transaction) {
-            writes++;
-            return NO_RESULT;
-        }
-
-        @Override
-        public Snapshot snapshot() {
-            long captured = writes;
-            return out -> out.writeLong(captured);
-        }
-
-        @Override
-        public void restore(DataInputStream in) throws IOException {
-            writes = in.readLong();
-        }
     }
 }

@@ -79,27 +79,19 @@ final class ZooKeeperVoter implements Voter {
                         null);
     }
 
-    /**
-     * Sends {@code sync} and {@code getData} together; a session's requests run in order. This is not strictly
-     * linearizable, because {@code sync} does not confirm the leader with a quorum.
-     */
     @Override
-    public void read(Reply reply) {
-        ZooKeeper client = Objects.requireNonNull(session);
-        // Both callbacks run on the session's event thread, in this order.
-        int[] syncCode = new int[1];
-        client.sync(PATH, (code, path, context) -> syncCode[0] = code, null);
-        client.getData(
-                PATH,
-                false,
-                (readCode, path, context, data, stat) -> {
-                    Code code = Code.get(syncCode[0] == Code.OK.intValue() ? readCode : syncCode[0]);
-                    if (code == Code.OK) {
-                        reply.succeeded(0);
-                    } else {
-                        reply.failed(KeeperException.create(code, path));
-                    }
-                },
-                null);
+    public void readLocal(Reply reply) {
+        Objects.requireNonNull(session)
+                .getData(
+                        PATH,
+                        false,
+                        (code, path, context, data, stat) -> {
+                            if (code == Code.OK.intValue()) {
+                                reply.succeeded(0);
+                            } else {
+                                reply.failed(KeeperException.create(Code.get(code), path));
+                            }
+                        },
+                        null);
     }
 }

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,12 +37,8 @@ class ReplicationCommandTest {
         assertThat(out.toString())
                 .contains("| 16 x 1 KiB | zab | 300 (100 to 900) | 2 | 30 | 40 | 3 | 3 | **1.50** |")
                 .contains("|  | JGroups-raft | 200 | 2 | 30 | 40 | 1 | 1 |  |");
-        String chartText = DocumentBuilderFactory.newInstance()
-                .newDocumentBuilder()
-                .parse(directory.resolve("chart.svg").toFile())
-                .getDocumentElement()
-                .getTextContent();
-        assertThat(chartText).containsSubsequence("16 x 1 KiB", "zab", "300", "ZooKeeper", "50", "JGroups-raft", "200");
+        assertThat(chartText())
+                .containsSubsequence("16 x 1 KiB", "zab", "300", "ZooKeeper", "50", "JGroups-raft", "200");
     }
 
     @Test
@@ -62,30 +57,72 @@ class ReplicationCommandTest {
     }
 
     @Test
-    void marksTheReadsOfBothPeersAsWeaker() throws Exception {
-        Result[] reads = Stream.of(Product.values())
-                .map(system -> new Result(
-                        Workload.READS,
-                        system,
-                        "setup",
-                        false,
-                        load(system, 100).throughput(),
-                        null,
-                        null))
-                .toArray(Result[]::new);
+    void givesEachRateAsAShareOfTheDisksLimit() throws Exception {
+        Path file = file(
+                "a",
+                load(Workload.W16, Product.ZAB, 400, 900.0),
+                load(Workload.W16, Product.ZAB, 600, 1_100.0),
+                load(Workload.W16, Product.JGROUPS, 250, 1_000.0));
 
-        assertThat(run("--from", file("a", reads).toString())).isZero();
+        assertThat(run("--from", file.toString())).isZero();
+
+        assertThat(out.toString()).contains("| **2.00** | 50% of 1,000 |", "|  | 25% of 1,000 |");
+    }
+
+    @Test
+    void comparesOnlyLocalReadsWithThePeers() throws Exception {
+        Path file = file(
+                "a",
+                load(Workload.READS, Product.ZAB, 300, null),
+                load(Workload.READS, Product.JGROUPS, 100, null),
+                load(Workload.LINEARIZABLE_READS, Product.ZAB, 200, null));
+
+        assertThat(run("--from", file.toString())).isZero();
 
         assertThat(out.toString())
-                .contains(
-                        "| zab |",
-                        "| ZooKeeper (not strictly linearizable) |",
-                        "| JGroups-raft (not strictly linearizable) |");
+                .contains("| 256 local reads | zab | 300 | 2 | 30 | 40 | 1 | 1 | **3.00** |  |")
+                .contains("| 256 linearizable reads | zab | 200 | 2 | 30 | 40 | 1 | 1 |  |  |");
+        assertThat(chartText())
+                .containsSubsequence("256 local reads", "300", "JGroups-raft", "100", "256 linearizable reads", "200");
+    }
+
+    @Test
+    void listsTheReadsOfAnOlderFileAsLinearizableWithoutARatio() throws Exception {
+        String line = """
+                {"row":"READS","system":"%s","setup":"setup","leaderChanged":false,"throughput":\
+                {"perSecond":100,"p50Millis":2,"p999Millis":30,"cpuMicros":40,"errors":0}}
+                """;
+        Path file =
+                Files.writeString(directory.resolve("a"), line.replace("%s", "ZAB") + line.replace("%s", "JGROUPS"));
+
+        assertThat(run("--from", file.toString())).isZero();
+
+        assertThat(out.toString())
+                .contains("| 256 linearizable reads | zab | 100 |", "| JGroups-raft (not strictly linearizable) |")
+                .doesNotContain("**");
+    }
+
+    @Test
+    void rejectsLinearizableReadsWithoutZab() {
+        assertThat(run("--rows=linearizable-reads", "--systems=zookeeper")).isEqualTo(2);
+
+        assertThat(err.toString()).contains("measures only zab");
+    }
+
+    @Test
+    void measuresTheDiskOncePerWriteRowAndRepetition() {
+        List<Workload> rows = List.of(Workload.W1, Workload.READS, Workload.LARGE, Workload.FAILOVER);
+        Plan plan = new Plan(rows, List.of(Product.values()), 2, 1, null, null, List.of());
+
+        assertThat(plan.measurements())
+                .filteredOn(Plan.Measurement::measuresDisk)
+                .extracting(Plan.Measurement::row)
+                .containsExactly(Workload.W1, Workload.LARGE, Workload.W1, Workload.LARGE);
     }
 
     @Test
     void failedMeasurementStaysInTheTableAndFailsTheCommand() throws Exception {
-        Result failed = new Result(Workload.W16, Product.JGROUPS, "setup", false, null, null, "no leader");
+        Result failed = new Result(Workload.W16, Product.JGROUPS, "setup", false, null, null, "no leader", null);
 
         assertThat(run("--from", file("a", load(Product.ZAB, 100), failed).toString()))
                 .isEqualTo(1);
@@ -116,7 +153,7 @@ class ReplicationCommandTest {
     @Test
     void eachSystemGoesFirstOnce() {
         List<Product> systems = List.of(Product.ZAB, Product.ZOOKEEPER);
-        Plan plan = new Plan(List.of(Workload.W1), systems, 2, 1, null, List.of());
+        Plan plan = new Plan(List.of(Workload.W1), systems, 2, 1, null, null, List.of());
 
         assertThat(plan.measurements())
                 .extracting(Plan.Measurement::system)
@@ -125,7 +162,13 @@ class ReplicationCommandTest {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"ZAB, reads, 2", "ZAB_TLS, follower, 1", "ZOOKEEPER, reads, 1", "JGROUPS, reads, 2"})
+    @CsvSource({
+        "ZAB, reads, 2",
+        "ZAB, linearizable-reads, 1",
+        "ZAB_TLS, follower, 1",
+        "ZOOKEEPER, reads, 1",
+        "JGROUPS, reads, 2"
+    })
     void measuresLoadAndFailoverOfEachSystem(Product system, String row, int kills) throws Exception {
         Path results = directory.resolve("results.jsonl");
         // The system's temporary directory may be in memory, which the command rejects.
@@ -147,6 +190,8 @@ class ReplicationCommandTest {
         assertThat(Summary.byRow(ResultFile.read(results)))
                 .extracting(summaries -> summaries.get(0).count())
                 .containsExactly(1, kills);
+        assertThat(ResultFile.read(results))
+                .allMatch(result -> (result.diskLimit() != null) == result.row().isWriteLoad());
         assertThat(ProcessHandle.current().children()).isEmpty();
     }
 
@@ -160,6 +205,14 @@ class ReplicationCommandTest {
                 .execute(arguments.toArray(String[]::new));
     }
 
+    private String chartText() throws Exception {
+        return DocumentBuilderFactory.newInstance()
+                .newDocumentBuilder()
+                .parse(directory.resolve("chart.svg").toFile())
+                .getDocumentElement()
+                .getTextContent();
+    }
+
     private Path file(String name, Result... results) throws IOException {
         Path file = directory.resolve(name);
         for (Result result : results) {
@@ -169,11 +222,15 @@ class ReplicationCommandTest {
     }
 
     private static Result load(Product system, double perSecond) {
+        return load(Workload.W16, system, perSecond, null);
+    }
+
+    private static Result load(Workload row, Product system, double perSecond, Double diskLimit) {
         return new Result(
-                Workload.W16, system, "setup", false, new Throughput(perSecond, 2, 30, 40, 1, null), null, null);
+                row, system, "setup", false, new Throughput(perSecond, 2, 30, 40, 1, null), null, null, diskLimit);
     }
 
     private static Result kill(Product system, double millis) {
-        return new Result(Workload.FAILOVER, system, "setup", false, null, new Result.Failover(millis, 0), null);
+        return new Result(Workload.FAILOVER, system, "setup", false, null, new Result.Failover(millis, 0), null, null);
     }
 }

@@ -76,7 +76,7 @@ class FailoverWriterTest {
         }
 
         @Override
-        public void read(Reply reply) {
+        public void readLocal(Reply reply) {
             throw new UnsupportedOperationException();
         }
     }

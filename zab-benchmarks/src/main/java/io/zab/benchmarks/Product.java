@@ -1,0 +1,15 @@
+package io.zab.benchmarks;
+
+import java.util.Locale;
+
+/** The systems whose recipes are measured. */
+enum Product {
+    ZAB,
+    CURATOR;
+
+    /** Returns the name on the command line. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,83 @@
+package io.zab.benchmarks;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.zab.benchmarks.load.Sample;
+import io.zab.benchmarks.load.Timing;
+import io.zab.benchmarks.support.DataDirectory;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+class RunnerTest {
+    private static final Timing TIMING = new Timing(Duration.ofSeconds(16), Duration.ofSeconds(1));
+
+    private final Report report = new Report();
+    private final List<String> warmUps = new ArrayList<>();
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void warmsUpEachSystemFullyOnceAndMeasuresASharedVariantOnce() throws Exception {
+        Variant put = variant(Product.ZAB, "put", 90);
+        List<Comparison> row = List.of(
+                new Comparison(Comparison.Kind.THROUGHPUT, "Put", put, variant(Product.CURATOR, "Curator", 10), 8),
+                new Comparison(Comparison.Kind.OVERHEAD, "Put", put, variant(Product.ZAB, "log", 100), 0.8));
+
+        runner(List.of(Product.values()), TIMING, 2).run(row, report);
+
+        assertThat(warmUps).containsExactly("put 16", "Curator 16", "log 16", "log 4", "Curator 4", "put 4");
+        assertThat(report.markdown())
+                .containsSubsequence(
+                        "Curator", "| 9.00 (9.00 to 9.00) | 8 |", "Bare log", "| 0.90 (0.90 to 0.90) | 0.8 | yes |");
+    }
+
+    @Test
+    void shortensTheWarmUpOfRowsThatCompareSizes() throws Exception {
+        Comparison sizes = new Comparison(
+                Comparison.Kind.SCALING, "Put", variant(Product.ZAB, "small", 1), variant(Product.ZAB, "large", 1), 1);
+
+        runner(List.of(Product.ZAB), TIMING, 2).run(List.of(sizes), report);
+
+        assertThat(warmUps).containsExactly("small 4", "large 4", "large 1", "small 1");
+    }
+
+    @Test
+    void leavesOutALineWithoutASelectedSystem() throws Exception {
+        runner(List.of(Product.CURATOR), TIMING, 1).run(Row.BACKLOG.comparisons(), report);
+
+        assertThat(report.markdown()).isEmpty();
+    }
+
+    @Tag("long")
+    @Test
+    void measuresThePutBesideTheBareLogWithoutCurator() throws Exception {
+        runner(List.of(Product.ZAB), new Timing(Duration.ZERO, Duration.ofSeconds(3)), 1)
+                .run(Row.CONFIG.comparisons(), report);
+
+        assertThat(report.markdown())
+                .contains("| - | - | - | - | 8 | - |", "Bare log")
+                .containsPattern("\\) \\| 0\\.8 \\| (yes|no) \\|");
+    }
+
+    private Runner runner(List<Product> systems, Timing timing, int repetitions) {
+        DataDirectory data = new DataDirectory(new CommandLine(CommandSpec.create()), "--dir", directory);
+        return new Runner(data, systems, timing, repetitions, new PrintWriter(Writer.nullWriter()));
+    }
+
+    private Variant variant(Product system, String name, double rate) {
+        return new Variant(system, name, (data, timing) -> {
+            warmUps.add(name + " " + timing.warmUp().toSeconds());
+            return new Sample(rate, 1e6, 1e6);
+        });
+    }
+}
