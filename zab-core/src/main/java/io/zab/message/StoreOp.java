@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 
 /**
  * A write operation on the log. Operations are numbered and performed in order. "Durable through n" means that all
- * operations up to n survive a power loss.
+ * operations up to n survive a power loss, except that a {@link PublishSnapshot} may complete later.
  */
 public sealed interface StoreOp {
     /**

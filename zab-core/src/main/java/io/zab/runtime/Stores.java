@@ -3,12 +3,15 @@ package io.zab.runtime;
 import io.zab.DataDirectoryException;
 import io.zab.PeerId;
 import io.zab.message.StorageId;
+import io.zab.runtime.log.StorageThread;
+import io.zab.runtime.support.NodeLog;
 import io.zab.storage.Disk;
 import io.zab.storage.DiskStore;
 import io.zab.storage.ObserverIdentity;
 import io.zab.storage.Store;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
+import java.security.SecureRandom;
 import java.util.UUID;
 
 /** Opens data directories. */
@@ -33,7 +36,9 @@ final class Stores {
                         config.cluster(),
                         config.self(),
                         Stores::newStorageId,
-                        config.segmentBytes()));
+                        config.segmentBytes(),
+                        new StorageThread(new NodeLog(config.cluster(), config.self()).threadName("storage")),
+                        new SecureRandom()::nextLong));
     }
 
     /**

@@ -11,7 +11,7 @@ import java.util.List;
  * after {@link #syncDirectory} returns. Unsynced writes may reach the disk in any order. After a failed fsync, the
  * state of the written data is unknown.
  *
- * <p>The log thread, one snapshot writer and any snapshot readers use a disk concurrently, each with its own files.
+ * <p>The log thread, the store's housekeeping, one snapshot writer and any snapshot readers use a disk concurrently.
  */
 public interface Disk extends AutoCloseable {
     /** Opens a file for reading and writing. If {@code create} is set, a missing file is created empty. */
@@ -24,6 +24,14 @@ public interface Disk extends AutoCloseable {
 
     /** Whether the name no longer refers to the file that was last opened under it. */
     default boolean isReplaced(String name) throws IOException {
+        return false;
+    }
+
+    /**
+     * Whether this is a regular file without another hard link, which can also be renamed while it is open. A link,
+     * such as a backup, must keep its content.
+     */
+    default boolean canRecycle(String name) throws IOException {
         return false;
     }
 

@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,34 +26,52 @@ import org.jspecify.annotations.Nullable;
  * and {@link Snapshots} define the formats.
  *
  * <p>Every change except an append commits with one write of {@code meta}. Everything that the new slot refers to is
- * made durable before that write, and everything that it makes obsolete is removed after it.
+ * made durable before that write, and everything that it makes obsolete is removed after it. Changes that no commit
+ * depends on are left to {@link Housekeeping}. All others first wait for it.
  */
 public final class DiskStore implements Store {
     private final Disk disk;
-    private final AtomicLong syncs = new AtomicLong();
+    private final AtomicLong syncs;
     private final Snapshots snapshots;
     private final SegmentCreator segmentFiles;
     private final Recovered recovered;
-    private final DiskFile metaFile;
+    private final MetaWriter meta;
     private final SegmentedLog log;
-    private Identity identity;
-    private Meta meta;
-    /** Whether both meta slots are equal except for the bound, so that losing either is harmless. */
-    private boolean metaSlotsMatch;
+    private final DirectoryFormat format;
+    private final Housekeeping housekeeping;
+    private final SpareSegments spares;
+
+    /** The base once all housekeeping is done. */
+    private Zxid base;
 
     private @Nullable Throwable failure;
 
-    private DiskStore(Disk disk, String cluster, PeerId peer, Supplier<StorageId> newStorageId, long segmentBytes)
-            throws IOException {
+    private DiskStore(
+            Disk disk,
+            Recovery.Opened opened,
+            AtomicLong syncs,
+            long segmentBytes,
+            Background background,
+            LongSupplier salts) {
         this.disk = disk;
-        Recovery.Opened opened = new Recovery(disk, segmentBytes, syncs).open(cluster, peer, newStorageId);
-        identity = opened.identity();
-        metaFile = opened.metaFile();
-        meta = opened.meta();
+        this.syncs = syncs;
+        meta = new MetaWriter(opened.metaFile(), opened.meta(), syncs);
+        base = opened.meta().base();
         log = opened.log();
         recovered = opened.recovered();
         snapshots = new Snapshots(disk);
         segmentFiles = new SegmentCreator(disk);
+        format = new DirectoryFormat(disk, opened.identity());
+        housekeeping = new Housekeeping(background);
+        spares = new SpareSegments(disk, segmentBytes, salts, format, meta, housekeeping, syncs);
+    }
+
+    /** Opens a directory for a caller that does all the work on its own thread. */
+    public static DiskStore open(
+            Disk disk, String owner, String cluster, PeerId peer, Supplier<StorageId> newStorageId, long segmentBytes)
+            throws IOException {
+        LongSupplier salts = () -> newStorageId.get().value().getLeastSignificantBits();
+        return open(disk, owner, cluster, peer, newStorageId, segmentBytes, Background.INLINE, salts);
     }
 
     /**
@@ -62,15 +81,25 @@ public final class DiskStore implements Store {
      * @param owner a one-line description of this process, shown to another process that finds the directory locked
      * @param newStorageId supplies the storage id if the directory is initialised
      * @param segmentBytes the size at which a new log segment is started
+     * @param salts supplies random numbers that the application's users cannot predict
      * @throws DataDirectoryException if the directory is in use, belongs to another cluster or peer, or has a newer
      *     format; it is left unchanged
      */
     public static DiskStore open(
-            Disk disk, String owner, String cluster, PeerId peer, Supplier<StorageId> newStorageId, long segmentBytes)
+            Disk disk,
+            String owner,
+            String cluster,
+            PeerId peer,
+            Supplier<StorageId> newStorageId,
+            long segmentBytes,
+            Background background,
+            LongSupplier salts)
             throws IOException {
         disk.lock(owner);
         try {
-            return new DiskStore(disk, cluster, peer, newStorageId, segmentBytes);
+            AtomicLong syncs = new AtomicLong();
+            Recovery.Opened opened = new Recovery(disk, segmentBytes, syncs).open(cluster, peer, newStorageId);
+            return new DiskStore(disk, opened, syncs, segmentBytes, background, salts);
         } catch (IOException | RuntimeException e) {
             try {
                 disk.close();
@@ -105,21 +134,21 @@ public final class DiskStore implements Store {
                 publish(publish.snapshot(), publish.keepFrom());
             } else if (op instanceof StoreOp.Condemn condemn) {
                 flush();
+                housekeeping.finish();
                 RollbackMarker.write(disk, condemn.why());
             } else {
                 throw new IllegalArgumentException("Unknown operation " + op);
             }
         } catch (IOException | RuntimeException | Error e) {
-            failure = e;
+            fail(e);
             throw e;
         }
     }
 
     /** A version without mounts must refuse this directory before it can meet a record that it cannot apply. */
     private void raiseFormatFor(Batch batch) throws IOException {
-        if (identity.format() < Identity.FORMAT && batch.usesMounts()) {
-            identity = identity.withNewestFormat();
-            identity.write(disk);
+        if (format.isBelow(Identity.FORMAT_WITH_MOUNTS) && batch.usesMounts()) {
+            format.raiseTo(Identity.FORMAT_WITH_MOUNTS);
         }
     }
 
@@ -129,7 +158,7 @@ public final class DiskStore implements Store {
         try {
             flush();
         } catch (IOException | RuntimeException | Error e) {
-            failure = e;
+            fail(e);
             throw e;
         }
     }
@@ -138,17 +167,30 @@ public final class DiskStore implements Store {
     public void prove() throws IOException {
         requireNotFailed();
         try {
-            proveDurable();
+            Zxid durable = log.durable();
+            if (!housekeeping.isIdle() || !meta.proves(durable)) {
+                housekeeping.add(() -> meta.prove(durable));
+            }
         } catch (IOException | RuntimeException | Error e) {
-            failure = e;
+            fail(e);
             throw e;
         }
     }
 
-    private void proveDurable() throws IOException {
-        if (!metaSlotsMatch || meta.bound().isBefore(log.durable())) {
-            writeMeta(meta.withBound(log.durable()));
+    @Override
+    public void reviewSpares(boolean diskHasSpace) throws IOException {
+        requireNotFailed();
+        try {
+            spares.onSecond(diskHasSpace);
+        } catch (IOException | RuntimeException | Error e) {
+            fail(e);
+            throw e;
         }
+    }
+
+    private void fail(Throwable cause) {
+        failure = cause;
+        housekeeping.cancel();
     }
 
     /**
@@ -158,6 +200,12 @@ public final class DiskStore implements Store {
     private void requireNotFailed() throws IOException {
         if (failure != null) {
             throw new IOException(disk.describe() + " failed before and cannot be used until it is reopened", failure);
+        }
+        try {
+            housekeeping.requireNotFailed();
+        } catch (IOException e) {
+            fail(e);
+            throw e;
         }
     }
 
@@ -169,39 +217,52 @@ public final class DiskStore implements Store {
         if (log.isSegmentFull()) {
             roll();
         }
-        log.writePending(meta.number());
+        log.writePending(meta.current().number());
     }
 
-    /** Starts a new segment. The meta slot names it before it gets any data, so that losing the file is detected. */
     private void roll() throws IOException {
-        SegmentName name = new SegmentName(log.durable(), meta.generation());
+        spares.onSegmentFull();
+        if (!rollToSpare()) {
+            housekeeping.finish(); // This may make a spare ready.
+            if (!rollToSpare()) {
+                rollToNewFile();
+            }
+        }
+    }
+
+    private boolean rollToSpare() throws IOException {
+        Segment next = spares.take(log.durable());
+        if (next == null) {
+            return false;
+        }
+        log.switchTo(next);
+        spares.rename(next.name());
+        return true;
+    }
+
+    /** The meta slot names the segment before it gets any data, so that losing the file is detected. */
+    private void rollToNewFile() throws IOException {
+        SegmentName name = new SegmentName(log.durable(), meta.current().generation());
         DiskFile file = segmentFiles.tryCreate(name);
         if (file == null) {
             return;
         }
         disk.mark(StorageMark.ROLLED);
         Segment next = log.prepare(name, file);
-        writeMeta(meta.withSegment(log.durable(), log.durable()));
+        meta.write(meta.current().withSegment(log.durable(), log.durable()));
         log.roll(next);
     }
 
-    /** Commits a change. The caller must have made everything that the slot refers to durable. */
-    private void writeMeta(Meta next) throws IOException {
-        MetaFile.write(metaFile, next);
-        syncs.incrementAndGet();
-        metaSlotsMatch = next.differsOnlyInBound(meta);
-        meta = next;
-    }
-
     private void savePromise(StoreOp.SavePromise save) throws IOException {
-        if (save.promise().epoch() < meta.promise().epoch()) {
-            throw new IllegalStateException(
-                    "The accepted epoch must not decrease: " + save.promise() + " after " + meta.promise());
+        if (save.promise().epoch() < meta.current().promise().epoch()) {
+            throw new IllegalStateException("The accepted epoch must not decrease: " + save.promise() + " after "
+                    + meta.current().promise());
         }
         // A barrier in both directions: earlier records are durable before the accepted epoch is, and the slot is
         // synced here, so no record of the new epoch can reach the disk without it.
         flush();
-        writeMeta(meta.withPromise(save.promise(), log.durable()));
+        housekeeping.finish();
+        meta.write(meta.current().withPromise(save.promise(), log.durable()));
         // A snapshot transfer from an earlier epoch is never resumed, and nothing else may ever free its space.
         snapshots.dropReceived();
     }
@@ -212,30 +273,34 @@ public final class DiskStore implements Store {
             return;
         }
         log.requireBatchEnd(to);
-        Segment next = log.prepare(new SegmentName(to, meta.generation() + 1));
+        housekeeping.finish();
+        Segment next = log.prepare(new SegmentName(to, meta.current().generation() + 1));
         // Write the slot before truncating. In the other order, a crash in between would leave a log that ends before
         // its durable bound.
-        writeMeta(meta.truncatedTo(to, committed));
+        meta.write(meta.current().truncatedTo(to, committed));
         log.replaceTail(next);
     }
 
     private void install(SnapshotHeader header) throws IOException {
         Zxid zxid = header.zxid();
         flush();
+        housekeeping.finish();
         // Make the snapshot durable, then commit it in the slot, then remove the old log. One of the two histories is
         // complete at every moment.
         snapshots.keepReceived(header);
-        Segment next = log.prepare(new SegmentName(zxid, meta.generation() + 1));
-        writeMeta(meta.replacedBy(zxid));
+        Segment next = log.prepare(new SegmentName(zxid, meta.current().generation() + 1));
+        meta.write(meta.current().replacedBy(zxid));
         log.replaceAll(next);
+        base = zxid;
         snapshots.deleteBefore(zxid);
     }
 
     private void publish(Zxid zxid, Zxid keepFrom) throws IOException {
         flush();
-        if (!zxid.isAfter(meta.base())) {
-            snapshots.discardWritten(zxid); // a newer one was installed meanwhile
-            log.deleteBefore(Zxid.min(keepFrom, meta.base()));
+        if (!zxid.isAfter(base)) {
+            // A newer one was installed meanwhile, or this is the base again.
+            housekeeping.add(() -> snapshots.discardWritten(zxid));
+            log.retireBefore(Zxid.min(keepFrom, base), spares);
             return;
         }
         if (zxid.isAfter(log.durable())) {
@@ -243,13 +308,15 @@ public final class DiskStore implements Store {
                     "Snapshot " + zxid + " is ahead of the log, which ends at " + log.durable());
         }
         log.requireBatchEnd(zxid);
-        Zxid former = meta.base();
-        snapshots.keepWritten(zxid);
-        writeMeta(meta.withBase(zxid, log.durable()));
+        Zxid former = base;
+        Zxid durable = log.durable();
+        base = zxid;
+        housekeeping.add(() -> snapshots.keepWritten(zxid));
+        housekeeping.add(() -> meta.write(meta.current().withBase(zxid, durable)));
         // Keep the previous snapshot, which the previous slot needs if the new slot becomes corrupt.
-        snapshots.deleteBefore(former);
+        housekeeping.add(() -> snapshots.deleteBefore(former));
         // Delete only what the new snapshot covers, regardless of keepFrom.
-        log.deleteBefore(Zxid.min(keepFrom, zxid));
+        log.retireBefore(Zxid.min(keepFrom, zxid), spares);
     }
 
     @Override
@@ -284,11 +351,14 @@ public final class DiskStore implements Store {
     }
 
     private ReadResult openForTransfer() throws IOException {
-        if (meta.base().equals(Zxid.NONE)) {
+        if (base.equals(Zxid.NONE)) {
             return new ReadResult.Unavailable("There is no snapshot");
         }
-        DiskFile file = snapshots.acquire(meta.base());
-        return new ReadResult.SnapshotOpened(snapshots.header(meta.base()), file.size());
+        if (!meta.current().base().equals(base)) {
+            housekeeping.finish();
+        }
+        DiskFile file = snapshots.acquire(base);
+        return new ReadResult.SnapshotOpened(snapshots.header(base), file.size());
     }
 
     private ReadResult readForTransfer(ReadOp.ReadSnapshot read) throws IOException {
@@ -332,15 +402,18 @@ public final class DiskStore implements Store {
 
     @Override
     public List<String> lostFiles() throws IOException {
+        if (!housekeeping.isIdle()) {
+            return List.of(); // Files are being renamed.
+        }
         List<String> lost = new ArrayList<>();
         if (!disk.exists(Identity.NAME)) {
             lost.add(Identity.NAME);
         }
-        if (!disk.exists(MetaFile.NAME) || disk.isReplaced(MetaFile.NAME) || metaFile.size() == 0) {
+        if (!disk.exists(MetaFile.NAME) || disk.isReplaced(MetaFile.NAME) || meta.wasTruncated()) {
             lost.add(MetaFile.NAME);
         }
-        if (!meta.base().equals(Zxid.NONE) && !disk.exists(Snapshots.path(meta.base()))) {
-            lost.add(Snapshots.path(meta.base()));
+        if (!base.equals(Zxid.NONE) && !disk.exists(Snapshots.path(base))) {
+            lost.add(Snapshots.path(base));
         }
         lost.addAll(log.lostSegments());
         return lost;
@@ -351,7 +424,7 @@ public final class DiskStore implements Store {
         try {
             disk.renewLock();
         } catch (DataDirectoryException e) {
-            failure = e;
+            fail(e);
             throw e;
         }
     }
@@ -366,18 +439,24 @@ public final class DiskStore implements Store {
         return syncs.get();
     }
 
-    /** Records the durable bound, so that the next start has nothing to rewrite, and unlocks the directory. */
+    /** Frees the spares, records the durable bound so that the next start has nothing to rewrite, and unlocks. */
     @Override
     public void close() throws IOException {
         // Resources close in reverse order, so the lock is released after all files are closed.
         try (disk;
                 snapshots;
-                metaFile;
-                log) {
+                meta;
+                log;
+                spares;
+                housekeeping) {
             if (failure == null) {
                 failure = new IOException("The store is closed");
+                housekeeping.requireNotFailed();
                 flush();
-                proveDurable();
+                housekeeping.finish();
+                spares.freeAll();
+                housekeeping.finish();
+                meta.prove(log.durable());
             }
         }
     }

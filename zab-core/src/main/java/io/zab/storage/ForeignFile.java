@@ -38,7 +38,7 @@ final class ForeignFile {
                     "Salted__|age-encryption|-----BEGIN (PGP|AGE)",
                     "is encrypted. Decrypt it with the tool that encrypted it, and use the result"),
             new Kind("WlNO", "is a backup in Base64. Decode it with base64 -d, and use the result"),
-            new Kind("ZAB\\x01", "is a log segment" + SALVAGE),
+            new Kind("ZAB[\\x01\\x02]", "is a log segment" + SALVAGE),
             new Kind("(\\x00{4096})?ZME\\x01", "is the meta file" + SALVAGE),
             new Kind("zab data directory\n", "is the identity file" + SALVAGE),
             new Kind("ZKSN", "is a ZooKeeper snapshot" + OTHER_SYSTEM),

@@ -1,7 +1,9 @@
 package io.zab.storage;
 
 import io.zab.Zxid;
+import io.zab.message.Batch;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * after a corrupt region only needs to check those boundaries. Each batch has its own checksum and names the zxid that
  * precedes it.
  *
+ * <p>A recycled segment uses format 2, because its stale bytes may imitate a header or a batch. The segment's salt
+ * replaces the generation, a checksum over the salt and the batches' checksums replaces their count, and the header's
+ * checksum also covers bytes 0..4.
+ *
  * @param generation the log generation; a group of any other generation than the one being read is stale
  * @param number the previous group's number plus one
  * @param metaNumber the meta slot that was current when the group was written, which proves that slot was durable
@@ -28,12 +34,23 @@ import org.jspecify.annotations.Nullable;
  * @param previous the zxid before the first record
  * @param last the zxid of the last record
  * @param length the total size of the batches in bytes
- * @param batches the number of batches
+ * @param batchCheck the result of {@link #batchCheck(long, List)}
+ * @param salt the segment's salt
  */
 record GroupHeader(
-        long generation, long number, long metaNumber, Zxid bound, Zxid previous, Zxid last, int length, int batches) {
+        long generation,
+        long number,
+        long metaNumber,
+        Zxid bound,
+        Zxid previous,
+        Zxid last,
+        int length,
+        int batchCheck,
+        long salt) {
     static final int BYTES = 64;
+
     private static final int MAGIC = 0x5A414201;
+    private static final int SALTED_MAGIC = 0x5A414202;
     private static final int ALIGNMENT = 512;
 
     /** Rounds {@code position} up to the next offset at which a group may start. */
@@ -41,52 +58,66 @@ record GroupHeader(
         return (position + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
     }
 
+    /** Returns the value that ties a header to its batches: their count, or with a salt a checksum. */
+    static int batchCheck(long salt, List<Batch> batches) {
+        if (salt == SegmentName.NO_SALT) {
+            return batches.size();
+        }
+        CRC32C crc = new CRC32C();
+        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(0, salt));
+        for (Batch batch : batches) {
+            crc.update(batch.bytes().slice(Integer.BYTES, Integer.BYTES));
+        }
+        return (int) crc.getValue();
+    }
+
     /** Writes this header at the current position of {@code out}. */
     void put(ByteBuffer out) {
         int start = out.position();
-        out.putInt(MAGIC).putInt(0).putLong(generation).putLong(number).putLong(metaNumber);
-        out.putLong(bound.value())
-                .putLong(previous.value())
-                .putLong(last.value())
-                .putInt(length)
-                .putInt(batches);
+        boolean salted = salt != SegmentName.NO_SALT;
+        out.putInt(salted ? SALTED_MAGIC : MAGIC).putInt(0).putLong(salted ? salt : generation);
+        out.putLong(number).putLong(metaNumber).putLong(bound.value());
+        out.putLong(previous.value()).putLong(last.value()).putInt(length).putInt(batchCheck);
+        out.putInt(start + 4, checksum(out.slice(start, BYTES)));
+    }
+
+    private static int checksum(ByteBuffer header) {
         CRC32C crc = new CRC32C();
-        crc.update(out.slice(start + 8, BYTES - 8));
-        out.putInt(start + 4, (int) crc.getValue());
+        if (header.getInt(0) == SALTED_MAGIC) {
+            crc.update(header.slice(0, Integer.BYTES));
+        }
+        crc.update(header.slice(8, BYTES - 8));
+        return (int) crc.getValue();
     }
 
     /**
-     * Returns the header at {@code offset}, or null if there is no valid header.
+     * Returns the header at {@code offset}, or null if there is no valid header of the format and salt of that segment.
      *
      * @throws NewerFormat if a newer version wrote it
      */
-    static @Nullable GroupHeader read(byte[] bytes, int offset, int available) throws NewerFormat {
-        if (available < BYTES) {
+    static @Nullable GroupHeader read(byte[] bytes, int offset, SegmentName segment) throws NewerFormat {
+        ByteBuffer in = ByteBuffer.wrap(bytes).slice(offset, BYTES);
+        // This comes first, because stale bytes may also imitate a newer format.
+        if (segment.isRecycled() && in.getLong(8) != segment.salt()) {
             return null;
         }
-        ByteBuffer in = ByteBuffer.wrap(bytes, offset, BYTES);
-        if (in.getInt() != MAGIC) {
-            NewerFormat.check("a group in the log", in, offset, BYTES, MAGIC);
+        if (in.getInt(0) != (segment.isRecycled() ? SALTED_MAGIC : MAGIC)) {
+            NewerFormat.check("a group in the log", in, 0, BYTES, SALTED_MAGIC);
             return null;
         }
-        int stored = in.getInt();
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, offset + 8, BYTES - 8);
-        if (stored != (int) crc.getValue()) {
-            return null;
-        }
-        if (!isPossible(in.slice(offset, BYTES))) {
+        if (in.getInt(4) != checksum(in) || !isPossible(in)) {
             return null;
         }
         return new GroupHeader(
-                in.getLong(),
-                in.getLong(),
-                in.getLong(),
-                new Zxid(in.getLong()),
-                new Zxid(in.getLong()),
-                new Zxid(in.getLong()),
-                in.getInt(),
-                in.getInt());
+                segment.isRecycled() ? segment.generation() : in.getLong(8),
+                in.getLong(16),
+                in.getLong(24),
+                new Zxid(in.getLong(32)),
+                new Zxid(in.getLong(40)),
+                new Zxid(in.getLong(48)),
+                in.getInt(56),
+                in.getInt(60),
+                segment.salt());
     }
 
     /** Whether the zxids are valid and the group holds a record. Readers rely on each group to advance them. */

@@ -14,11 +14,25 @@ final class Groups {
     private Groups() {}
 
     /** Returns the header at {@code position}, or null if there is no valid header. */
-    static @Nullable GroupHeader headerAt(FileWindow window, long position) throws IOException {
-        int available = window.load(position, GroupHeader.BYTES);
-        return available < GroupHeader.BYTES
+    static @Nullable GroupHeader headerAt(FileWindow window, long position, SegmentName segment) throws IOException {
+        return window.load(position, GroupHeader.BYTES) < GroupHeader.BYTES
                 ? null
-                : GroupHeader.read(window.array(), window.offsetOf(position), available);
+                : GroupHeader.read(window.array(), window.offsetOf(position), segment);
+    }
+
+    /** Returns the offset of the first valid header at or after {@code from}, or -1 if there is none. */
+    static long nextHeader(FileWindow window, long from, SegmentName segment) throws IOException {
+        for (long at = GroupHeader.align(from); window.load(at, 1) > 0; at = GroupHeader.align(at + 1)) {
+            if (headerAt(window, at, segment) != null) {
+                return at;
+            }
+        }
+        return -1;
+    }
+
+    /** Whether nothing at or after {@code position} shows that a group was written there. */
+    static boolean endAt(FileWindow window, long position, SegmentName segment) throws IOException {
+        return segment.isRecycled() ? nextHeader(window, position, segment) < 0 : window.isZeroFrom(position);
     }
 
     /** A batch and the file offset of its first byte. */
@@ -47,14 +61,17 @@ final class Groups {
                     file, at, "the next segment starts at " + stop + ", within a batch that ends at " + previous);
         }
         if (!previous.isBefore(header.last())) {
-            if (at != groupEnd || found.size() != header.batches() || !previous.equals(header.last())) {
+            if (at != groupEnd || !previous.equals(header.last())) {
                 throw new Corruption(
                         file,
                         position,
-                        "the group has " + found.size() + " batches up to " + previous
-                                + " ending at offset " + at + ", but its header says " + header.batches() + ", "
-                                + header.last()
-                                + " and " + groupEnd);
+                        "the group has batches up to " + previous + " ending at offset " + at + ", but its header says "
+                                + header.last() + " and " + groupEnd);
+            }
+            List<Batch> batches = found.stream().map(Placed::batch).toList();
+            if (GroupHeader.batchCheck(header.salt(), batches) != header.batchCheck()) {
+                throw new Corruption(
+                        file, position, "the group's " + found.size() + " batches do not match its header");
             }
             checkZeros(file, window, at, GroupHeader.align(at));
         }

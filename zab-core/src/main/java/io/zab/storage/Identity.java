@@ -17,7 +17,7 @@ import java.util.zip.CRC32C;
  *
  * <pre>
  *   zab data directory
- *   format=1            2 once the log may hold records of mounts
+ *   format=1            2 once the log may hold records of mounts, 3 once it may have recycled segments
  *   cluster=orders
  *   peer=1
  *   storage=2f1c...     chosen at random when the directory is created
@@ -30,8 +30,11 @@ import java.util.zip.CRC32C;
 record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, int format) {
     static final String NAME = "identity";
     static final String TEMPORARY = "identity.tmp";
-    /** The newest format. It differs from format 1 only in that the log may hold records of mounts. */
-    static final int FORMAT = 2;
+    static final int FORMAT_WITH_MOUNTS = 2;
+    static final int FORMAT_WITH_RECYCLING = 3;
+
+    /** The newest format. Each format allows all that the earlier ones do. */
+    static final int FORMAT = FORMAT_WITH_RECYCLING;
 
     private static final String BEGINNING = "zab data directory\nformat=";
     private static final int MAX_BYTES = 64 * 1024;
@@ -47,8 +50,8 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, 
         this(cluster, peer, storage, quarantine, 1);
     }
 
-    Identity withNewestFormat() {
-        return new Identity(cluster, peer, storage, quarantine, FORMAT);
+    Identity withFormat(int raised) {
+        return new Identity(cluster, peer, storage, quarantine, raised);
     }
 
     /** Writes the file atomically and durably. */
@@ -83,7 +86,10 @@ record Identity(String cluster, PeerId peer, StorageId storage, int quarantine, 
             file.read(0, bytes);
             text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
         }
-        int format = text.startsWith(BEGINNING + "1\n") ? 1 : FORMAT;
+        int format = 1;
+        while (format < FORMAT && !text.startsWith(BEGINNING + format + "\n")) {
+            format++;
+        }
         if (!text.startsWith(BEGINNING + format + "\n")) {
             refuseNewer(text);
         }

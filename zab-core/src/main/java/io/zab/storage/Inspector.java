@@ -208,8 +208,8 @@ final class Inspector {
             long position = 0;
             Zxid at = name.start();
             while (stop == null || at.isBefore(stop)) {
-                GroupHeader header = Groups.headerAt(window, position);
-                if (header == null && window.isZeroFrom(position)) {
+                GroupHeader header = Groups.headerAt(window, position, name);
+                if (header == null && Groups.endAt(window, position, name)) {
                     return;
                 }
                 try {
@@ -229,8 +229,8 @@ final class Inspector {
                 }
                 position = header != null
                         ? GroupHeader.align(position + GroupHeader.BYTES + header.length())
-                        : nextHeader(window, position, size);
-                if (position >= size) {
+                        : Groups.nextHeader(window, position + 1, name);
+                if (position < 0 || position >= size) {
                     return;
                 }
             }
@@ -243,14 +243,5 @@ final class Inspector {
         }
         records += placed.batch().count();
         last = Zxid.max(last, placed.batch().last());
-    }
-
-    /** Finds the next group after an unreadable header. */
-    private static long nextHeader(FileWindow window, long position, long size) throws IOException {
-        long next = GroupHeader.align(position + 1);
-        while (next < size && Groups.headerAt(window, next) == null) {
-            next = GroupHeader.align(next + 1);
-        }
-        return next;
     }
 }

@@ -44,7 +44,7 @@ final class IntactPrefix {
                 .toList();
         snapshot = newestValid(disk, snapshots);
         base = snapshot == null ? Zxid.NONE : snapshot.zxid();
-        segments = listSegments(disk, meta);
+        segments = withUsedSpares(disk, meta, listSegments(disk, meta));
 
         Walk walk = new Walk(UNLIMITED, batch -> {});
         walk.run();
@@ -97,6 +97,27 @@ final class IntactPrefix {
         return all.stream()
                 .filter(name -> name.generation() <= meta.generation())
                 .toList();
+    }
+
+    /** Adds the spares that hold groups. The log takes a spare only in its newest generation. */
+    private static List<SegmentName> withUsedSpares(Disk disk, @Nullable Meta meta, List<SegmentName> named)
+            throws IOException {
+        long generation = meta == null ? 0 : meta.generation();
+        for (SegmentName name : named) {
+            generation = Math.max(generation, name.generation());
+        }
+        List<SegmentName> all = new ArrayList<>(named);
+        for (String file : disk.list(SegmentName.FOLDER)) {
+            long salt = SegmentName.parseSpare(file);
+            SpareScan.Found first = salt == SegmentName.NO_SALT
+                    ? null
+                    : SpareScan.firstGroup(disk, new SegmentName(Zxid.NONE, generation, salt, true));
+            if (first != null) {
+                all.add(new SegmentName(first.header().previous(), generation, salt, true));
+            }
+        }
+        all.sort(Comparator.comparing(SegmentName::start).thenComparing(SegmentName::generation));
+        return all;
     }
 
     /** Returns the zxid after which a later generation has replaced the records of this one. */
@@ -189,17 +210,35 @@ final class IntactPrefix {
             long size = file.size();
             long position = 0;
             while (position < size) {
-                GroupHeader header = Groups.headerAt(window, position);
+                GroupHeader header = Groups.headerAt(window, position, name);
                 if (header == null || header.generation() != name.generation()) {
                     position = GroupHeader.align(position + 1);
                     continue;
                 }
                 Zxid stop = Zxid.min(header.last(), end);
                 known = Zxid.max(known, stop);
-                if (!header.previous().isAfter(at) && at.isBefore(stop)) {
+                if (!header.previous().isAfter(at)
+                        && at.isBefore(stop)
+                        && !mayHoldStaleBatches(name, window, position, header, stop)) {
                     readGroup(name, window, position + GroupHeader.BYTES, header, stop);
                 }
                 position = GroupHeader.align(position + GroupHeader.BYTES + header.length());
+            }
+        }
+
+        /** Where a torn group did not reach the disk, a recycled file has stale bytes, which may imitate a batch. */
+        private boolean mayHoldStaleBatches(
+                SegmentName name, FileWindow window, long position, GroupHeader header, Zxid stop) throws IOException {
+            if (!name.isRecycled()
+                    || (meta != null && !stop.isAfter(meta.bound()))
+                    || !segments.get(segments.size() - 1).start().isBefore(stop)) {
+                return false;
+            }
+            try {
+                Groups.read(name.path(), window, position, header, header.last());
+                return false;
+            } catch (Corruption e) {
+                return Groups.nextHeader(window, position + 1, name) < 0;
             }
         }
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Records up to the durable bound are <i>proven</i>: a later write shows that they were fsynced. Invalid bytes count
  * as a torn tail only if they are in the newest segment, lie after the bound, and no later group is found at or after
  * their position. In that case the data was never reported durable. Any other invalid content is {@link Corruption},
- * because truncating there could lose acknowledged records.
+ * because truncating there could lose acknowledged records. In a recycled segment, bytes without its salt count as zeros.
  */
 final class LogScan {
     private static final int WINDOW_BYTES = 1024 * 1024;
@@ -102,9 +102,12 @@ final class LogScan {
         FileWindow window = new FileWindow(segment.file(), WINDOW_BYTES);
         while (stop == null || at.isBefore(stop)) {
             long position = GroupHeader.align(segment.end());
-            GroupHeader header = Groups.headerAt(window, position);
+            GroupHeader header = Groups.headerAt(window, position, segment.name());
             if (header == null) {
-                if (window.isZeroFrom(position)) {
+                // An empty recycled segment counts as torn. A new generation then replaces it, so that no
+                // second segment gets the same start.
+                boolean empty = position == 0 && segment.name().isRecycled();
+                if (!empty && Groups.endAt(window, position, segment.name())) {
                     onEndOfGroups(index, position, stop);
                 } else {
                     classifyInvalid(index, position, position, "no group header with a valid checksum");
@@ -217,11 +220,12 @@ final class LogScan {
      * write. Either proves that the expected group was once durable.
      */
     private boolean isFollowedByGroup(long position) throws IOException {
-        DiskFile file = segments.get(segments.size() - 1).file();
+        Segment newest = segments.get(segments.size() - 1);
+        DiskFile file = newest.file();
         FileWindow window = new FileWindow(file, WINDOW_BYTES);
         long size = file.size();
         for (long p = position; p < size; p = GroupHeader.align(p + 1)) {
-            GroupHeader header = Groups.headerAt(window, p);
+            GroupHeader header = Groups.headerAt(window, p, newest.name());
             long expected = p == position ? groupNumber + 1 : groupNumber;
             if (header != null && header.generation() == meta.generation() && header.number() > expected) {
                 return true;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *    8 long number              16 long accepted epoch     24 int leader (0: none)    28 int 0
  *   32 long generation          40 long start              48 long segment
  *   56 long base snapshot       64 long durable bound      72 long commit point at the last truncation
- *   80 zeros
+ *   80 long salt of the spare  88 zeros
  * </pre>
  *
  * <p>A checksum cannot distinguish a torn write from later corruption. Each slot therefore holds two copies: one
@@ -64,6 +64,7 @@ final class MetaFile {
                 .putLong(at + 56, meta.base().value());
         slot.putLong(at + 64, meta.bound().value());
         slot.putLong(at + 72, meta.committed().value());
+        slot.putLong(at + 80, meta.spare());
         slot.putInt(at + 4, checksum(slot, at));
     }
 
@@ -169,6 +170,7 @@ final class MetaFile {
                 new Zxid(slot.getLong(at + 48)),
                 new Zxid(slot.getLong(at + 56)),
                 new Zxid(slot.getLong(at + 64)),
-                new Zxid(slot.getLong(at + 72)));
+                new Zxid(slot.getLong(at + 72)),
+                slot.getLong(at + 80));
     }
 }

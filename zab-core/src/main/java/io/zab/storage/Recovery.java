@@ -256,6 +256,7 @@ final class Recovery {
         // The identity's directory entry may also be unsynced, if the process that created it was killed.
         disk.syncDirectory("");
         syncs.addAndGet(2);
+        Meta settled = settleSpare(metaFile, found, scan);
         deleteLeftovers(found, scan.leftovers());
 
         SegmentedLog log =
@@ -263,8 +264,8 @@ final class Recovery {
         Meta meta;
         try {
             meta = scan.unproven().isEmpty() && scan.torn() == null
-                    ? continueGeneration(metaFile, found, log)
-                    : rewrite(metaFile, found, log, scan);
+                    ? continueGeneration(metaFile, settled, log)
+                    : rewrite(metaFile, settled, log, scan);
         } catch (IOException | RuntimeException e) {
             log.close(); // the scan does not own the newly created segment
             throw e;
@@ -279,6 +280,25 @@ final class Recovery {
                 meta.committed(),
                 identity.quarantine());
         return new Opened(identity, metaFile, meta, log, recovered);
+    }
+
+    /**
+     * Durably renames the spare that {@code meta} names if the log continues in it, and then drops it from the slot. No
+     * spare outlives a process, because a lost write may have used its salt.
+     */
+    private Meta settleSpare(DiskFile metaFile, Meta found, LogScan scan) throws IOException {
+        if (found.spare() == SegmentName.NO_SALT) {
+            return found;
+        }
+        for (Segment segment : scan.segments()) {
+            segment.completeRename(disk);
+        }
+        // A killed process may have renamed it without syncing the folder.
+        disk.syncDirectory(SegmentName.FOLDER);
+        Meta settled = found.withoutSpare();
+        MetaFile.write(metaFile, settled);
+        syncs.addAndGet(2);
+        return settled;
     }
 
     private void deleteLeftovers(Meta meta, List<String> leftoverSegments) throws IOException {

@@ -81,7 +81,7 @@ public record RestoredDirectory(String cluster, PeerId peer, FormationId formati
      */
     void write(Disk disk, BackupFile backup) throws IOException {
         Zxid zxid = backup.header().zxid();
-        Meta meta = new Meta(1, new Promise(epoch, peer), 1, zxid, zxid, zxid, zxid, Zxid.NONE);
+        Meta meta = new Meta(1, new Promise(epoch, peer), 1, zxid, zxid, zxid, zxid, Zxid.NONE, SegmentName.NO_SALT);
         try (DiskFile file = disk.open(MetaFile.NAME, true)) {
             MetaFile.write(file, meta);
             MetaFile.write(file, meta.withBound(zxid));

@@ -6,10 +6,13 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** One file of the log: consecutive groups of one generation, followed by zeros. Confined to the log thread. */
+/** One file of the log: consecutive groups of one generation, followed by zeros or stale bytes. Confined to the log thread. */
 final class Segment {
-    private final SegmentName name;
-    private final String path;
+    private static final int PAGE_BYTES = 4096;
+    private static final byte[] ZEROS = new byte[PAGE_BYTES];
+
+    private SegmentName name;
+    private String path;
     private final DiskFile file;
     private final BatchIndex index = new BatchIndex();
     private Zxid last;
@@ -26,12 +29,26 @@ final class Segment {
 
     /** Opens an existing segment file. */
     static Segment open(Disk disk, SegmentName name) throws IOException {
-        DiskFile file = disk.open(name.path(), false);
+        return in(disk.open(name.path(), false), name);
+    }
+
+    /** Takes ownership of an open file, and closes it on failure. */
+    static Segment in(DiskFile file, SegmentName name) throws IOException {
         try {
             return new Segment(name, file);
         } catch (IOException | RuntimeException e) {
             DiskFile.closeAfter(file, e);
             throw e;
+        }
+    }
+
+    /** Gives the file its final name, if it still has that of a spare. The caller must sync the folder. */
+    void completeRename(Disk disk) throws IOException {
+        if (name.namedAsSpare()) {
+            disk.mark(StorageMark.SEGMENT_FOUND_IN_A_SPARE);
+            name = name.renamed();
+            disk.rename(path, name.path());
+            path = name.path();
         }
     }
 
@@ -59,6 +76,10 @@ final class Segment {
     /** The byte offset at which the data ends. */
     long end() {
         return end;
+    }
+
+    long fileBytes() {
+        return filled;
     }
 
     /** Registers the next batch, which is stored at {@code position}. */
@@ -97,11 +118,13 @@ final class Segment {
             }
         }
         // Pad the last sector with zeros. Bytes left there by a misdirected write would make the group look torn.
-        for (; at < GroupHeader.align(groupEnd); at++) {
+        for (long padded = paddedEnd(groupEnd); at < padded; ) {
             if (!staging.hasRemaining()) {
                 written += drain(staging, written);
             }
-            staging.put((byte) 0);
+            int count = (int) Math.min(padded - at, staging.remaining());
+            staging.put(ZEROS, 0, count);
+            at += count;
         }
         written += drain(staging, written);
         preallocation.onGroup(written - position);
@@ -109,6 +132,12 @@ final class Segment {
             filled = preallocation.sizeFor(written);
             file.setSize(filled);
         }
+    }
+
+    /** A recycled file may have left the page cache, and the kernel would read a page before it changed a part of it. */
+    private long paddedEnd(long groupEnd) {
+        long pageEnd = (groupEnd + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
+        return name.isRecycled() && pageEnd <= filled ? pageEnd : GroupHeader.align(groupEnd);
     }
 
     private int drain(ByteBuffer staging, long position) throws IOException {
@@ -161,7 +190,8 @@ final class Segment {
      * external truncation restores the length, but not the first header.
      */
     boolean wasTruncated() throws IOException {
-        return end > 0 && (file.size() < end || Groups.headerAt(new FileWindow(file, GroupHeader.BYTES), 0) == null);
+        return end > 0
+                && (file.size() < end || Groups.headerAt(new FileWindow(file, GroupHeader.BYTES), 0, name) == null);
     }
 
     void close() throws IOException {

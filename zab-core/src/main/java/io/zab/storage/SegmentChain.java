@@ -10,7 +10,7 @@ import java.util.List;
  * Classifies the log's files using their names and {@code meta}.
  *
  * @param segments the files that may hold data, in history order
- * @param leftovers files left by a change that crashed just before or just after its commit point, the meta write
+ * @param leftovers unused spares, and files left by a change that crashed just before or just after its commit point, the meta write
  */
 record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
     /**
@@ -22,8 +22,13 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
         List<SegmentName> segments = new ArrayList<>();
         List<String> leftovers = new ArrayList<>();
         for (String name : disk.list(SegmentName.FOLDER)) {
-            SegmentName segment = SegmentName.parse(name);
+            long spare = SegmentName.parseSpare(name);
+            SegmentName segment =
+                    spare == SegmentName.NO_SALT ? SegmentName.parse(name) : SpareScan.segmentIn(disk, spare, meta);
             if (segment == null) {
+                if (spare != SegmentName.NO_SALT) {
+                    leftovers.add(SegmentName.sparePath(spare));
+                }
                 continue;
             }
             if (segment.generation() > meta.generation()) {
@@ -43,11 +48,27 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
             }
         }
         segments.sort(Comparator.comparing(SegmentName::start).thenComparing(SegmentName::generation));
-        SegmentName newest = new SegmentName(meta.segment(), meta.generation());
-        if (!segments.contains(newest)) {
-            throw new Corruption(newest.path(), 0, "the file is missing");
-        }
+        checkComplete(disk, segments, meta);
         return new SegmentChain(segments, leftovers);
+    }
+
+    /** Checks that the files that {@code meta} names exist, and that no two segments have the same place. */
+    private static void checkComplete(Disk disk, List<SegmentName> sorted, Meta meta) throws IOException {
+        if (sorted.stream().noneMatch(name -> name.startsAt(meta.segment(), meta.generation()))) {
+            throw new Corruption(new SegmentName(meta.segment(), meta.generation()).path(), 0, "the file is missing");
+        }
+        if (meta.spare() != SegmentName.NO_SALT
+                && !disk.exists(SegmentName.sparePath(meta.spare()))
+                && sorted.stream().noneMatch(name -> name.salt() == meta.spare())) {
+            throw new Corruption(
+                    SegmentName.sparePath(meta.spare()), 0, "the file is missing, and may have held records");
+        }
+        for (int i = 1; i < sorted.size(); i++) {
+            SegmentName before = sorted.get(i - 1);
+            if (sorted.get(i).startsAt(before.start(), before.generation())) {
+                throw new Corruption(sorted.get(i).path(), 0, "the segment has the same start as " + before.path());
+            }
+        }
     }
 
     /** Whether the truncation or snapshot install that began this generation made the older segment obsolete. */
@@ -60,7 +81,7 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
     /** Applies {@link #checkSlot} to the first group of a segment. */
     static void checkSlotOf(Disk disk, SegmentName name, Meta meta) throws IOException {
         try (DiskFile file = disk.open(name.path(), false)) {
-            GroupHeader header = Groups.headerAt(new FileWindow(file, GroupHeader.BYTES), 0);
+            GroupHeader header = Groups.headerAt(new FileWindow(file, GroupHeader.BYTES), 0, name);
             if (header != null) {
                 checkSlot(header, meta);
             }

@@ -56,7 +56,7 @@ final class SegmentCursor {
             return;
         }
         position = GroupHeader.align(position);
-        GroupHeader header = Groups.headerAt(window, position);
+        GroupHeader header = Groups.headerAt(window, position, segment.name());
         if (header == null || header.generation() != segment.name().generation()) {
             throw new Corruption(segment.path(), position, "missing header of the group after " + at);
         }

@@ -122,7 +122,8 @@ final class SegmentedLog implements AutoCloseable {
                 batches.get(0).previous(),
                 batches.get(batches.size() - 1).last(),
                 Math.toIntExact(length),
-                batches.size());
+                GroupHeader.batchCheck(segment.name().salt(), batches),
+                segment.name().salt());
         ensureStaging(GroupHeader.BYTES + length);
         segment.write(header, batches, staging, preallocation);
         segment.file().sync();
@@ -175,7 +176,8 @@ final class SegmentedLog implements AutoCloseable {
         switchTo(next);
     }
 
-    private void switchTo(Segment next) {
+    /** Like {@link #roll}, but without any disk operation. The previous segment must not be empty. */
+    void switchTo(Segment next) {
         segments.add(next);
         prepared = null;
     }
@@ -240,14 +242,15 @@ final class SegmentedLog implements AutoCloseable {
     }
 
     /**
-     * Deletes the segments whose records are all at or before {@code keepFrom}, except the newest segment. Each
-     * deletion is synced before the next, because a power loss could otherwise leave a gap between the remaining files.
+     * Drops the segments whose records are all at or before {@code keepFrom}, except the newest segment, and passes their
+     * files to {@code spares}, oldest first.
      */
-    void deleteBefore(Zxid keepFrom) throws IOException {
+    void retireBefore(Zxid keepFrom, SpareSegments spares) throws IOException {
         while (segments.size() > 1 && !segments.get(1).name().start().isAfter(keepFrom)) {
             disk.mark(StorageMark.OLD_SEGMENTS_DELETED);
-            remove(segments.get(0));
-            syncFolder();
+            Segment oldest = segments.remove(0);
+            oldest.close();
+            spares.retire(oldest.path(), oldest.fileBytes());
         }
     }
 

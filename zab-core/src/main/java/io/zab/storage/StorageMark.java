@@ -31,5 +31,11 @@ public enum StorageMark {
     /** A partially received snapshot was deleted. */
     HALF_A_SNAPSHOT_DROPPED,
     /** Segments covered by a snapshot were deleted. */
-    OLD_SEGMENTS_DELETED
+    OLD_SEGMENTS_DELETED,
+    /** The log continued in a spare. */
+    SEGMENT_RECYCLED,
+    /** Recovery found a segment that still had the name of a spare. */
+    SEGMENT_FOUND_IN_A_SPARE,
+    /** Spares were deleted. */
+    SPARES_FREED
 }

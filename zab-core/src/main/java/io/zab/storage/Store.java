@@ -26,17 +26,26 @@ public interface Store extends AutoCloseable {
     void perform(StoreOp op) throws IOException;
 
     /**
-     * Makes all operations so far durable, with one fsync for all appended batches. Pieces of an incoming snapshot are
-     * the exception: they become durable when the snapshot is installed.
+     * Makes all operations so far durable, with one fsync for all appended batches. There are two exceptions. Pieces of an
+     * incoming snapshot become durable when it is installed. A local snapshot may be published in the background; until
+     * then, a start uses the previous one and the log.
      */
     void sync() throws IOException;
 
     /**
      * Records the durable state in a second place, if needed. Without this, losing the last group or the last meta slot
      * would look like a torn write and go undetected. The log thread calls it periodically; the loss of newer writes
-     * can still go undetected.
+     * can still go undetected. The write may complete in the background.
      */
     void prove() throws IOException;
+
+    /**
+     * Lets the store keep spare segments while the log is busy, and free them otherwise. The log thread calls this once
+     * per second.
+     *
+     * @param diskHasSpace whether the disk can afford spares
+     */
+    default void reviewSpares(boolean diskHasSpace) throws IOException {}
 
     /**
      * Performs a read, which sees all earlier operations. Closing a snapshot returns {@link ReadResult.Unavailable}.

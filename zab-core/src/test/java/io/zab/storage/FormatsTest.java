@@ -65,7 +65,7 @@ class FormatsTest {
 
     @Test
     void metaSlotFormatIsStable() throws IOException {
-        Meta meta = new Meta(5, new Promise(3, PeerId.of(2)), 4, z(1, 2), z(2, 3), z(1, 7), z(2, 9), z(1, 8));
+        Meta meta = new Meta(5, new Promise(3, PeerId.of(2)), 4, z(1, 2), z(2, 3), z(1, 7), z(2, 9), z(1, 8), 0);
         MetaFile.write(disk.open("meta", true), meta);
         String copy = hex("meta", 4096, 256);
         assertThat(copy.substring(160)).matches("0*");
@@ -79,7 +79,7 @@ class FormatsTest {
     @Test
     void groupHeaderFormatIsStable() {
         ByteBuffer out = ByteBuffer.allocate(64);
-        new GroupHeader(4, 2, 5, z(1, 1), z(1, 1), z(1, 3), 200, 2).put(out);
+        new GroupHeader(4, 2, 5, z(1, 1), z(1, 1), z(1, 3), 200, 2, 0).put(out);
         assertThat(HexFormat.of().formatHex(out.array()))
                 .isEqualTo("5a414201778d9b2e000000000000000400000000000000020000000000000005"
                         + "000000040000000100000004000000010000000400000003000000c800000002");

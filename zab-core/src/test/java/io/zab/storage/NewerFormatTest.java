@@ -70,14 +70,14 @@ class NewerFormatTest {
     @Test
     void rejectsIdentityOfNewerFormat() {
         String head = new String(disk.bytes("identity"), StandardCharsets.UTF_8)
-                .replace("format=1", "format=3")
+                .replace("format=1", "format=4")
                 .replaceFirst("crc32c=.*\n", "");
         CRC32C crc = new CRC32C();
         crc.update(head.getBytes(StandardCharsets.UTF_8));
         overwrite(
                 "identity",
                 String.format("%scrc32c=%08x\n", head, crc.getValue()).getBytes(StandardCharsets.UTF_8));
-        refused("identity", 2);
+        refused("identity", 3);
     }
 
     @Test
@@ -89,7 +89,8 @@ class NewerFormatTest {
     @Test
     void rejectsGroupOfNewerFormat() {
         raise("log/0000000000000000-1.log", 0, GroupHeader.BYTES);
-        refused("a group in the log", 1);
+        raise("log/0000000000000000-1.log", 0, GroupHeader.BYTES);
+        refused("a group in the log", 2);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.RuntimeMark;
 import io.zab.storage.Store;
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Monitors free disk space, because a write to a full disk stops the node. Below the reserve, the node rejects its own
@@ -19,12 +20,17 @@ import java.io.IOException;
  * <p>The log thread measures, because the call may block. Any thread may read the result.
  */
 public final class DiskSpace {
+    private static final long SPARE_RESERVE_BYTES_MIN = 32 << 20;
+
     private final Store store;
     private final long reserveBytes;
     private final StatusBoard board;
     private final Mailbox<Input> protocol;
     private final NodeLog log;
     private volatile DiskMeasurement latest = new DiskMeasurement(Long.MAX_VALUE, false);
+
+    /** Set when a snapshot did not fit. That can happen between two measurements. */
+    private final AtomicBoolean snapshotLackedSpace = new AtomicBoolean();
 
     /** Confined to the log thread. */
     private boolean transferRequested;
@@ -65,6 +71,12 @@ public final class DiskSpace {
         }
     }
 
+    /** Whether the log may keep spare segments. They go well before the node has to reject proposals. Log thread. */
+    boolean allowsSpares() {
+        return !snapshotLackedSpace.getAndSet(false)
+                && latest.usableBytes() / 2 >= Math.max(reserveBytes, SPARE_RESERVE_BYTES_MIN);
+    }
+
     /**
      * The free space that a new snapshot must leave for the log. Any thread.
      *
@@ -80,6 +92,7 @@ public final class DiskSpace {
     public void require(long bytes) throws IOException {
         long usable = usable();
         if (usable < bytes) {
+            snapshotLackedSpace.set(true);
             throw new IOException(
                     "only " + usable + " bytes of disk space are free, and they are reserved for the log");
         }

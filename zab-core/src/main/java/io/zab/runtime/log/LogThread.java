@@ -104,8 +104,9 @@ public final class LogThread implements Runnable {
 
     private void runPeriodicTasks() throws IOException {
         directory.check();
-        store.prove(); // Lets recovery distinguish lost durable records from a torn write.
         space.measure();
+        store.reviewSpares(space.allowsSpares());
+        store.prove(); // Lets recovery distinguish lost durable records from a torn write.
         nextPeriodicNanos = System.nanoTime() + SECOND;
     }
 

@@ -103,6 +103,11 @@ public final class FileDisk implements Disk {
         return opened != null && !opened.equals(fileKey(root.resolve(name)));
     }
 
+    @Override
+    public boolean canRecycle(String name) {
+        return FileRemover.sizeIfOnlyName(root.resolve(name)) >= 0;
+    }
+
     /** Returns what identifies a file regardless of its name, or null if it is missing or the system has no keys. */
     static @Nullable Object fileKey(Path path) throws IOException {
         BasicFileAttributes attributes = attributes(path);
@@ -181,8 +186,12 @@ public final class FileDisk implements Disk {
         } catch (AtomicMoveNotSupportedException e) {
             new CrossDeviceMove(this, root).move(from, to);
         }
-        openedKeys.remove(from);
-        openedKeys.remove(to);
+        Object key = openedKeys.remove(from);
+        if (key == null) {
+            openedKeys.remove(to);
+        } else {
+            openedKeys.put(to, key); // A recycled segment is renamed while it is open.
+        }
     }
 
     @Override

@@ -39,14 +39,26 @@ final class FileRemover implements AutoCloseable {
     /** Opens a large file that has no other name. A hard link, such as a backup, must keep its content. */
     private static @Nullable FileChannel openIfLarge(Path file) {
         try {
-            Map<String, Object> found = Files.readAttributes(file, "unix:nlink,size", LinkOption.NOFOLLOW_LINKS);
-            boolean large = found.get("size") instanceof Long size && size > SpaceReclaimer.STEP_BYTES;
-            return large && Integer.valueOf(1).equals(found.get("nlink"))
+            return sizeIfOnlyName(file) > SpaceReclaimer.STEP_BYTES
                     ? FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)
                     : null;
-        } catch (IOException | UnsupportedOperationException e) {
-            // The file is missing, no descriptor is free, or this is not a Unix file system. A plain delete works.
+        } catch (IOException e) {
+            // No descriptor is free. A plain delete works.
             return null;
+        }
+    }
+
+    /** Returns the size of a regular file that is known to have no other hard link, and otherwise -1. */
+    static long sizeIfOnlyName(Path file) {
+        try {
+            Map<String, Object> found =
+                    Files.readAttributes(file, "unix:nlink,size,isRegularFile", LinkOption.NOFOLLOW_LINKS);
+            boolean only =
+                    Integer.valueOf(1).equals(found.get("nlink")) && Boolean.TRUE.equals(found.get("isRegularFile"));
+            return only && found.get("size") instanceof Long size ? size : -1;
+        } catch (IOException | UnsupportedOperationException e) {
+            // The file is missing, or this is not a Unix file system.
+            return -1;
         }
     }
 

@@ -311,6 +311,12 @@ public final class SimDisk implements Disk {
         return names.file(name) != null || names.hasFolder(name);
     }
 
+    /** A recycled file keeps its bytes, and a torn write leaves some of them in place. */
+    @Override
+    public boolean canRecycle(String name) {
+        return names.file(name) != null;
+    }
+
     @Override
     public List<String> list(String folder) throws IOException {
         requireDescriptor(folder);

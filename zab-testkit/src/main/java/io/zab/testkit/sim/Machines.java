@@ -152,14 +152,17 @@ final class Machines {
         SplittableRandom own = Randoms.of(options.seed, "peer" + machine.id + "life" + machine.incarnations);
         simulation.beforeOpen(machine.id, machine.incarnations);
         try {
-            Store store = SimDirectories.PRODUCTION.open(
+            SimStorageThread storageThread = new SimStorageThread(simulation);
+            Store store = SimDirectories.open(
                     machine.disk,
                     PeerId.of(machine.id),
                     options.segmentBytes,
-                    Randoms.of(options.seed, "storage" + machine.id + "life" + machine.incarnations));
+                    Randoms.of(options.seed, "storage" + machine.id + "life" + machine.incarnations),
+                    storageThread);
             BootId boot = new BootId(new UUID(identities.nextLong(), identities.nextLong()));
             PeerSettings settings = deployment.settings(machine.id, boot, store.recovered());
             SimProcess process = new SimProcess(simulation, machine.id, settings, machine.incarnations, store, own);
+            process.useStorageThread(storageThread);
             starts.maybeRun(machine.disk, PeerId.of(machine.id), settings, store.recovered());
             machine.process = process;
             if (wasRolledBack && !process.model().rolledBack()) {

@@ -7,6 +7,7 @@ import io.zab.storage.Store;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import org.jspecify.annotations.Nullable;
 
 /** Simulates the log thread of a process: executes queued operations in order and syncs once per group. */
 final class SimLogThread {
@@ -16,10 +17,13 @@ final class SimLogThread {
         record Read(long id, ReadOp op) implements Waiting {}
     }
 
+    private static final long SPARE_RESERVE_BYTES = 1 << 20;
+
     private final SimProcess process;
     private final Environment environment;
     private final Store store;
     private final Deque<Waiting> queue = new ArrayDeque<>();
+    private @Nullable SimStorageThread storageThread;
     private boolean busy;
     private boolean provesNext;
     private long queuedBytes;
@@ -28,6 +32,10 @@ final class SimLogThread {
         this.process = process;
         this.environment = environment;
         this.store = store;
+    }
+
+    void useStorageThread(SimStorageThread thread) {
+        storageThread = thread;
     }
 
     /** Starts recording the durable position periodically. Doing so takes no virtual time. */
@@ -44,7 +52,11 @@ final class SimLogThread {
     private void prove() throws IOException {
         if (provesNext) {
             provesNext = false;
+            store.reviewSpares(store.usableBytes() >= SPARE_RESERVE_BYTES);
             store.prove();
+            if (storageThread != null) {
+                storageThread.finish(); // The process is about to count on the proof.
+            }
             process.proved();
         }
     }

@@ -103,6 +103,12 @@ public final class SimProcess {
                 clock());
     }
 
+    /** Attaches the thread with which the store was opened. */
+    void useStorageThread(SimStorageThread thread) {
+        thread.attach(this);
+        log.useStorageThread(thread);
+    }
+
     // ---- Accessors
 
     /** Returns the number of the machine. */
