@@ -5,7 +5,6 @@ import io.zab.collect.PersistentMap;
 import io.zab.recipes.Limits;
 import io.zab.recipes.internal.config.ConfigCommand.Operation;
 import io.zab.recipes.internal.config.ConfigView.KeyChange;
-import io.zab.recipes.internal.config.ConfigView.KeyHistory;
 import io.zab.recipes.internal.config.ConfigView.Revision;
 import io.zab.recipes.internal.state.Checks;
 import io.zab.recipes.internal.state.RecipeState;
@@ -31,7 +30,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
 
     private final Table<String, KeyHistory> keys = new Table<>(
             Codec.strings(),
-            Codec.records(KeyHistory.class),
+            KeyHistory.CODEC,
             (key, history) -> history.current().present() ? history.charge(key) : 0);
     private final Table<Long, Revision> log =
             new Table<>(Codec.longs(), Codec.records(Revision.class), (zxid, revision) -> revision.charge());
@@ -59,7 +58,10 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     }
 
     private Version current(String key) {
-        KeyHistory history = keys.get(key);
+        return current(keys.get(key));
+    }
+
+    private static Version current(@Nullable KeyHistory history) {
         return history == null || !history.current().present() ? Version.ABSENT : history.current();
     }
 
@@ -159,7 +161,7 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
             String key = write.getKey();
             KeyHistory before = keys.get(key);
             bytes += write.getValue().present()
-                    ? appended(before, write.getValue()).charge(key)
+                    ? Table.charge(key) + KeyHistory.versionBytesAfter(before, write.getValue())
                     : 0;
             bytes -= before != null && before.current().present() ? before.charge(key) : 0;
         }
@@ -201,9 +203,10 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
         long charge = 0;
         for (Map.Entry<String, Version> write : writes.entrySet()) {
             String key = write.getKey();
-            Version before = current(key);
+            KeyHistory earlier = keys.get(key);
+            Version before = current(earlier);
             Version after = write.getValue();
-            KeyHistory history = appended(keys.get(key), after);
+            KeyHistory history = KeyHistory.after(earlier, after);
             keys.put(key, history);
             moveOwnership(key, before.session(), after.session());
             changes.add(new KeyChange(key, before, after));
@@ -213,14 +216,6 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
         lastRevision = new Revision(changes, charge);
         log.put(state.zxid(), lastRevision);
         trim();
-    }
-
-    private static KeyHistory appended(@Nullable KeyHistory history, Version version) {
-        List<Version> older = history == null ? List.of() : history.versions();
-        List<Version> versions = new ArrayList<>(Math.min(older.size() + 1, Limits.KEY_VERSIONS));
-        versions.add(version);
-        versions.addAll(older.subList(0, Math.min(older.size(), Limits.KEY_VERSIONS - 1)));
-        return new KeyHistory(versions);
     }
 
     private void moveOwnership(String key, long from, long to) {
@@ -249,8 +244,8 @@ public final class ConfigState extends RecipeState<ConfigCommand> {
     }
 
     @Override
-    protected long bytes() {
-        return keys.bytes();
+    protected List<Table<?, ?>> chargedTables() {
+        return List.of(keys);
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.zab.Zxid;
 import io.zab.collect.PersistentMap;
 import io.zab.recipes.config.Change;
 import io.zab.recipes.config.Entry;
-import io.zab.recipes.internal.state.Table;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -24,21 +23,6 @@ record ConfigView(
     private static final long RESTORE_EPOCHS_MIN = 1_000;
 
     private static final Comparator<KeyChange> BY_KEY = Comparator.comparing(KeyChange::key);
-
-    /** @param versions newest first; never empty */
-    record KeyHistory(List<Version> versions) {
-        Version current() {
-            return versions.get(0);
-        }
-
-        long charge(String key) {
-            long bytes = Table.charge(key);
-            for (Version version : versions) {
-                bytes += version.charge();
-            }
-            return bytes;
-        }
-    }
 
     record KeyChange(String key, Version before, Version after) {}
 

@@ -104,7 +104,7 @@ final class LiveSetting<T> implements Setting<T> {
 
     private State<T> current() {
         State<T> known = cached;
-        ConfigView.KeyHistory history = store.localView().keys().get(key);
+        KeyHistory history = store.localView().keys().get(key);
         List<Version> versions = history == null ? List.of(Version.ABSENT) : history.versions();
         if (versions.get(0).revision() == known.revision()) {
             return known;

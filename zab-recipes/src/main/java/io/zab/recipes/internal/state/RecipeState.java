@@ -2,7 +2,6 @@ package io.zab.recipes.internal.state;
 
 import io.zab.Codec;
 import io.zab.recipes.Limits;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -46,7 +45,7 @@ public abstract class RecipeState<C> {
     }
 
     final Object decodeAndApply(byte[] record) {
-        ByteArrayInputStream in = new ByteArrayInputStream(record, 1, record.length - 1);
+        RecordInput in = new RecordInput(record, 1);
         C command;
         try {
             command = commands.read(new DataInputStream(in));
@@ -73,13 +72,9 @@ public abstract class RecipeState<C> {
     /** Rebuilds the indexes from the tables, and registers the claims again. */
     protected void reindex() {}
 
-    /** Returns the memory that counts against {@link Limits#TOTAL_BYTES}. */
-    protected long bytes() {
-        long bytes = 0;
-        for (Table<?, ?> table : tables()) {
-            bytes += table.bytes();
-        }
-        return bytes;
+    /** Returns the tables whose rows count against {@link Limits#TOTAL_BYTES}. */
+    protected List<Table<?, ?>> chargedTables() {
+        return tables();
     }
 
     /** Returns what this part uses the name for; null if it does not use it. */

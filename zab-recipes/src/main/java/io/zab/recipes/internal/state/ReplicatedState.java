@@ -30,6 +30,7 @@ public final class ReplicatedState {
     private final List<RecipeState<?>> parts = new ArrayList<>();
 
     private final @Nullable RecipeState<?>[] byCode = new RecipeState<?>[Byte.MAX_VALUE + 1];
+    private final List<Table<?, ?>> charged = new ArrayList<>();
     private final Timers timers = new Timers(this);
     private final Sessions sessions = new Sessions(this);
     private final Map<Long, TreeMap<ClaimId, RecipeState<?>>> claimsBySession = new HashMap<>();
@@ -53,6 +54,7 @@ public final class ReplicatedState {
         }
         byCode[part.code()] = part;
         parts.add(part);
+        charged.addAll(part.chargedTables());
         parts.sort(Comparator.comparingInt(RecipeState::code));
         RecipeState<?> extension = part.extension();
         if (extension != null) {
@@ -135,15 +137,18 @@ public final class ReplicatedState {
 
     public long usedBytes() {
         long bytes = 0;
-        for (RecipeState<?> part : parts) {
-            bytes += part.bytes();
+        for (Table<?, ?> table : charged) {
+            bytes += table.bytes();
         }
         return bytes;
     }
 
     public @Nullable Refusal checkMemory(long moreBytes) {
+        if (moreBytes <= 0) {
+            return null;
+        }
         long used = usedBytes();
-        return moreBytes <= 0 || used + moreBytes <= Limits.TOTAL_BYTES
+        return used + moreBytes <= Limits.TOTAL_BYTES
                 ? null
                 : Refusal.limit(
                         "the recipes use " + used + " bytes, this needs " + moreBytes + " more, and the limit is "
