@@ -50,11 +50,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the protocol's effects. Messages are sent immediately. Work for other threads is collected during a round
+ * Carries out the protocol's effects. Messages are sent immediately, except by {@link CommitDelay}. Work for other threads is collected during a round
  * and queued as one batch per thread at its end. Confined to the protocol thread.
  */
 final class NodeEffects implements Effects {
     private final Endpoint endpoint;
+    private final CommitDelay commitDelay;
     private final LogThread logThread;
     private final ApplyThread applyThread;
     private final InflightProposals inflight;
@@ -91,6 +92,7 @@ final class NodeEffects implements Effects {
             StopSignal stop,
             NodeLog log) {
         this.endpoint = endpoint;
+        this.commitDelay = new CommitDelay(endpoint::send);
         this.logThread = logThread;
         this.applyThread = applyThread;
         this.inflight = inflight;
@@ -104,8 +106,13 @@ final class NodeEffects implements Effects {
         this.log = log;
     }
 
+    CommitDelay commitDelay() {
+        return commitDelay;
+    }
+
     /** Queues the work collected in this round. */
     void flush() {
+        commitDelay.endRound();
         if (!forLog.isEmpty()) {
             logThread.enqueue(forLog);
             forLog = new ArrayList<>();
@@ -149,7 +156,7 @@ final class NodeEffects implements Effects {
         } else if (message instanceof Message.Forgotten forgotten) {
             reportRejection(to, Message.Rejection.ROLLED_BACK, forgotten.why());
         }
-        endpoint.send(to, link, message);
+        commitDelay.send(to, link, message);
     }
 
     /** Records a rejection. Most are a normal part of elections; only those that need an operator are warnings. */

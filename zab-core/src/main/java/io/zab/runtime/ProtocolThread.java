@@ -58,7 +58,7 @@ final class ProtocolThread implements Runnable {
             peer.start(now);
             effects.flush();
             status.start(now);
-            rounds.runUntilStopped(this::round, roundNanos);
+            rounds.runUntilStopped(this::round, () -> effects.commitDelay().limitWait(roundNanos));
         } catch (Throwable t) {
             stop.stop(Reason.INVARIANT_BROKEN, "the protocol thread failed: " + t, t);
         } finally {
@@ -68,6 +68,7 @@ final class ProtocolThread implements Runnable {
 
     private boolean round(List<Input> inputs) {
         long now = System.nanoTime();
+        effects.commitDelay().beginRound(now);
         peer.tick(now, System.currentTimeMillis());
         // Register all requests first, so that they are still settled if the peer throws on an earlier input.
         for (Input input : inputs) {

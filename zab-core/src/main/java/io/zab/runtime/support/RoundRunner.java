@@ -3,6 +3,7 @@ package io.zab.runtime.support;
 import io.zab.Reason;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,13 +38,13 @@ public final class RoundRunner {
     }
 
     /** Runs rounds, at least one per interval, until the node stops. No thread runs a round afterwards. */
-    public void runUntilStopped(Round each, long intervalNanos) {
+    public void runUntilStopped(Round each, LongSupplier intervalNanos) {
         protocolThread = Thread.currentThread();
         setRound(each);
         try {
             boolean running = true;
             while (running && stop.get() == null) {
-                mailbox.await(System.nanoTime() + intervalNanos);
+                mailbox.await(System.nanoTime() + intervalNanos.getAsLong());
                 lock.lock();
                 try {
                     reserved = false;

@@ -21,7 +21,8 @@ class RoundRunnerTest {
     private final Mailbox<Input> mailbox = new Mailbox<>();
     private final StopSignal stop = new StopSignal(mailbox, "test", new NodeLog("test", PeerId.of(1)));
     private final RoundRunner rounds = new RoundRunner(mailbox, stop);
-    private final Thread protocol = new Thread(() -> rounds.runUntilStopped(this::round, TimeUnit.HOURS.toNanos(1)));
+    private final Thread protocol =
+            new Thread(() -> rounds.runUntilStopped(this::round, () -> TimeUnit.HOURS.toNanos(1)));
     private volatile boolean waitsForApply;
 
     private boolean round(List<Input> inputs) {

@@ -1,0 +1,143 @@
+package io.zab.runtime;
+
+import io.zab.PeerId;
+import io.zab.message.Message;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Briefly holds back a leader's message that carries only the commit point, if a batch is about to carry it anyway. That
+ * is so while the leader's callers each write again as soon as a write completes. The message would wake two threads
+ * on every follower just when the next write needs the processor.
+ *
+ * <p>A single write, or one that a follower has forwarded, is not delayed. To the protocol, the rest looks like a slow
+ * network: messages keep their order, and only one that the next message includes is dropped.
+ *
+ * <p>Confined to the protocol thread, except for {@link #limitWait}.
+ */
+final class CommitDelay {
+    static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    /** Delaying starts after this many commits that a batch followed in time. Each other commit cancels as many. */
+    static final int STREAK = 32;
+
+    private static final int SCORE_MAX = 4 * STREAK;
+    private static final long FORGET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    interface Sender {
+        void send(PeerId to, long link, Message message);
+    }
+
+    private static final class Stream {
+        final PeerId to;
+        long link;
+        long session;
+        long credit;
+        long latestNanos;
+        int score;
+
+        /** Whether the latest message had no batch, and when the first of such messages came. */
+        boolean awaitsBatch;
+
+        long commitNanos;
+
+        @Nullable
+        Message held;
+
+        Stream(PeerId to) {
+            this.to = to;
+        }
+    }
+
+    private final Sender sender;
+    private final Map<PeerId, Stream> streams = new HashMap<>();
+    private long now;
+    private volatile boolean wantsTimer;
+    private volatile boolean hasTimer;
+
+    CommitDelay(Sender sender) {
+        this.sender = sender;
+    }
+
+    void beginRound(long nowNanos) {
+        now = nowNanos;
+    }
+
+    void send(PeerId to, long link, Message message) {
+        if (message instanceof Message.Records records) {
+            sendRecords(streams.computeIfAbsent(to, Stream::new), link, records);
+            return;
+        }
+        Stream stream = streams.get(to);
+        if (stream != null) {
+            release(stream);
+        }
+        sender.send(to, link, message);
+    }
+
+    private void sendRecords(Stream stream, long link, Message.Records records) {
+        // The credit grows when the leader takes a request of this follower, which then waits for the commit.
+        if (link != stream.link || records.session() != stream.session || records.credit() != stream.credit) {
+            release(stream);
+            stream.link = link;
+            stream.session = records.session();
+            stream.credit = records.credit();
+            stream.score = 0;
+        }
+        stream.latestNanos = now;
+        stream.held = null;
+        if (records.batch() != null) {
+            onBatch(stream);
+        } else if (!stream.awaitsBatch) {
+            stream.awaitsBatch = true;
+            stream.commitNanos = now;
+        }
+        if (records.batch() == null && stream.score >= STREAK && hasTimer) {
+            stream.held = records;
+        } else {
+            sender.send(stream.to, link, records);
+        }
+    }
+
+    private void onBatch(Stream stream) {
+        if (stream.awaitsBatch) {
+            stream.awaitsBatch = false;
+            boolean inTime = now - stream.commitNanos < DELAY_NANOS;
+            stream.score = inTime ? Math.min(SCORE_MAX, stream.score + 1) : Math.max(0, stream.score - STREAK);
+        }
+    }
+
+    private void release(Stream stream) {
+        Message held = stream.held;
+        if (held != null) {
+            stream.held = null;
+            sender.send(stream.to, stream.link, held);
+        }
+    }
+
+    /** Sends the messages that no batch has replaced in time. */
+    void endRound() {
+        boolean delays = false;
+        for (var each = streams.values().iterator(); each.hasNext(); ) {
+            Stream stream = each.next();
+            if (now - stream.commitNanos >= DELAY_NANOS) {
+                release(stream);
+            }
+            if (now - stream.latestNanos >= FORGET_NANOS) {
+                each.remove();
+            } else {
+                delays |= stream.score >= STREAK;
+            }
+        }
+        wantsTimer = delays;
+    }
+
+    /** Returns how long the protocol thread may sleep. Nothing is held back until it has agreed to a short sleep. */
+    long limitWait(long nanos) {
+        boolean limited = wantsTimer;
+        hasTimer = limited;
+        return limited ? Math.min(nanos, DELAY_NANOS) : nanos;
+    }
+}
