@@ -159,7 +159,7 @@ public final class ZabFuture<T extends @Nullable Object> extends LinkingFuture<T
         if (waiting == null || waiting.isEmpty()) {
             return false;
         }
-        waiting.forEach(LockSupport::unpark);
+        waiting.forEach(Wakeups::wake);
         return !hasApplicationStages();
     }
 

@@ -4,6 +4,7 @@ import io.zab.PeerId;
 import io.zab.Reason;
 import io.zab.Transaction;
 import io.zab.Zxid;
+import io.zab.concurrent.Wakeups;
 import io.zab.message.Batch;
 import io.zab.message.PeerEntry;
 import io.zab.message.SnapshotHeader;
@@ -30,6 +31,9 @@ public final class ApplyThread implements Runnable {
 
     /** How long to wait for a newer snapshot if the one to restore cannot be opened. */
     private static final long LATER_SNAPSHOT_NANOS = 10_000_000_000L;
+
+    /** The mounts from this id on are zab's own. Their transactions are short, and run no code of the application. */
+    private static final int FIRST_OWN_MOUNT = 256;
 
     private static final byte[] NO_RESULT = {};
 
@@ -62,6 +66,7 @@ public final class ApplyThread implements Runnable {
     private final FatalErrorHandler fatalErrors;
     private final Announcements announcements;
     private final ApplyProgress progress = new ApplyProgress();
+    private final Wakeups wakeups = new Wakeups();
     private final Applier.Sink sink;
     private volatile boolean closed;
 
@@ -139,6 +144,7 @@ public final class ApplyThread implements Runnable {
         } catch (Throwable t) {
             fatalErrors.stop(Reason.INVARIANT_BROKEN, "the apply thread failed: " + t, t);
         } finally {
+            wakeups.release();
             // Complete the requests that were applied, even if a later one failed.
             completions.flush();
             reads.flush();
@@ -187,6 +193,7 @@ public final class ApplyThread implements Runnable {
         // Deliver finished reads first, because the batch may be slow or hang.
         reads.flush();
         applier.apply(batch, sink);
+        wakeups.release();
         progress.onBatch(batch.count());
         board.publishApplied(applier.applied());
         unreported = true;
@@ -226,7 +233,9 @@ public final class ApplyThread implements Runnable {
         reportedNanos = System.nanoTime();
         PeerEntry own = applier.own();
         completions.releaseApplied(own);
+        wakeups.defer(reportedNanos);
         completions.flush();
+        wakeups.release();
         reads.flush();
         if (unreported) {
             unreported = false;
@@ -246,6 +255,11 @@ public final class ApplyThread implements Runnable {
             }
             startedNanos = System.nanoTime();
             completions.flushOverdue(startedNanos);
+            if (mount >= FIRST_OWN_MOUNT) {
+                wakeups.defer(startedNanos);
+            } else {
+                wakeups.release();
+            }
             Object result = runner.apply(mount, transaction);
             progress.onTransaction(System.nanoTime() - startedNanos);
             mountResult = result;
