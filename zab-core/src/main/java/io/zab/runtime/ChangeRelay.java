@@ -118,6 +118,9 @@ final class ChangeRelay {
 
     void onLinkDown(PeerId peer) {
         links.remove(peer);
+        if (sent.isEmpty()) {
+            return;
+        }
         sent.values().removeIf(request -> {
             boolean lost = request.leader.equals(peer) && request.applied == null;
             if (lost) {

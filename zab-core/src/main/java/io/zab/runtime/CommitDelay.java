@@ -66,11 +66,15 @@ final class CommitDelay {
     }
 
     void send(PeerId to, long link, Message message) {
+        Stream stream = streams.get(to);
         if (message instanceof Message.Records records) {
-            sendRecords(streams.computeIfAbsent(to, Stream::new), link, records);
+            if (stream == null) {
+                stream = new Stream(to);
+                streams.put(to, stream);
+            }
+            sendRecords(stream, link, records);
             return;
         }
-        Stream stream = streams.get(to);
         if (stream != null) {
             release(stream);
         }

@@ -5,9 +5,11 @@ import io.zab.message.ClusterClaim;
 import io.zab.message.FormationId;
 import io.zab.message.Message;
 import io.zab.protocol.ForeignNode;
+import io.zab.protocol.Peer;
 import io.zab.runtime.mount.MountEvents;
 import io.zab.runtime.mount.VoterCandidates;
 import io.zab.runtime.status.PeerErrors;
+import io.zab.runtime.support.Input;
 import io.zab.runtime.support.NodeLog;
 import io.zab.runtime.support.RoundRunner;
 import io.zab.transport.Hello;
@@ -110,12 +112,28 @@ final class LinkInputs implements LinkListener {
             peerErrors.recordLinkDown(from, "the link broke: " + detail);
         }
         log.debug("link {} to peer {} is down, {}: {}", link, from, loss, detail);
-        rounds.deliver(peer -> {
+        rounds.deliver(new LinkDown(from, link, loss + ": " + detail));
+    }
+
+    /** Not a lambda, because linking one on its first use would add milliseconds to the process's first failover. */
+    private final class LinkDown implements Input {
+        private final PeerId from;
+        private final long link;
+        private final String reason;
+
+        LinkDown(PeerId from, long link, String reason) {
+            this.from = from;
+            this.link = link;
+            this.reason = reason;
+        }
+
+        @Override
+        public void deliverTo(Peer peer) {
             candidates.forget(from);
             clusterId.onLinkDown(from);
             relay.onLinkDown(from);
-            peer.linkDown(from, link, loss + ": " + detail);
-        });
+            peer.linkDown(from, link, reason);
+        }
     }
 
     @Override

@@ -29,6 +29,9 @@ final class StatusPublisher {
     /** Ports and durations, which change while the cause stays the same. */
     private static final Pattern VOLATILE_NUMBERS = Pattern.compile("\\d{3,}");
 
+    /** Linked in advance, because its first use is in a failover. */
+    private static final Consumer<NodeListener> NOT_READY = listener -> listener.onReady(false);
+
     private final Peer peer;
     private final NodeEffects effects;
     private final StatusBoard board;
@@ -163,7 +166,7 @@ final class StatusPublisher {
         }
         if (turned && !ready) {
             unreadyNanos = now;
-            notifyListeners(listener -> listener.onReady(false));
+            notifyListeners(NOT_READY);
         }
         publishEvents();
         if (turned && ready) {

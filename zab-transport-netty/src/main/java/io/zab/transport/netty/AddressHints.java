@@ -29,6 +29,9 @@ final class AddressHints {
 
     private record Withdrawn(PeerAddress hint, long sinceNanos) {}
 
+    /** Linked in advance, because its first use is in a failover. */
+    private final Runnable refreshLater = this::refreshLater;
+
     private final NettyEndpoint endpoint;
     private final @Nullable PeerAddress own;
     private final long keepNanos;
@@ -103,8 +106,7 @@ final class AddressHints {
         sent.remove(link);
         received.remove(link);
         if (link.theirs.listens() && !endpoint.isClosed() && (withdrawal == null || withdrawal.isDone())) {
-            withdrawal =
-                    endpoint.schedule(this::refreshLater, AddressBook.WITHDRAWAL_DELAY_MILLIS, TimeUnit.MILLISECONDS);
+            withdrawal = endpoint.schedule(refreshLater, AddressBook.WITHDRAWAL_DELAY_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 

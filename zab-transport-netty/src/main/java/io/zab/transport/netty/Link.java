@@ -451,7 +451,10 @@ final class Link implements Phase {
             } finally {
                 // Even if the delivery fails. Otherwise the connector would keep this link and never reconnect.
                 connector.linkDown(this, loss, reason);
-                inbox.clear();
+                // Not clear(), which links a lambda on its first use: in the middle of a failover.
+                while (!inbox.isEmpty()) {
+                    inbox.poll();
+                }
                 completePings(false);
             }
         }
