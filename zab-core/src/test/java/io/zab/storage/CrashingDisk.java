@@ -80,6 +80,7 @@ final class CrashingDisk implements Disk {
     private final TreeMap<String, Content> syncedNames = new TreeMap<>();
     private final List<NameChange> changes = new ArrayList<>();
     private final List<String> log = new ArrayList<>();
+    final List<StorageMark> marks = new ArrayList<>();
     private int crashAt = NEVER;
     private int failSyncAt = NEVER;
     private int syncsSeen;
@@ -248,6 +249,16 @@ final class CrashingDisk implements Disk {
     @Override
     public boolean exists(String name) {
         return names.containsKey(name) || names.containsKey(name + "/");
+    }
+
+    @Override
+    public boolean canRecycle(String name) {
+        return names.containsKey(name);
+    }
+
+    @Override
+    public void mark(StorageMark mark) {
+        marks.add(mark);
     }
 
     @Override

@@ -86,6 +86,23 @@ class FormatsTest {
     }
 
     @Test
+    void formatOfRecycledSegmentsIsStable() throws IOException {
+        long salt = 0x8102030405060708L;
+        int check = GroupHeader.batchCheck(salt, List.of(Histories.batch(z(1, 1), 2, 3)));
+        ByteBuffer out = ByteBuffer.allocate(64);
+        new GroupHeader(4, 2, 5, z(1, 1), z(1, 1), z(1, 3), 100, check, salt).put(out);
+        MetaFile.write(disk.open("meta", true), Meta.FIRST.naming(salt));
+
+        assertThat(HexFormat.of().formatHex(out.array()))
+                .isEqualTo("5a414202ddbb1102810203040506070800000000000000020000000000000005"
+                        + "000000040000000100000004000000010000000400000003000000646c51f04e");
+        assertThat(hex("meta", 4096 + 80, 8)).isEqualTo("8102030405060708");
+        assertThat(SegmentName.sparePath(salt)).isEqualTo("log/next-8102030405060708.log");
+        assertThat(SegmentName.parse("0000000400000001-4-8102030405060708.log"))
+                .isEqualTo(new SegmentName(z(1, 1), 4, salt, false));
+    }
+
+    @Test
     void batchFormatIsStable() {
         Batch batch = new BatchBuilder(z(1, 0), z(1, 1), 1000, 9)
                 .add(RecordKind.TRANSACTION, ByteBuffer.wrap(new byte[] {1, 2, 3}))

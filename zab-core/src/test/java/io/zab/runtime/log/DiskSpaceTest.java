@@ -3,6 +3,7 @@ package io.zab.runtime.log;
 import static io.zab.runtime.Journal.bytes;
 import static io.zab.runtime.OutcomesTest.failure;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.zab.PeerId;
 import io.zab.Role;
@@ -14,6 +15,7 @@ import io.zab.protocol.PeerStatus;
 import io.zab.runtime.FakeStore;
 import io.zab.runtime.NodeConfigs;
 import io.zab.runtime.NodeStarter;
+import io.zab.runtime.PeerStatuses;
 import io.zab.runtime.Takes;
 import io.zab.runtime.request.PendingTransfer;
 import io.zab.runtime.status.StatusBoard;
@@ -94,6 +96,25 @@ class DiskSpaceTest {
             assertThat(e).hasCauseInstanceOf(StorageLowException.class);
             return false;
         }
+    }
+
+    @Test
+    void sparesAreGivenUpBeforeTheReserveIsReachedOrWhenASnapshotDoesNotFit() {
+        long reserve = 100 << 20;
+        FakeStore store = new FakeStore();
+        StatusBoard board = new StatusBoard("test", PeerId.of(1), new Permits(1, 1), null, PeerStatuses.looking());
+        DiskSpace space = new DiskSpace(store, reserve, board, new Mailbox<>(), new NodeLog("test", PeerId.of(1)));
+
+        space.update(2 * reserve - 1);
+        assertThat(space.allowsSpares()).isFalse();
+        assertThat(space.latest().low()).isFalse();
+        space.update(2 * reserve);
+        assertThat(space.allowsSpares()).isTrue();
+
+        store.usableBytes = 1;
+        assertThatThrownBy(() -> space.require(2)).hasMessageContaining("reserved for the log");
+        assertThat(space.allowsSpares()).isFalse();
+        assertThat(space.allowsSpares()).isTrue();
     }
 
     @Test
