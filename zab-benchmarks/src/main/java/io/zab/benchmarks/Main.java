@@ -39,7 +39,7 @@ public final class Main implements Callable<Integer> {
             split = ",",
             paramLabel = "SYSTEM",
             description = "Systems to measure: ${COMPLETION-CANDIDATES}.")
-    private List<Product> systems = List.of(Product.values());
+    private List<RecipeSystem> systems = List.of(RecipeSystem.values());
 
     @Option(names = "--seconds", description = "Measured seconds per system and repetition.")
     private double seconds = 3;

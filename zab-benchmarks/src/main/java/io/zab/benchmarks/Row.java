@@ -99,7 +99,7 @@ enum Row {
                 "Configuration put, 1 KiB, 256 in flight",
                 8,
                 (cluster, timing) -> Puts.measure(cluster, inFlight, KIB, timing));
-        Variant log = new Variant(Product.ZAB, "bare log", (directory, timing) -> {
+        Variant log = new Variant(RecipeSystem.ZAB, "bare log", (directory, timing) -> {
             try (LogCluster cluster = LogCluster.start(directory)) {
                 return Proposals.measure(cluster, inFlight, KIB, timing);
             }
@@ -108,9 +108,9 @@ enum Row {
     }
 
     private static List<Comparison> kills() {
-        Variant curator = new Variant(Product.CURATOR, "Curator", (directory, timing) -> Kills.curator(directory));
-        Variant follower = new Variant(Product.ZAB, "zab", (directory, timing) -> Kills.zab(directory, false));
-        Variant leader = new Variant(Product.ZAB, "zab", (directory, timing) -> Kills.zab(directory, true));
+        Variant curator = new Variant(RecipeSystem.CURATOR, "Curator", (directory, timing) -> Kills.curator(directory));
+        Variant follower = new Variant(RecipeSystem.ZAB, "zab", (directory, timing) -> Kills.zab(directory, false));
+        Variant leader = new Variant(RecipeSystem.ZAB, "zab", (directory, timing) -> Kills.zab(directory, true));
         String label = "`kill -9` until the next holder, zab's holder is ";
         return List.of(
                 new Comparison(Comparison.Kind.EVENT, label + "a follower", follower, curator, 10),
@@ -121,12 +121,12 @@ enum Row {
         return new Comparison(
                 Comparison.Kind.THROUGHPUT,
                 label,
-                on(Product.ZAB, "zab", ZabCluster::start, workload),
-                on(Product.CURATOR, "Curator", CuratorCluster::start, workload),
+                on(RecipeSystem.ZAB, "zab", ZabCluster::start, workload),
+                on(RecipeSystem.CURATOR, "Curator", CuratorCluster::start, workload),
                 target);
     }
 
-    private static Variant on(Product system, String name, Cluster.Factory factory, Workload workload) {
+    private static Variant on(RecipeSystem system, String name, Cluster.Factory factory, Workload workload) {
         return new Variant(system, name, (directory, timing) -> {
             try (Cluster cluster = factory.start(directory)) {
                 return workload.run(cluster, timing);
@@ -140,7 +140,7 @@ enum Row {
     }
 
     private static Variant sized(int size, SizedWorkload workload) {
-        return new Variant(Product.ZAB, "size " + size, (directory, timing) -> {
+        return new Variant(RecipeSystem.ZAB, "size " + size, (directory, timing) -> {
             try (ZabCluster cluster = ZabCluster.start(directory)) {
                 return workload.run(cluster, size, timing);
             }

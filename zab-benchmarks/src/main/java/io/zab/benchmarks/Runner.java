@@ -23,13 +23,13 @@ final class Runner {
     private static final int SCALING_WARM_UP_DIVISOR = 4;
 
     private final DataDirectory directory;
-    private final List<Product> systems;
+    private final List<RecipeSystem> systems;
     private final Timing timing;
     private final int repetitions;
     private final PrintWriter progress;
     private final long startNanos = System.nanoTime();
 
-    Runner(DataDirectory directory, List<Product> systems, Timing timing, int repetitions, PrintWriter progress) {
+    Runner(DataDirectory directory, List<RecipeSystem> systems, Timing timing, int repetitions, PrintWriter progress) {
         this.directory = directory;
         this.systems = systems;
         this.timing = timing;

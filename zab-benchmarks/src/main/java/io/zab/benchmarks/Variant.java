@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * @param name its name in the progress output
  * @param measurement starts a cluster, measures it and stops it
  */
-record Variant(Product system, String name, Measurement measurement) {
+record Variant(RecipeSystem system, String name, Measurement measurement) {
     interface Measurement {
         Sample run(Path directory, Timing timing) throws Exception;
     }

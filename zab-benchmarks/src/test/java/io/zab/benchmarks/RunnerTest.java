@@ -28,12 +28,12 @@ class RunnerTest {
 
     @Test
     void warmsUpEachSystemFullyOnceAndMeasuresASharedVariantOnce() throws Exception {
-        Variant put = variant(Product.ZAB, "put", 90);
+        Variant put = variant(RecipeSystem.ZAB, "put", 90);
         List<Comparison> row = List.of(
-                new Comparison(Comparison.Kind.THROUGHPUT, "Put", put, variant(Product.CURATOR, "Curator", 10), 8),
-                new Comparison(Comparison.Kind.OVERHEAD, "Put", put, variant(Product.ZAB, "log", 100), 0.8));
+                new Comparison(Comparison.Kind.THROUGHPUT, "Put", put, variant(RecipeSystem.CURATOR, "Curator", 10), 8),
+                new Comparison(Comparison.Kind.OVERHEAD, "Put", put, variant(RecipeSystem.ZAB, "log", 100), 0.8));
 
-        runner(List.of(Product.values()), TIMING, 2).run(row, report);
+        runner(List.of(RecipeSystem.values()), TIMING, 2).run(row, report);
 
         assertThat(warmUps).containsExactly("put 16", "Curator 16", "log 16", "log 4", "Curator 4", "put 4");
         assertThat(report.markdown())
@@ -44,16 +44,20 @@ class RunnerTest {
     @Test
     void shortensTheWarmUpOfRowsThatCompareSizes() throws Exception {
         Comparison sizes = new Comparison(
-                Comparison.Kind.SCALING, "Put", variant(Product.ZAB, "small", 1), variant(Product.ZAB, "large", 1), 1);
+                Comparison.Kind.SCALING,
+                "Put",
+                variant(RecipeSystem.ZAB, "small", 1),
+                variant(RecipeSystem.ZAB, "large", 1),
+                1);
 
-        runner(List.of(Product.ZAB), TIMING, 2).run(List.of(sizes), report);
+        runner(List.of(RecipeSystem.ZAB), TIMING, 2).run(List.of(sizes), report);
 
         assertThat(warmUps).containsExactly("small 4", "large 4", "large 1", "small 1");
     }
 
     @Test
     void leavesOutALineWithoutASelectedSystem() throws Exception {
-        runner(List.of(Product.CURATOR), TIMING, 1).run(Row.BACKLOG.comparisons(), report);
+        runner(List.of(RecipeSystem.CURATOR), TIMING, 1).run(Row.BACKLOG.comparisons(), report);
 
         assertThat(report.markdown()).isEmpty();
     }
@@ -61,7 +65,7 @@ class RunnerTest {
     @Tag("long")
     @Test
     void measuresThePutBesideTheBareLogWithoutCurator() throws Exception {
-        runner(List.of(Product.ZAB), new Timing(Duration.ZERO, Duration.ofSeconds(3)), 1)
+        runner(List.of(RecipeSystem.ZAB), new Timing(Duration.ZERO, Duration.ofSeconds(3)), 1)
                 .run(Row.CONFIG.comparisons(), report);
 
         assertThat(report.markdown())
@@ -69,12 +73,12 @@ class RunnerTest {
                 .containsPattern("\\) \\| 0\\.8 \\| (yes|no) \\|");
     }
 
-    private Runner runner(List<Product> systems, Timing timing, int repetitions) {
+    private Runner runner(List<RecipeSystem> systems, Timing timing, int repetitions) {
         DataDirectory data = new DataDirectory(new CommandLine(CommandSpec.create()), "--dir", directory);
         return new Runner(data, systems, timing, repetitions, new PrintWriter(Writer.nullWriter()));
     }
 
-    private Variant variant(Product system, String name, double rate) {
+    private Variant variant(RecipeSystem system, String name, double rate) {
         return new Variant(system, name, (data, timing) -> {
             warmUps.add(name + " " + timing.warmUp().toSeconds());
             return new Sample(rate, 1e6, 1e6);

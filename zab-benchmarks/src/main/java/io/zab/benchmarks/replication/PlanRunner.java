@@ -54,10 +54,10 @@ final class PlanRunner {
             double share = plan.estimate(all.subList(0, i)).toMillis() / expected;
             long total = Math.round(elapsed().toMillis() + (1 - share) * blend(expected, share));
             position = " of about " + clock(Duration.ofMillis(total)) + ", " + (i + 1) + "/" + all.size();
+            if (measurement.firstOfRow()) {
+                tryToMeasureDisk(measurement);
+            }
             try {
-                if (measurement.firstOfRow()) {
-                    measureDisk(measurement);
-                }
                 directory.inSubdirectory(data -> measure(measurement, data));
             } catch (Exception e) {
                 e.printStackTrace(progress);
@@ -74,6 +74,14 @@ final class PlanRunner {
     private double blend(double expectedMillis, double share) {
         double weight = 0.1;
         return (elapsed().toMillis() + weight * expectedMillis) / (share + weight);
+    }
+
+    private void tryToMeasureDisk(Measurement measurement) {
+        try {
+            measureDisk(measurement);
+        } catch (Exception e) {
+            print(measurement.row(), "the disk's limit", "failed with " + e);
+        }
     }
 
     private void measureDisk(Measurement measurement) throws Exception {

@@ -33,7 +33,7 @@ import org.jgroups.raft.StateMachine;
 /** A JGroups-raft member that uses TCP on the loopback interface and fsyncs its log. */
 final class JGroupsVoter implements Voter {
     /** The default of 1 MB would cause a snapshot after every thousand writes of 1 KiB. */
-    private static final long LOG_BYTES_MAX = 2_000_000_000;
+    private static final long LOG_BYTES_MAX = 100_000_000_000L;
 
     private static final byte[] EMPTY = {};
 

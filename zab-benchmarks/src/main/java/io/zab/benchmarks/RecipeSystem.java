@@ -3,7 +3,7 @@ package io.zab.benchmarks;
 import java.util.Locale;
 
 /** The systems whose recipes are measured. */
-enum Product {
+enum RecipeSystem {
     ZAB,
     CURATOR;
 
