@@ -22,7 +22,9 @@ public interface Background {
         }
     }
 
-    /** Has {@code steps} run until none is left. The log thread calls this when work arrives after that point. */
+    /**
+     * Starts running {@code steps} until none is left. The log thread calls this when work arrives after that point.
+     */
     void start(Steps steps) throws IOException;
 
     /** Called when the store closes. No step is running or left. */

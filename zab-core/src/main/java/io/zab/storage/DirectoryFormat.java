@@ -2,7 +2,9 @@ package io.zab.storage;
 
 import java.io.IOException;
 
-/** Raises the format in {@code identity} only when a feature needs it, so that a downgrade stays possible until then. */
+/**
+ * Raises the format in {@code identity} only when a feature needs it, so that a downgrade stays possible until then.
+ */
 final class DirectoryFormat {
     private final Disk disk;
     private volatile Identity identity;

@@ -66,11 +66,13 @@ public final class DiskStore implements Store {
         spares = new SpareSegments(disk, segmentBytes, salts, format, meta, housekeeping, syncs);
     }
 
-    /** Opens a directory for a caller that does all the work on its own thread. */
+    /** Opens a directory for a caller that does all the work on its own thread, and keeps no spares. */
     public static DiskStore open(
             Disk disk, String owner, String cluster, PeerId peer, Supplier<StorageId> newStorageId, long segmentBytes)
             throws IOException {
-        LongSupplier salts = () -> newStorageId.get().value().getLeastSignificantBits();
+        LongSupplier salts = () -> {
+            throw new IllegalStateException("This store was opened without salts, so it cannot keep spares");
+        };
         return open(disk, owner, cluster, peer, newStorageId, segmentBytes, Background.INLINE, salts);
     }
 
@@ -221,7 +223,6 @@ public final class DiskStore implements Store {
     }
 
     private void roll() throws IOException {
-        spares.onSegmentFull();
         if (!rollToSpare()) {
             housekeeping.finish(); // This may make a spare ready.
             if (!rollToSpare()) {
@@ -237,6 +238,7 @@ public final class DiskStore implements Store {
         }
         log.switchTo(next);
         spares.rename(next.name());
+        spares.onRoll();
         return true;
     }
 
@@ -251,6 +253,7 @@ public final class DiskStore implements Store {
         Segment next = log.prepare(name, file);
         meta.write(meta.current().withSegment(log.durable(), log.durable()));
         log.roll(next);
+        spares.onRoll();
     }
 
     private void savePromise(StoreOp.SavePromise save) throws IOException {

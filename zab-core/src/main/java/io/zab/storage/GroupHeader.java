@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * precedes it.
  *
  * <p>A recycled segment uses format 2, because its stale bytes may imitate a header or a batch. The segment's salt
- * replaces the generation, a checksum over the salt and the batches' checksums replaces their count, and the header's
+ * replaces the generation, a checksum over the batches' checksums replaces their count, and the header's
  * checksum also covers bytes 0..4.
  *
  * @param generation the log generation; a group of any other generation than the one being read is stale
@@ -64,7 +64,6 @@ record GroupHeader(
             return batches.size();
         }
         CRC32C crc = new CRC32C();
-        crc.update(ByteBuffer.allocate(Long.BYTES).putLong(0, salt));
         for (Batch batch : batches) {
             crc.update(batch.bytes().slice(Integer.BYTES, Integer.BYTES));
         }

@@ -51,12 +51,12 @@ final class Housekeeping implements AutoCloseable {
     }
 
     private boolean runInBackground() throws IOException {
-        return runNext() || staysStarted();
+        return runNext() || !stopIfIdle();
     }
 
-    private synchronized boolean staysStarted() {
+    private synchronized boolean stopIfIdle() {
         started = !cancelled && !steps.isEmpty();
-        return started;
+        return !started;
     }
 
     private boolean runNext() throws IOException {

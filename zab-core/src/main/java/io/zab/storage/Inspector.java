@@ -162,7 +162,7 @@ final class Inspector {
             torn = scan.torn();
             last = scan.last();
             bound = scan.bound();
-            describe(scan);
+            describe(scan, meta);
             scan.close();
         } catch (Corruption e) {
             addProblem(e);
@@ -170,12 +170,15 @@ final class Inspector {
         walk(meta, torn);
     }
 
-    private void describe(LogScan scan) {
+    private void describe(LogScan scan, Meta meta) {
         LogScan.Torn torn = scan.torn();
         if (torn != null) {
             notes.add(torn.file() + " has a torn tail at offset " + torn.offset() + ": " + torn.why());
         }
-        scan.leftovers().forEach(path -> notes.add(path + " is obsolete"));
+        for (String path : scan.leftovers()) {
+            boolean named = path.equals(SegmentName.sparePath(meta.spare()));
+            notes.add(path + (named ? " is needed until the next start, which removes it" : " is obsolete"));
+        }
         if (!scan.unproven().isEmpty()) {
             notes.add("the records after " + scan.bound() + " will be rewritten");
         }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Records up to the durable bound are <i>proven</i>: a later write shows that they were fsynced. Invalid bytes count
  * as a torn tail only if they are in the newest segment, lie after the bound, and no later group is found at or after
  * their position. In that case the data was never reported durable. Any other invalid content is {@link Corruption},
- * because truncating there could lose acknowledged records. In a recycled segment, bytes without its salt count as zeros.
+ * because truncating there could lose acknowledged records. In a recycled segment, bytes without its salt count as
+ * zeros.
  */
 final class LogScan {
     private static final int WINDOW_BYTES = 1024 * 1024;

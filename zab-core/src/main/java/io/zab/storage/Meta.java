@@ -62,8 +62,13 @@ record Meta(
         return new Meta(number + 1, promise, generation, start, segment, base, durable, committed, spare);
     }
 
+    /** Returns the next slot, with the same content. */
+    Meta next() {
+        return withBound(bound);
+    }
+
     Meta withoutSpare() {
-        return withBound(bound).naming(SegmentName.NO_SALT);
+        return next().naming(SegmentName.NO_SALT);
     }
 
     /** Returns this slot, with the same number, but naming another spare. */

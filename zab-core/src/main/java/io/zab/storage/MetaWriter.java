@@ -5,7 +5,8 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The open {@code meta} file. It is written by a step of {@link Housekeeping}, or by the log thread while there is none.
+ * The open {@code meta} file. It is written by a step of {@link Housekeeping}, or by the log thread while there is
+ * none.
  */
 final class MetaWriter implements AutoCloseable {
     private final DiskFile file;

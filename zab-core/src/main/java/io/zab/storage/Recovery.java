@@ -297,8 +297,10 @@ final class Recovery {
         disk.syncDirectory(SegmentName.FOLDER);
         Meta settled = found.withoutSpare();
         MetaFile.write(metaFile, settled);
-        syncs.addAndGet(2);
-        return settled;
+        // Neither slot may name an unused spare when it is deleted.
+        MetaFile.write(metaFile, settled.next());
+        syncs.addAndGet(3);
+        return settled.next();
     }
 
     private void deleteLeftovers(Meta meta, List<String> leftoverSegments) throws IOException {

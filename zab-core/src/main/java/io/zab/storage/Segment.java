@@ -6,7 +6,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** One file of the log: consecutive groups of one generation, followed by zeros or stale bytes. Confined to the log thread. */
+/**
+ * One file of the log: consecutive groups of one generation, followed by zeros or stale bytes. Confined to the log
+ * thread.
+ */
 final class Segment {
     private static final int PAGE_BYTES = 4096;
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
@@ -134,7 +137,9 @@ final class Segment {
         }
     }
 
-    /** A recycled file may have left the page cache, and the kernel would read a page before it changed a part of it. */
+    /**
+     * A recycled file may have left the page cache, and the kernel would read a page before it changed a part of it.
+     */
     private long paddedEnd(long groupEnd) {
         long pageEnd = (groupEnd + PAGE_BYTES - 1) / PAGE_BYTES * PAGE_BYTES;
         return name.isRecycled() && pageEnd <= filled ? pageEnd : GroupHeader.align(groupEnd);

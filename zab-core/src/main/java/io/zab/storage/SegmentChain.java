@@ -10,7 +10,8 @@ import java.util.List;
  * Classifies the log's files using their names and {@code meta}.
  *
  * @param segments the files that may hold data, in history order
- * @param leftovers unused spares, and files left by a change that crashed just before or just after its commit point, the meta write
+ * @param leftovers unused spares, and files left by a change that crashed just before or just after its commit point,
+ *     the meta write
  */
 record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
     /**
@@ -52,7 +53,7 @@ record SegmentChain(List<SegmentName> segments, List<String> leftovers) {
         return new SegmentChain(segments, leftovers);
     }
 
-    /** Checks that the files that {@code meta} names exist, and that no two segments have the same place. */
+    /** Checks that the files that {@code meta} names exist, and that no two segments have the same start. */
     private static void checkComplete(Disk disk, List<SegmentName> sorted, Meta meta) throws IOException {
         if (sorted.stream().noneMatch(name -> name.startsAt(meta.segment(), meta.generation()))) {
             throw new Corruption(new SegmentName(meta.segment(), meta.generation()).path(), 0, "the file is missing");

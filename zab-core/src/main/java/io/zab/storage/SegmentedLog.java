@@ -242,8 +242,8 @@ final class SegmentedLog implements AutoCloseable {
     }
 
     /**
-     * Drops the segments whose records are all at or before {@code keepFrom}, except the newest segment, and passes their
-     * files to {@code spares}, oldest first.
+     * Drops the segments whose records are all at or before {@code keepFrom}, except the newest segment, and passes
+     * their files to {@code spares}, oldest first.
      */
     void retireBefore(Zxid keepFrom, SpareSegments spares) throws IOException {
         while (segments.size() > 1 && !segments.get(1).name().start().isAfter(keepFrom)) {

@@ -4,7 +4,7 @@ import io.zab.Zxid;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out whether a file that is still named as a spare already holds a part of the log. */
+/** Detects whether a file that is still named as a spare already holds a part of the log. */
 final class SpareScan {
     private static final int WINDOW_BYTES = 1024 * 1024;
 

@@ -69,16 +69,52 @@ final class SpareSegments implements AutoCloseable {
         Spare spare = ready.get();
         if (!demand.exists() || (spare != null && !isReusable(spare.salt))) {
             freeAll();
+        } else if (spare == null) {
+            prepareNextRoll();
         }
     }
 
-    void onSegmentFull() {
+    void onRoll() throws IOException {
         demand.onSegmentFull();
+        prepareNextRoll();
+    }
+
+    /** Queues the step that makes a spare ready. That alone is no reason to raise the directory's format. */
+    private void prepareNextRoll() throws IOException {
+        if (demand.exists() && !format.isBelow(Identity.FORMAT_WITH_RECYCLING)) {
+            housekeeping.add(this::makeReady);
+        }
+    }
+
+    private void makeReady() throws IOException {
+        if (meta.current().spare() != SegmentName.NO_SALT) {
+            return;
+        }
+        // Any file shows whether this system can recycle files at all.
+        if (waiting.isEmpty() && disk.canRecycle(Identity.NAME)) {
+            createEmpty();
+        }
+        if (!waiting.isEmpty()) {
+            commitWithNextSpare(meta.current().next());
+        }
+    }
+
+    /** An empty spare gains nothing from overwriting, but still takes the roll off the commit path. */
+    private void createEmpty() throws IOException {
+        long salt = newSalt();
+        try {
+            disk.openWithoutWaiting(SegmentName.sparePath(salt), true).close();
+        } catch (IOException e) {
+            // The next roll tries to create a file itself, and reports the cause.
+            return;
+        }
+        syncFolder();
+        waiting.add(salt);
     }
 
     /**
-     * Has the file of a segment that a snapshot covers deleted, or kept as a spare. Each removal is durable before the
-     * next, because a power loss could otherwise leave a gap between the remaining segments.
+     * Queues the removal of a segment that a snapshot covers, whose file may become a spare. Each removal is durable
+     * before the next, because a power loss could otherwise leave a gap between the remaining segments.
      */
     void retire(String path, long fileBytes) throws IOException {
         boolean wanted =
@@ -100,9 +136,7 @@ final class SpareSegments implements AutoCloseable {
         disk.rename(path, SegmentName.sparePath(salt));
         syncFolder();
         waiting.add(salt);
-        if (meta.current().spare() == SegmentName.NO_SALT) {
-            commitWithNextSpare(meta.current().withBound(meta.current().bound()));
-        }
+        makeReady();
     }
 
     private long newSalt() {
@@ -141,7 +175,7 @@ final class SpareSegments implements AutoCloseable {
         try {
             return new Spare(salt, disk.openWithoutWaiting(SegmentName.sparePath(salt), false));
         } catch (IOException e) {
-            // Probably no descriptor is free. The next roll creates a file, or waits until it can.
+            // Probably no descriptor is free. The next second brings another attempt.
             return null;
         }
     }
@@ -168,14 +202,14 @@ final class SpareSegments implements AutoCloseable {
         return Segment.in(spare.file, new SegmentName(start, meta.current().generation(), spare.salt, false));
     }
 
-    /** Has a taken spare renamed and recorded as the newest segment. */
+    /** Queues the steps that rename a taken spare and record it as the newest segment. */
     void rename(SegmentName name) throws IOException {
         housekeeping.add(() -> disk.rename(SegmentName.sparePath(name.salt()), name.path()));
         housekeeping.add(this::syncFolder);
         housekeeping.add(() -> commitWithNextSpare(meta.current().withSegment(name.start(), name.start())));
     }
 
-    /** Has all spares deleted, except those that queued steps are about to keep. */
+    /** Queues the deletion of all spares, except those that queued steps are about to keep. */
     void freeAll() throws IOException {
         if (!waiting.isEmpty() || ready.get() != null) {
             housekeeping.add(this::deleteAll);
@@ -186,8 +220,9 @@ final class SpareSegments implements AutoCloseable {
         Spare spare = ready.getAndSet(null);
         if (spare != null) {
             spare.file.close();
-            // Recovery treats a missing file as lost records while meta names it.
+            // Recovery treats a missing file as lost records while a slot names it.
             meta.write(meta.current().withoutSpare());
+            meta.write(meta.current().next());
             waiting.add(spare.salt);
         }
         boolean deleted = false;

@@ -26,9 +26,9 @@ public interface Store extends AutoCloseable {
     void perform(StoreOp op) throws IOException;
 
     /**
-     * Makes all operations so far durable, with one fsync for all appended batches. There are two exceptions. Pieces of an
-     * incoming snapshot become durable when it is installed. A local snapshot may be published in the background; until
-     * then, a start uses the previous one and the log.
+     * Makes all operations so far durable, with one fsync for all appended batches. There are two exceptions. Pieces of
+     * an incoming snapshot become durable when it is installed. A local snapshot may be published in the background;
+     * until then, a start uses the previous one and the log.
      */
     void sync() throws IOException;
 

@@ -94,8 +94,8 @@ class FormatsTest {
         MetaFile.write(disk.open("meta", true), Meta.FIRST.naming(salt));
 
         assertThat(HexFormat.of().formatHex(out.array()))
-                .isEqualTo("5a414202ddbb1102810203040506070800000000000000020000000000000005"
-                        + "000000040000000100000004000000010000000400000003000000646c51f04e");
+                .isEqualTo("5a4142023748eb88810203040506070800000000000000020000000000000005"
+                        + "0000000400000001000000040000000100000004000000030000006404562f15");
         assertThat(hex("meta", 4096 + 80, 8)).isEqualTo("8102030405060708");
         assertThat(SegmentName.sparePath(salt)).isEqualTo("log/next-8102030405060708.log");
         assertThat(SegmentName.parse("0000000400000001-4-8102030405060708.log"))

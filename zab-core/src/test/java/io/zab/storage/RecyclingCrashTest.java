@@ -10,7 +10,10 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Crashes at every disk operation while segments are recycled. The parameter is how many steps of housekeeping follow each write. */
+/**
+ * Crashes at every disk operation while segments are recycled. The parameter is how many steps of housekeeping follow
+ * each write.
+ */
 class RecyclingCrashTest {
     private static void run(RecyclingLog log, int pace) throws IOException {
         log.start();
@@ -34,7 +37,9 @@ class RecyclingCrashTest {
         log.close();
     }
 
-    /** Truncates a batch that is not part of the expected history. Recovery may still find it if a crash comes first. */
+    /**
+     * Truncates a batch that is not part of the expected history. Recovery may still find it if a crash comes first.
+     */
     private static void truncateLastBatch(RecyclingLog log) throws IOException {
         Zxid kept = log.durable;
         log.fill(1);

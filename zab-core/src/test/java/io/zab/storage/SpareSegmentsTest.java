@@ -7,6 +7,7 @@ import io.zab.message.ReadOp;
 import io.zab.message.ReadResult;
 import io.zab.storage.disk.FileDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -130,6 +131,41 @@ class SpareSegmentsTest {
 
         log.withSpares(3);
         assertThat(log.spares()).isEmpty();
+    }
+
+    @Test
+    void busyLogWithoutAnOldFilePreparesAnEmptySpare() throws IOException {
+        log.start().withSpares(1).fill(1);
+        log.finishHousekeeping();
+        String spare = log.readySpare();
+        assertThat(disk.bytes(spare)).isEmpty();
+        disk.crashAt(Integer.MAX_VALUE);
+
+        log.writeSmall();
+
+        assertThat(disk.operations()).isNotEmpty().allMatch(each -> each.contains(spare));
+        log.checkRecovers(disk.afterKill(), log.durable);
+    }
+
+    @Test
+    void inspectionDoesNotCallTheNamedSpareObsolete() throws IOException {
+        log.start().withSpares(2);
+
+        assertThat(Inspection.of(disk.afterKill()).notes())
+                .contains(log.readySpare() + " is needed until the next start, which removes it")
+                .doesNotContain(log.readySpare() + " is obsolete");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4096})
+    void losingEitherSlotAfterTheSparesWereFreedIsHarmless(int slot) throws IOException {
+        log.start().withSpares(2).store.reviewSpares(false);
+        log.finishHousekeeping();
+        CrashingDisk image = disk.afterKill();
+
+        image.open("meta", false).write(slot, ByteBuffer.allocate(512));
+
+        log.checkRecovers(image, log.durable);
     }
 
     @Test

@@ -71,7 +71,7 @@ public final class DiskSpace {
         }
     }
 
-    /** Whether the log may keep spare segments. They go well before the node has to reject proposals. Log thread. */
+    /** Whether the log may keep spare segments. They are freed well before the node rejects proposals. */
     boolean allowsSpares() {
         return !snapshotLackedSpace.getAndSet(false)
                 && latest.usableBytes() / 2 >= Math.max(reserveBytes, SPARE_RESERVE_BYTES_MIN);

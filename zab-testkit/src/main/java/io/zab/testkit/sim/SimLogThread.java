@@ -26,6 +26,7 @@ final class SimLogThread {
     private @Nullable SimStorageThread storageThread;
     private boolean busy;
     private boolean provesNext;
+    private long proofs;
     private long queuedBytes;
 
     SimLogThread(SimProcess process, Environment environment, Store store) {
@@ -54,10 +55,13 @@ final class SimLogThread {
             provesNext = false;
             store.reviewSpares(store.usableBytes() >= SPARE_RESERVE_BYTES);
             store.prove();
-            if (storageThread != null) {
-                storageThread.finish(); // The process is about to count on the proof.
+            // Half of the proofs lag behind later appends, so the process cannot count on them.
+            if (storageThread == null || ++proofs % 2 == 0) {
+                if (storageThread != null) {
+                    storageThread.finish();
+                }
+                process.proved();
             }
-            process.proved();
         }
     }
 
