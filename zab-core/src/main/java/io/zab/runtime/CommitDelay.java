@@ -8,22 +8,22 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Briefly holds back a leader's message that carries only the commit point, if a batch is about to carry it anyway. That
- * is so while the leader's callers each write again as soon as a write completes. The message would wake two threads
- * on every follower just when the next write needs the processor.
+ * Briefly holds back a leader's message that carries only the commit point, if a batch is about to carry it anyway.
+ * That is so while the leader's callers write again as soon as a write completes. The message would wake two threads on
+ * every follower just when the next write needs the processor.
  *
- * <p>A single write, or one that a follower has forwarded, is not delayed. To the protocol, the rest looks like a slow
- * network: messages keep their order, and only one that the next message includes is dropped.
+ * <p>A pause between two writes ends the delaying, and so does a request of the follower. To the protocol, a delayed
+ * message looks like a slow network: messages keep their order, and only one that the next includes is dropped.
  *
  * <p>Confined to the protocol thread, except for {@link #limitWait}.
  */
 final class CommitDelay {
     static final long DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** Delaying starts after this many commits that a batch followed in time. Each other commit cancels as many. */
+    /** Delaying starts after this many commits in a row that a batch has followed within the delay. */
     static final int STREAK = 32;
 
-    private static final int SCORE_MAX = 4 * STREAK;
+    private static final long NO_LIMIT = Long.MAX_VALUE;
     private static final long FORGET_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     interface Sender {
@@ -36,7 +36,7 @@ final class CommitDelay {
         long session;
         long credit;
         long latestNanos;
-        int score;
+        int streak;
 
         /** Whether the latest message had no batch, and when the first of such messages came. */
         boolean awaitsBatch;
@@ -54,8 +54,8 @@ final class CommitDelay {
     private final Sender sender;
     private final Map<PeerId, Stream> streams = new HashMap<>();
     private long now;
-    private volatile boolean wantsTimer;
-    private volatile boolean hasTimer;
+    private volatile long sleepNanosMax = NO_LIMIT;
+    private volatile boolean sleepsShort;
 
     CommitDelay(Sender sender) {
         this.sender = sender;
@@ -88,7 +88,7 @@ final class CommitDelay {
             stream.link = link;
             stream.session = records.session();
             stream.credit = records.credit();
-            stream.score = 0;
+            stream.streak = 0;
         }
         stream.latestNanos = now;
         stream.held = null;
@@ -98,7 +98,7 @@ final class CommitDelay {
             stream.awaitsBatch = true;
             stream.commitNanos = now;
         }
-        if (records.batch() == null && stream.score >= STREAK && hasTimer) {
+        if (records.batch() == null && stream.streak >= STREAK && sleepsShort) {
             stream.held = records;
         } else {
             sender.send(stream.to, link, records);
@@ -109,7 +109,7 @@ final class CommitDelay {
         if (stream.awaitsBatch) {
             stream.awaitsBatch = false;
             boolean inTime = now - stream.commitNanos < DELAY_NANOS;
-            stream.score = inTime ? Math.min(SCORE_MAX, stream.score + 1) : Math.max(0, stream.score - STREAK);
+            stream.streak = inTime ? Math.min(STREAK, stream.streak + 1) : 0;
         }
     }
 
@@ -123,25 +123,31 @@ final class CommitDelay {
 
     /** Sends the messages that no batch has replaced in time. */
     void endRound() {
-        boolean delays = false;
+        long sleep = NO_LIMIT;
         for (var each = streams.values().iterator(); each.hasNext(); ) {
             Stream stream = each.next();
-            if (now - stream.commitNanos >= DELAY_NANOS) {
+            long left = stream.awaitsBatch ? stream.commitNanos + DELAY_NANOS - now : DELAY_NANOS;
+            if (left <= 0) {
                 release(stream);
             }
-            if (now - stream.latestNanos >= FORGET_NANOS) {
+            if (left <= 0 || now - stream.latestNanos >= FORGET_NANOS) {
                 each.remove();
-            } else {
-                delays |= stream.score >= STREAK;
+            } else if (stream.streak >= STREAK) {
+                sleep = Math.min(sleep, left);
             }
         }
-        wantsTimer = delays;
+        sleepNanosMax = sleep;
+    }
+
+    /** Sends all held messages, because no further round will run. */
+    void releaseAll() {
+        streams.values().forEach(this::release);
     }
 
     /** Returns how long the protocol thread may sleep. Nothing is held back until it has agreed to a short sleep. */
     long limitWait(long nanos) {
-        boolean limited = wantsTimer;
-        hasTimer = limited;
-        return limited ? Math.min(nanos, DELAY_NANOS) : nanos;
+        long limit = sleepNanosMax;
+        sleepsShort = limit != NO_LIMIT;
+        return Math.min(nanos, limit);
     }
 }

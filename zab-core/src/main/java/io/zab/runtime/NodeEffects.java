@@ -50,8 +50,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out the protocol's effects. Messages are sent immediately, except by {@link CommitDelay}. Work for other threads is collected during a round
- * and queued as one batch per thread at its end. Confined to the protocol thread.
+ * Carries out the protocol's effects. Messages are sent immediately, except by {@link CommitDelay}. Work for other
+ * threads is collected during a round and queued as one batch per thread at its end. Confined to the protocol thread.
  */
 final class NodeEffects implements Effects {
     private final Endpoint endpoint;

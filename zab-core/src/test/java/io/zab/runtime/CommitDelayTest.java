@@ -49,7 +49,9 @@ class CommitDelayTest {
                 credit);
     }
 
-    /** Writes once, and returns the message with the commit point. Only what that round sends stays in {@link #sent}. */
+    /**
+     * Writes once, and returns the message with the commit point. Only what that round sends stays in {@link #sent}.
+     */
     private Message write(long afterNanos) {
         round(afterNanos, batch());
         sent.clear();
@@ -59,7 +61,7 @@ class CommitDelayTest {
     }
 
     private Message writeSteadily() {
-        for (int i = 0; i < CommitDelay.STREAK; i++) {
+        for (int i = 0; i < 5 * CommitDelay.STREAK; i++) {
             write(SOON);
         }
         return write(SOON);
@@ -90,11 +92,21 @@ class CommitDelayTest {
         Message commit = writeSteadily();
         assertThat(sent).isEmpty();
 
+        round(SOON);
+        assertThat(delay.limitWait(ROUND_NANOS)).isEqualTo(CommitDelay.DELAY_NANOS - SOON);
         round(delay.limitWait(ROUND_NANOS));
 
         assertThat(sent).containsExactly(commit);
-        round(10 * ROUND_NANOS);
         assertThat(delay.limitWait(ROUND_NANOS)).isEqualTo(ROUND_NANOS);
+    }
+
+    @Test
+    void shutdownSendsAHeldCommit() {
+        Message commit = writeSteadily();
+
+        delay.releaseAll();
+
+        assertThat(sent).containsExactly(commit);
     }
 
     @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The apply thread wakes the waiters of zab's own mounts before it runs the application's code, which may block. */
+/** The apply thread wakes the recipes' waiters before it runs the application's code, which may block. */
 @Tag("integration")
 @Timeout(90)
 class DeferredWakeupTest {
@@ -77,7 +77,7 @@ class DeferredWakeupTest {
         });
         Action blocking = new Action(
                 () -> woken.completeOnTimeout(false, 20, TimeUnit.SECONDS).join());
-        var own = Mount.withListener(300, "own", 1, Codec.longs(), granting, new MountListener() {});
+        var own = Mount.withListener(256, "recipes", 1, Codec.longs(), granting, new MountListener() {});
         var application = Mount.of(1, "application", 1, Codec.longs(), blocking);
         try (ZabNode node = ZabNode.builder()
                 .id(1)

@@ -32,8 +32,8 @@ public final class ApplyThread implements Runnable {
     /** How long to wait for a newer snapshot if the one to restore cannot be opened. */
     private static final long LATER_SNAPSHOT_NANOS = 10_000_000_000L;
 
-    /** The mounts from this id on are zab's own. Their transactions are short, and run no code of the application. */
-    private static final int FIRST_OWN_MOUNT = 256;
+    /** The recipes' transactions wake waiting callers. They are short, and run no code of the application. */
+    private static final int RECIPES_MOUNT = 256;
 
     private static final byte[] NO_RESULT = {};
 
@@ -255,7 +255,7 @@ public final class ApplyThread implements Runnable {
             }
             startedNanos = System.nanoTime();
             completions.flushOverdue(startedNanos);
-            if (mount >= FIRST_OWN_MOUNT) {
+            if (mount == RECIPES_MOUNT) {
                 wakeups.defer(startedNanos);
             } else {
                 wakeups.release();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The latest versions of one key.
  *
  * @param versions newest first; never empty
- * @param versionBytes the sum of their charges. It is not stored, and spares each write a walk through cold memory
+ * @param versionBytes the sum of their charges. It is not stored, and avoids summing them on each write
  */
 record KeyHistory(List<Version> versions, long versionBytes) {
     private record Stored(List<Version> versions) {}
